@@ -1,10 +1,11 @@
-//! Runs that an experiment asks for, one after the other, on several threads.
+//! Runs on several threads: those that an experiment asks for, one after the other, and those that are known at once.
 
 use std::num::NonZeroUsize;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use netsplit_core::experiment::Experiment;
+use rayon::ThreadPoolBuilder;
 
 /// Makes the runs of an experiment, so many at the same time; `seen` sees it after each.
 pub(crate) fn conduct<E: Experiment + Send>(
@@ -23,6 +24,16 @@ pub(crate) fn conduct<E: Experiment + Send>(
         .0
         .into_inner()
         .unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Does work that rayon shares out, on so many threads.
+pub(crate) fn on<T: Send>(jobs: Option<usize>, work: impl FnOnce() -> T + Send) -> T {
+    let pool = ThreadPoolBuilder::new().num_threads(jobs.unwrap_or(0));
+    match pool.build() {
+        Ok(pool) => pool.install(work),
+        // No more threads are to be had: the usual ones do it.
+        Err(_) => work(),
+    }
 }
 
 /// Makes runs until no more are needed.

@@ -87,7 +87,7 @@ fn faults(text: &str) -> Result<(u32, u32), String> {
     })
 }
 
-fn jobs(text: &str) -> Result<usize, String> {
+pub(super) fn jobs(text: &str) -> Result<usize, String> {
     const MOST: usize = 1000;
     let number = text.parse().ok();
     let number = number.filter(|number| (1..=MOST).contains(number));

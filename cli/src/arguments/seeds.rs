@@ -2,6 +2,7 @@
 
 use clap::{Args, ValueEnum};
 
+use super::search::jobs;
 use super::{SOURCES, Selection, seeds, setting};
 
 /// The most values that a range gives.
@@ -35,6 +36,9 @@ pub(crate) struct Compare {
     /// Runs the seeds 1 to N.
     #[arg(long, value_name = "N", value_parser = seeds, default_value = "30", allow_negative_numbers = true)]
     pub(crate) seeds: u32,
+    /// Runs at the same time; without it, one on each core.
+    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    pub(crate) jobs: Option<usize>,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
@@ -58,6 +62,9 @@ pub(crate) struct Sweep {
     /// Runs each value on the seeds 1 to N.
     #[arg(long, value_name = "N", value_parser = seeds, default_value = "10", allow_negative_numbers = true)]
     pub(crate) seeds: u32,
+    /// Runs at the same time; without it, one on each core.
+    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    pub(crate) jobs: Option<usize>,
     /// A metric that is shown; may be repeated. Without it: availability, goodput and p99.
     #[arg(long = "metric", value_name = "NAME")]
     pub(crate) metrics: Vec<String>,

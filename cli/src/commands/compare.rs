@@ -12,6 +12,7 @@ use crate::arguments::Compare;
 use crate::output;
 use crate::source;
 use crate::table::Table;
+use crate::trials;
 
 /// A compared metric in print.
 #[derive(Serialize)]
@@ -51,10 +52,7 @@ pub(super) fn compare(compare: &Compare) -> Result<bool, Issues> {
         None => link.document.clone(),
     };
     scenario::change(&mut other, &compare.with)?;
-    let (a, b) = (
-        answers(&link.document, compare.seeds)?,
-        answers(&other, compare.seeds)?,
-    );
+    let (a, b) = (answers(&link.document, compare)?, answers(&other, compare)?);
     let rows = seeds::compare(&a, &b);
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
@@ -64,10 +62,11 @@ pub(super) fn compare(compare: &Compare) -> Result<bool, Issues> {
     Ok(true)
 }
 
-fn answers(document: &Document, seeds: u32) -> Result<Vec<Answers>, Issues> {
+fn answers(document: &Document, compare: &Compare) -> Result<Vec<Answers>, Issues> {
     let design = Design::new(document)?;
-    let runs = (1..=seeds).into_par_iter().map(|seed| design.run(seed));
-    Ok(runs.collect())
+    let runs = (1..=compare.seeds).into_par_iter();
+    let runs = runs.map(|seed| design.run(seed));
+    Ok(trials::on(compare.jobs, || runs.collect()))
 }
 
 fn row(compared: &Compared) -> Row<'_> {

@@ -12,6 +12,7 @@ use super::compare::print;
 use crate::arguments::{Output, Sweep, Values};
 use crate::output::{self, Progress};
 use crate::table::Table;
+use crate::trials;
 
 /// Metrics that are shown if none are named.
 const USUAL: [&str; 3] = ["availability", "goodput", "p99"];
@@ -49,7 +50,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<bool, Issues> {
         seed,
         answers: design.run(seed),
     });
-    let runs: Vec<_> = runs.collect();
+    let runs: Vec<_> = trials::on(sweep.jobs, || runs.collect());
     progress.clear();
     let metrics = metrics(&sweep.metrics, &runs)?;
     output::print(&output::harmless(&match sweep.output {
