@@ -322,6 +322,8 @@ export interface NodeShape {
 export interface ProcessShape {
   /** Its name: `app/2`, or just `app` if the node has one process; `db/c1` is an auxiliary. */
   name: string;
+  /** Its name for people: `Database 2`, or the same as `name` if its node has no label. */
+  label: string;
   /** Index of its node. */
   node: number;
   /** The zone of its host, written `region/zone`. */
@@ -332,6 +334,8 @@ export interface ProcessShape {
 export interface RouteShape {
   /** Its name: `caller->callee`. */
   name: string;
+  /** Its name for people: `Shop → Database`, or the same as `name` if neither node has a label. */
+  label: string;
   /** Index of the calling node. */
   from: number;
   /** Index of the called node. */
@@ -704,6 +708,8 @@ export type Scenario = {
     }[];
     /** Path of the parameter that it edits. */
     path?: string | null;
+    /** Distance between two positions of the slider; round numbers if it is left out. */
+    step?: unknown;
     /** Text around the value, such as `exp({})`. */
     template?: string | null;
     /** Largest value, within the range of the parameter. */

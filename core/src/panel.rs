@@ -102,8 +102,41 @@ pub struct StateTimelineSpan {
 pub struct Sought {
     /// Words that all stand in the line, in the place or in what it says; case does not matter.
     pub text: String,
-    /// Messages that arrive, and requests that succeed, are left out.
-    pub events: bool,
+    /// Node that they are about, by its index; none for all.
+    pub node: Option<u32>,
+    /// Kind of event.
+    pub kind: EventKind,
+}
+
+/// Kinds of events that the log is searched for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EventKind {
+    /// All of them.
+    #[default]
+    All,
+    /// Those that went wrong or changed something: no message that arrives, and no request that succeeds.
+    Notable,
+    /// Messages.
+    Message,
+    /// Beginnings and ends of requests.
+    Request,
+    /// Faults, and states of processes.
+    Fault,
+    /// Steps of machines, such as a vote or a rebalance.
+    Step,
+}
+
+impl EventKind {
+    /// All kinds with their words, in the order of a list.
+    pub const ALL: [(Self, &'static str); 6] = [
+        (Self::All, "everything"),
+        (Self::Notable, "what went wrong or changed"),
+        (Self::Message, "messages"),
+        (Self::Request, "requests"),
+        (Self::Fault, "faults and states"),
+        (Self::Step, "steps of protocols"),
+    ];
 }
 
 impl Sought {
@@ -129,4 +162,6 @@ pub struct LogLine {
     pub says: String,
     /// True if something went wrong.
     pub bad: bool,
+    /// Number of the request that it belongs to, if it belongs to one.
+    pub request: Option<u32>,
 }

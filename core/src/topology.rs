@@ -23,7 +23,7 @@ impl Topology {
     /// The way of a link in words: `app/1 to db`.
     pub fn way(&self, link: u32) -> String {
         let link = &self.links[link as usize];
-        let name = |process: u32| &self.processes[process as usize].name;
+        let name = |process: u32| &self.processes[process as usize].label;
         format!("{} to {}", name(link.from), name(link.to))
     }
 
@@ -107,6 +107,8 @@ impl NodeShape {
 pub struct ProcessShape {
     /// Its name: `app/2`, or just `app` if the node has one process; `db/c1` is an auxiliary.
     pub name: String,
+    /// Its name for people: `Database 2`, or the same as `name` if its node has no label.
+    pub label: String,
     /// Index of its node.
     pub node: u32,
     /// The zone of its host, written `region/zone`.
@@ -118,6 +120,8 @@ pub struct ProcessShape {
 pub struct RouteShape {
     /// Its name: `caller->callee`.
     pub name: String,
+    /// Its name for people: `Shop → Database`, or the same as `name` if neither node has a label.
+    pub label: String,
     /// Index of the calling node.
     pub from: u32,
     /// Index of the called node.

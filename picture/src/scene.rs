@@ -252,6 +252,7 @@ impl Element {
                 "data-event",
                 "data-fault",
                 "data-value",
+                "data-column",
                 "role",
                 "aria-label",
                 "tabindex",

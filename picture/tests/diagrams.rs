@@ -140,10 +140,11 @@ fn what_belongs_to_a_box_stays_in_it_and_apart() {
                 "{case}: {}",
                 node.label
             );
+            let details = node.details.iter().map(|line| Face::Detail.width(line));
             assert!(
-                Face::Detail.width(&node.detail) <= room,
-                "{case}: {}",
-                node.detail
+                details.fold(0.0, f64::max) <= room,
+                "{case}: {:?}",
+                node.details
             );
             assert!(node.label.chars().count() <= 40, "{case}");
             let crowd = &node.crowd;

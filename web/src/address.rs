@@ -47,6 +47,24 @@ pub fn here() -> String {
     window().location().href().unwrap_or_default()
 }
 
+/// The address as it stands, with another setting of the view.
+pub fn here_with(name: &str, value: &str) -> String {
+    let here = here();
+    let (before, fragment) = here.split_once('#').unwrap_or((&here, ""));
+    let (path, query) = before.split_once('?').unwrap_or((before, ""));
+    let own = format!("{name}=");
+    let others = query
+        .split('&')
+        .filter(|one| !one.is_empty() && !one.starts_with(&own));
+    let settings: Vec<&str> = others.collect();
+    let sign = if fragment.is_empty() { "" } else { "#" };
+    let between = if settings.is_empty() { "" } else { "&" };
+    format!(
+        "{path}?{}{between}{own}{value}{sign}{fragment}",
+        settings.join("&")
+    )
+}
+
 /// A whole link to the present settings; to what is seen now if `at` says so.
 pub fn link(state: &State, at: bool, view: &[(&str, String)]) -> String {
     let view = view

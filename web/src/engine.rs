@@ -316,7 +316,7 @@ fn run_of(request: &Request) -> u32 {
         | Request::Inspect { run, .. }
         | Request::Operations { run, .. }
         | Request::SpaceTime { run, .. }
-        | Request::Why { run }
+        | Request::Why { run, .. }
         | Request::Write { run, .. } => *run,
     }
 }

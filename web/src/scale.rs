@@ -5,6 +5,9 @@ use netsplit_core::params::Kind;
 /// A slider of equal steps has at least about this many, and up to two and a half times as many.
 const EQUAL_STEPS: f64 = 100.0;
 
+/// Steps of a slider whose author says how large they are, at most.
+const MOST_STEPS: f64 = 1000.0;
+
 /// The values that a slider can stand on, in order.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scale {
@@ -13,11 +16,16 @@ pub struct Scale {
 }
 
 impl Scale {
-    /// A scale from `min` to `max` for values of this kind.
-    pub fn new(kind: Kind, min: f64, max: f64, logarithmic: bool) -> Self {
+    /// A scale between two ends for values of this kind, in steps of that size if one is given.
+    pub fn new(kind: Kind, (min, max): (f64, f64), logarithmic: bool, step: Option<f64>) -> Self {
         let whole = matches!(kind, Kind::Count | Kind::Bytes);
-        let logarithmic = logarithmic && min > 0.0;
-        let between = if logarithmic {
+        let logarithmic = logarithmic && min > 0.0 && step.is_none();
+        let step = step.map(|step| step.max((max - min) / MOST_STEPS));
+        let between = if let Some(step) = step.filter(|step| *step > 0.0) {
+            let count = ((max - min) / step) as u32;
+            let value = |place: u32| tidy(min + step * f64::from(place));
+            (1..=count).map(value).collect()
+        } else if logarithmic {
             ratios(min, max, whole)
         } else {
             steps(min, max, whole)
@@ -103,7 +111,7 @@ mod tests {
 
     #[test]
     fn equal_steps_land_on_round_values() {
-        let scale = Scale::new(Kind::Rate, 12.0, 600.0, false);
+        let scale = Scale::new(Kind::Rate, (12.0, 600.0), false, None);
         assert_eq!(scale.value(0), 12.0);
         assert_eq!(scale.value(1), 15.0);
         assert_eq!(scale.value(scale.last()), 600.0);
@@ -112,16 +120,25 @@ mod tests {
 
     #[test]
     fn counts_move_by_whole_numbers() {
-        let scale = Scale::new(Kind::Count, 1.0, 5.0, false);
+        let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
         let values: Vec<_> = (0..=scale.last()).map(|step| scale.value(step)).collect();
         assert_eq!(values, [1.0, 2.0, 3.0, 4.0, 5.0]);
-        let scale = Scale::new(Kind::Count, 1.0, 100_000.0, true);
+        let scale = Scale::new(Kind::Count, (1.0, 100_000.0), true, None);
         assert_eq!([1, 2, 3].map(|step| scale.value(step)), [2.0, 3.0, 4.0]);
     }
 
     #[test]
+    fn steps_are_as_large_as_they_are_said_to_be() {
+        let scale = Scale::new(Kind::Rate, (10.0, 100.0), true, Some(25.0));
+        let values: Vec<_> = (0..=scale.last()).map(|step| scale.value(step)).collect();
+        assert_eq!(values, [10.0, 35.0, 60.0, 85.0, 100.0]);
+        let tiny = Scale::new(Kind::Rate, (0.0, 100.0), false, Some(1e-9));
+        assert_eq!(tiny.last(), 1000);
+    }
+
+    #[test]
     fn equal_ratios_span_decades() {
-        let scale = Scale::new(Kind::Time, 0.0001, 0.2, true);
+        let scale = Scale::new(Kind::Time, (0.0001, 0.2), true, None);
         assert_eq!(scale.value(0), 0.0001);
         assert_eq!(scale.value(1), 0.000_11);
         assert_eq!(scale.value(scale.last()), 0.2);
@@ -132,11 +149,11 @@ mod tests {
     #[test]
     fn every_position_is_found_again() {
         for scale in [
-            Scale::new(Kind::Share, 0.0, 1.0, false),
-            Scale::new(Kind::Rate, 1.0, 37.0, false),
-            Scale::new(Kind::Factor, 1.0, 10.0, false),
-            Scale::new(Kind::Time, 0.000_01, 3600.0, true),
-            Scale::new(Kind::Count, 0.0, 10_000_000.0, false),
+            Scale::new(Kind::Share, (0.0, 1.0), false, None),
+            Scale::new(Kind::Rate, (1.0, 37.0), false, None),
+            Scale::new(Kind::Factor, (1.0, 10.0), false, None),
+            Scale::new(Kind::Time, (0.000_01, 3600.0), true, None),
+            Scale::new(Kind::Count, (0.0, 10_000_000.0), false, None),
         ] {
             for position in 0..=scale.last() {
                 assert_eq!(scale.position(scale.value(position)), position);

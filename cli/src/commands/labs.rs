@@ -172,6 +172,7 @@ mod tests {
             max: f64::MAX,
             magnitude: None,
             logarithmic: false,
+            step: None,
         };
         assert_eq!(bounds(&slider), (Some("1".to_owned()), None));
     }

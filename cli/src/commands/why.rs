@@ -60,12 +60,8 @@ fn text(why: &Why) -> String {
         row(&mut table, part.slow, part.usual, &part.says);
     }
     row(&mut table, why.slow.mean, why.usual.mean, "latency");
-    let slowest = why.slowest.first().map(waterfall).unwrap_or_default();
-    let others = why
-        .slowest
-        .iter()
-        .skip(1)
-        .map(|one| one.request.to_string());
+    let slowest = why.shown.first().map(waterfall).unwrap_or_default();
+    let others = why.shown.iter().skip(1).map(|one| one.request.to_string());
     let others: Vec<_> = others.collect();
     let [p99, slow, usual] = [
         Unit::Seconds.print(why.slow.from),

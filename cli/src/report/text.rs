@@ -198,6 +198,7 @@ mod tests {
         let mut summary = Summary::default();
         summary.topology.processes.push(ProcessShape {
             name: "db/1".to_owned(),
+            label: "db/1".to_owned(),
             node: 0,
             zone: String::new(),
         });

@@ -170,14 +170,27 @@ impl Inquest {
             )
         } else if first.chance().share() >= LIKELY {
             format!(
-                "No moment decided it: {} of the runs fail whatever the luck, from the start on. The reason is in the design and its faults.",
+                "No moment decided it: with other luck from the start on {} of the runs fail all the same. The reason is in the design and its faults.",
                 share(first)
+            )
+        } else if last.chance().share() - first.chance().share() < RISE {
+            let shares = self.turns.iter().map(|turn| turn.chance().share() * 100.0);
+            let (least, most) = shares.fold((100.0, 0.0), |(least, most), share| {
+                (f64::min(least, share), f64::max(most, share))
+            });
+            format!(
+                "No moment decided it: from whichever moment luck is other, between {least:.0} and {most:.0} % of the runs fail."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();
-            let rises = self.turns.iter().rfind(|turn| level(turn) <= level(first));
-            let ends = self.turns.iter().find(|turn| level(turn) >= level(last));
-            let [(from, before), (to, behind)] = [rises.unwrap_or(first), ends.unwrap_or(last)]
+            let rises = self
+                .turns
+                .iter()
+                .rposition(|turn| level(turn) <= level(first));
+            let rises = rises.unwrap_or_default();
+            let mut later = self.turns[rises..].iter();
+            let ends = later.find(|turn| level(turn) >= level(last));
+            let [(from, before), (to, behind)] = [&self.turns[rises], ends.unwrap_or(last)]
                 .map(|turn| (turn.at.as_secs(), share(turn)));
             format!(
                 "No single moment decided it: with other luck from {from:.3} s on {before} of the runs fail, from {to:.3} s on {behind}."

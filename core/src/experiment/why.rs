@@ -7,7 +7,7 @@ use crate::luck::Seed;
 use crate::nodes::{Progress, Simulation};
 use crate::plan::Plan;
 use crate::recording::{Level, Recording, Step};
-use crate::views::{Groups, Viewer, Waterfall, Why};
+use crate::views::{Groups, Viewer, WantedRequests, Waterfall, Why};
 
 /// A run that is made again to follow some of its requests.
 pub struct Inquiry {
@@ -17,8 +17,8 @@ pub struct Inquiry {
 
 impl Inquiry {
     /// Asks about a run that has ended.
-    pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32) -> Self {
-        let groups = Groups::of(plan, recording);
+    pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32, wanted: WantedRequests) -> Self {
+        let groups = Groups::of(plan, recording, wanted);
         let simulation = again(plan, recording, seed, &groups.requests());
         Self { groups, simulation }
     }
@@ -45,7 +45,7 @@ fn again(plan: &Arc<Plan>, recording: &Recording, seed: u32, requests: &[u32]) -
 
 /// Says where the time of slow requests went.
 pub fn why(run: &Run, seed: u32) -> Why {
-    let mut inquiry = Inquiry::new(&run.plan, &run.recording, seed);
+    let mut inquiry = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
     while inquiry.advance(u32::MAX) == Progress::Running {}
     inquiry.finish(&Viewer::new(
         Arc::clone(&run.plan),

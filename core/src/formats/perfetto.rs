@@ -94,7 +94,7 @@ fn load(run: &Run) -> impl Iterator<Item = Value> {
         };
         let process = &topology.processes[process as usize];
         Some(json!({
-            "ph": "C", "pid": row(process.node as usize), "name": process.name, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
+            "ph": "C", "pid": row(process.node as usize), "name": process.label, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
         }))
     })
 }

@@ -10,9 +10,9 @@ use crate::time::Span;
 pub const LONGEST_NAME: usize = 40;
 
 /// Names that say how to show a lab rather than what it is; no control may be called so.
-pub const VIEW_NAMES: [&str; 16] = [
+pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
-    "proof", "baseline", "name-a", "name-b", "tiles", "try",
+    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "try",
 ];
 
 impl Link {

@@ -63,7 +63,7 @@ fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool
     let Observed::Ejected { callee, lasts } = observation.what else {
         return None;
     };
-    let name = &facts.plan.shape.topology.processes[callee as usize].name;
+    let name = &facts.plan.shape.topology.processes[callee as usize].label;
     Some((format!("leaves out {name} for {lasts}"), true))
 }
 
@@ -232,8 +232,8 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
     let says = format!(
         "At {:.3} s every slot of {} is taken by requests that wait: a fault in {} has reached it.",
         at.as_secs(),
-        own.name,
-        other.name
+        own.label,
+        other.label
     );
     let evidence = Evidence {
         at: at.as_secs(),

@@ -151,7 +151,7 @@ impl ResolvedTarget {
         for (target, found) in targets.zip(&self.found) {
             let name = |process: &u32| {
                 plan.shape.topology.processes[*process as usize]
-                    .name
+                    .label
                     .clone()
             };
             let names: Vec<_> = found.iter().map(name).collect();

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use serde_json::Value;
+
 use super::calls;
 use crate::kinds;
 use crate::link::is_reserved;
 use crate::params::{Field, Issues, Path, is_name, listed};
-use crate::scenario::{Control, Scenario, may_set};
+use crate::scenario::{Control, Scenario, kind_of, may_set};
 
 /// The most nodes that a scenario may have.
 const NODES: usize = 200;
@@ -238,6 +240,44 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
+/// The ends and the step of a slider are values of its kind, the smaller end first.
+fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
+    let Some(kind) = kind_of(control, scenario) else {
+        return;
+    };
+    let magnitude = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
+    for (name, value) in [
+        ("from", &control.from),
+        ("to", &control.to),
+        ("step", &control.step),
+    ] {
+        if let Some(given) = value
+            && magnitude(value).is_none()
+        {
+            let text = given
+                .as_str()
+                .map_or_else(|| given.to_string(), str::to_owned);
+            let refused = kind.parse(&text).err();
+            let refused = refused.unwrap_or_else(|| "this is no value of the parameter".to_owned());
+            issues.add(&path.child(name), refused);
+        }
+    }
+    let [from, to, step] = [&control.from, &control.to, &control.step].map(magnitude);
+    if let Some((from, to)) = from.zip(to)
+        && from > to
+    {
+        let allowed = format!(
+            "found {}, allowed is at least {}",
+            kind.print(to),
+            kind.print(from)
+        );
+        issues.add(&path.child("to"), allowed);
+    }
+    if step.is_some_and(|step| step <= 0.0) {
+        issues.add(&path.child("step"), "allowed is more than nothing");
+    }
+}
+
 fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
     let leads = |target: &str| {
         scenario
@@ -265,6 +305,7 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
             format!("there is no parameter at {target}"),
         );
     }
+    check_range(scenario, control, path, issues);
     if let Some(other) = &control.at_most
         && !scenario
             .controls

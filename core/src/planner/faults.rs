@@ -82,7 +82,7 @@ pub(super) fn resolve(
         resolved.faults.push(PlannedFault {
             origin: *index as u32,
             path,
-            label: label(fault),
+            label: label(fault, shape),
             from,
             to,
             effect: hit.effect,
@@ -501,7 +501,8 @@ fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
     }
 }
 
-fn label(fault: &Fault) -> String {
+fn label(fault: &Fault, shape: &Shape) -> String {
+    let spoken = |target: &str| spoken(target, shape);
     let all = |targets: &[String]| {
         let spoken = targets.iter().map(|target| spoken(target));
         spoken.collect::<Vec<_>>().join(", ")
@@ -536,10 +537,15 @@ fn label(fault: &Fault) -> String {
     }
 }
 
-/// A target in words: a zone or a region without the colon of scenarios.
-fn spoken(target: &str) -> String {
-    match target.split_once(':') {
-        Some((kind @ ("zone" | "region"), name)) => format!("{kind} {name}"),
-        _ => target.to_owned(),
+/// A target in words: what people call a node or a process, and a zone or a region without the colon of scenarios.
+fn spoken(target: &str, shape: &Shape) -> String {
+    if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
+        return format!("{kind} {name}");
     }
+    let topology = &shape.topology;
+    let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
+    let processes = topology.processes.iter();
+    let processes = processes.map(|process| (&process.name, &process.label));
+    let known = nodes.chain(processes).find(|(name, _)| *name == target);
+    known.map_or(target, |(_, label)| label).to_owned()
 }

@@ -35,6 +35,8 @@ impl Shape {
                 // Named with its number even where it is alone, so that a second one does not change its luck.
                 let numbered = numbered_name(name, replica, &hosting);
                 let entity = Entity::named(&numbered);
+                let label = node.common.label.as_deref();
+                let label = label.map(|label| process_label(label, replica, &hosting));
                 let name = match hosting.processes() {
                     1 => name.clone(),
                     _ => numbered,
@@ -45,6 +47,7 @@ impl Shape {
                     entity,
                 });
                 topology.processes.push(ProcessShape {
+                    label: label.unwrap_or_else(|| name.clone()),
                     name,
                     node: index as u32,
                     zone,
@@ -135,12 +138,21 @@ impl Shape {
         let route = (self.routes.len() - 1) as u16;
         self.routes_of[from as usize].push(route);
         self.topology.routes.push(RouteShape {
+            label: self.route_label(&name, from, to),
             name,
             from: u32::from(from),
             to: u32::from(to),
         });
         self.add_links(route, from, to);
         Ok(route)
+    }
+
+    fn route_label(&self, name: &str, from: u16, to: u16) -> String {
+        let [from, to] = [from, to].map(|node| &self.topology.nodes[node as usize]);
+        if from.name == from.label && to.name == to.label {
+            return name.to_owned();
+        }
+        format!("{} \u{2192} {}", from.label, to.label)
     }
 
     fn add_links(&mut self, route: u16, from: u16, to: u16) {
@@ -208,6 +220,15 @@ fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     match replica.checked_sub(hosting.replicas) {
         None => format!("{name}/{}", replica + 1),
         Some(place) => format!("{name}/{}{}", hosting.auxiliaries.letter(), place + 1),
+    }
+}
+
+/// `Database 2`, `Database coordinator 1` for an auxiliary, or `Database` if it is alone.
+fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
+    match replica.checked_sub(hosting.replicas) {
+        _ if hosting.processes() == 1 => label.to_owned(),
+        None => format!("{label} {}", replica + 1),
+        Some(place) => format!("{label} {} {}", hosting.auxiliaries.role, place + 1),
     }
 }
 

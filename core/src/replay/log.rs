@@ -5,18 +5,46 @@ use std::iter;
 use super::Replay;
 use crate::observer::Facts;
 use crate::observers;
-use crate::panel::{LogLine, Sought};
+use crate::panel::{EventKind, LogLine, Sought};
 use crate::recording::{Entry, Observation, Recording, What};
 use crate::time::Instant;
 use crate::vocabulary::{MessageKind, NO_REQUEST, Status};
 
 /// True for faults, states of processes, lost messages and requests that failed.
-fn is_event(entry: &Entry) -> bool {
+fn is_notable(entry: &Entry) -> bool {
     match entry.what {
         What::Fault { .. } | What::Status { .. } | What::Lost { .. } => true,
         What::Completed { outcome, .. } => !outcome.is_success(),
         _ => false,
     }
+}
+
+/// True if an entry is of that kind.
+fn is_of(kind: EventKind, entry: &Entry) -> bool {
+    let own = match entry.what {
+        What::Sent { .. } | What::Received { .. } | What::Lost { .. } => EventKind::Message,
+        What::Invoked { .. } | What::Completed { .. } => EventKind::Request,
+        What::Fault { .. } | What::Status { .. } => EventKind::Fault,
+        _ => EventKind::Step,
+    };
+    match kind {
+        EventKind::All => true,
+        EventKind::Notable => is_notable(entry),
+        _ => own == kind,
+    }
+}
+
+/// The request that an entry belongs to, if it belongs to one.
+fn request_of(entry: &Entry) -> Option<u32> {
+    let request = match entry.what {
+        What::Sent { request, .. }
+        | What::Received { request, .. }
+        | What::Lost { request, .. }
+        | What::Invoked { request }
+        | What::Completed { request, .. } => request,
+        _ => NO_REQUEST,
+    };
+    (request != NO_REQUEST).then_some(request)
 }
 
 impl Replay {
@@ -35,13 +63,17 @@ impl Replay {
         let middle = entries.partition_point(|entry| entry.at <= at);
         let turn = observations.partition_point(|observation| observation.at <= at);
         let told = |entry: &Entry| {
-            let wanted = !sought.events || is_event(entry);
+            let wanted = is_of(sought.kind, entry) && self.is_about(sought.node, entry);
             let line = wanted.then(|| self.tell(entry))?;
             line.filter(|line| sought.has(line))
         };
         let facts = Facts::new(&self.plan, &self.recording);
+        let steps = [EventKind::All, EventKind::Notable, EventKind::Step];
         let turned = |observation: &Observation| {
-            let line = self.tell_observed(&facts, observation);
+            let own = self.plan.shape.processes[observation.process as usize].node;
+            let is_here = sought.node.is_none_or(|node| node == u32::from(own));
+            let wanted = steps.contains(&sought.kind) && is_here;
+            let line = wanted.then(|| self.tell_observed(&facts, observation))?;
             line.filter(|line| sought.has(line))
         };
         let before = merged(
@@ -81,7 +113,7 @@ impl Replay {
         let entries = self.recording.entries.iter();
         let entries = entries
             .filter(|entry| is_within(entry.at))
-            .filter(|entry| is_event(entry));
+            .filter(|entry| is_notable(entry));
         let observations = self.recording.observations.iter();
         let observations = observations.filter(|observation| is_within(observation.at));
         merged(
@@ -101,7 +133,35 @@ impl Replay {
             place: self.process_name(observation.process).to_owned(),
             says,
             bad,
+            request: None,
         })
+    }
+
+    /// True if a node has a part in an entry; a fault has its targets.
+    fn is_about(&self, node: Option<u32>, entry: &Entry) -> bool {
+        let Some(node) = node else { return true };
+        let shape = &self.plan.shape;
+        let hosts = |process: u32| u32::from(shape.processes[process as usize].node) == node;
+        let joins = |link: u32| {
+            let link = &shape.topology.links[link as usize];
+            hosts(link.from) || hosts(link.to)
+        };
+        match entry.what {
+            What::Sent { link, .. } | What::Received { link, .. } | What::Lost { link, .. } => {
+                joins(link)
+            }
+            What::Status { process, .. } => hosts(process),
+            What::Fault { fault, .. } => {
+                let fault = &self.plan.faults[fault as usize];
+                let mut links = fault.links.iter();
+                fault.processes.iter().any(|process| hosts(*process))
+                    || links.any(|link| joins(*link))
+            }
+            What::Invoked { request } | What::Completed { request, .. } => {
+                u32::from(self.recording.operations[request as usize].client) == node
+            }
+            _ => false,
+        }
     }
 
     /// An entry as a sentence.
@@ -164,6 +224,7 @@ impl Replay {
             place,
             says,
             bad,
+            request: request_of(entry),
         })
     }
 
@@ -177,12 +238,14 @@ impl Replay {
     }
 
     fn process_name(&self, process: u32) -> &str {
-        &self.plan.shape.topology.processes[process as usize].name
+        &self.plan.shape.topology.processes[process as usize].label
     }
 
     fn client_of(&self, request: u32) -> String {
         let client = self.recording.operations[request as usize].client;
-        self.plan.shape.topology.nodes[client as usize].name.clone()
+        self.plan.shape.topology.nodes[client as usize]
+            .label
+            .clone()
     }
 
     fn asks(&self, request: u32) -> String {
@@ -221,27 +284,46 @@ mod tests {
     use crate::{experiment, presets};
 
     #[test]
-    fn lines_are_found_by_words_and_by_weight() {
+    fn lines_are_found_by_words_by_kind_and_by_node() {
         let run = experiment::run(&presets::first().document(), 1).unwrap();
         let replay = Replay::new(run.plan, run.recording);
-        let log = |text: &str, events| {
+        let log = |text: &str, kind, node| {
             let text = text.to_owned();
-            replay.log_of(
-                Instant::from_secs(12.0),
-                usize::MAX,
-                &Sought { text, events },
-            )
+            let sought = Sought { text, node, kind };
+            replay.log_of(Instant::from_secs(12.0), usize::MAX, &sought)
         };
-        let (all, events) = (log("", false), log("", true));
-        assert!(!events.is_empty() && events.len() * 10 < all.len());
-        assert!(events.iter().all(|line| all.contains(line)));
-        let found = log("APP/2", true);
-        assert!(!found.is_empty());
-        assert!(
-            found
-                .iter()
-                .all(|line| line.place.contains("app/2") || line.says.contains("app/2"))
+        let all = log("", EventKind::All, None);
+        let notable = log("", EventKind::Notable, None);
+        assert!(!notable.is_empty() && notable.len() * 10 < all.len());
+        assert!(notable.iter().all(|line| all.contains(line)));
+        let kinds = [
+            EventKind::Message,
+            EventKind::Request,
+            EventKind::Fault,
+            EventKind::Step,
+        ];
+        let parts = kinds.map(|kind| log("", kind, None).len());
+        assert_eq!(
+            parts.iter().sum::<usize>(),
+            all.len(),
+            "each line is of one kind"
         );
-        assert!(log("nothing says this", false).is_empty());
+        let nodes = 0..replay.plan.shape.topology.nodes.len() as u32;
+        for node in nodes {
+            let here = log("", EventKind::All, Some(node));
+            assert!(!here.is_empty() && here.len() < all.len());
+        }
+        let place = &all
+            .iter()
+            .find(|line| line.place.contains(' '))
+            .unwrap()
+            .place;
+        let found = log(&place.to_uppercase(), EventKind::All, None);
+        assert!(found.iter().all(|line| {
+            let text = format!("{} {}", line.place, line.says);
+            place.split(' ').all(|word| text.contains(word))
+        }));
+        assert!(!found.is_empty());
+        assert!(log("nothing says this", EventKind::All, None).is_empty());
     }
 }

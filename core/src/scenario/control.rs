@@ -48,6 +48,9 @@ pub enum Editor {
         magnitude: Option<f64>,
         /// The slider moves in equal ratios rather than equal steps.
         logarithmic: bool,
+        /// Distance between two positions, if the author gives one; round numbers otherwise.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        step: Option<f64>,
     },
     /// One of a few words.
     Choice {
@@ -161,7 +164,7 @@ fn range(
     full: &Value,
     param: Option<&Param>,
 ) -> (f64, f64) {
-    let kind = param.map_or_else(|| template_kind(control), |param| param.kind);
+    let kind = param.map_or_else(|| template_kind(control), |param| own_kind(control, param));
     let (low, high) = param.map_or((0.0, f64::MAX), |param| (param.min, param.max));
     let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
     let min = bound(&control.from).map_or(low, |from| from.max(low));
@@ -172,6 +175,24 @@ fn range(
         .and_then(|name| scenario.controls.iter().find(|other| other.name == *name));
     let cap = other.and_then(|other| kind.parse(&current(other, scenario, full)).ok());
     (min, cap.map_or(max, |cap| max.min(cap)).max(min))
+}
+
+/// Kind of the values of a control, if they have one magnitude.
+pub(crate) fn kind_of(control: &Control, scenario: &Scenario) -> Option<Kind> {
+    if control.template.is_some() {
+        return Some(template_kind(control));
+    }
+    let param = find(scenario, control.path.as_deref()?)?;
+    Some(own_kind(control, &param))
+}
+
+/// Kind of the values of a control over a parameter: a distribution with ends is a slider over constant times.
+fn own_kind(control: &Control, param: &Param) -> Kind {
+    let has_ends = control.from.is_some() || control.to.is_some();
+    match param.kind {
+        Kind::Distribution if has_ends => Kind::Time,
+        kind => kind,
+    }
 }
 
 /// Kind of a templated value, told by how its default is written.
@@ -299,21 +320,18 @@ fn state(
         .and_then(|path| find(scenario, path));
     let kind = match (&control.template, &param) {
         (Some(_), _) => template_kind(control),
-        (None, Some(param)) => param.kind,
+        (None, Some(param)) => own_kind(control, param),
         (None, None) if control.options.is_empty() => return None,
         (None, None) => Kind::Text,
     };
     let editor = if control.options.is_empty() {
-        editor(
-            kind,
-            range(
-                control,
-                scenario,
-                full,
-                param.as_ref().filter(|_| control.template.is_none()),
-            ),
-            &text,
-        )
+        let param = param.as_ref().filter(|_| control.template.is_none());
+        let mut editor = editor(kind, range(control, scenario, full, param), &text);
+        if let Editor::Slider { step, .. } = &mut editor {
+            let given = control.step.as_ref();
+            *step = given.and_then(|given| kind.magnitude(given));
+        }
+        editor
     } else {
         Editor::Choice {
             options: control
@@ -363,6 +381,7 @@ pub(super) fn editor(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
             max,
             magnitude: kind.parse(text).ok(),
             logarithmic: is_logarithmic(min, max),
+            step: None,
         },
     }
 }

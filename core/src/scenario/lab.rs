@@ -30,6 +30,8 @@ declare! {
         from: Option<Value> = None;
         /// Largest value, within the range of the parameter.
         to: Option<Value> = None;
+        /// Distance between two positions of the slider; round numbers if it is left out.
+        step: Option<Value> = None;
         /// Name of a control whose value is an upper bound of this one.
         at_most: Option<String> = None;
         /// Value at the start, where a template hides it.

@@ -31,8 +31,8 @@ pub use call::{
     Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry, Tokens,
 };
 pub use change::{change, changed};
-pub(crate) use control::may_set;
 pub use control::{ControlState, Editor, apply, controls};
+pub(crate) use control::{kind_of, may_set};
 pub use document::{Document, LONGEST};
 pub use fault::{
     Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,

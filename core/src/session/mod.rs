@@ -17,7 +17,7 @@ use crate::recording::Recording;
 use crate::replay::Replay;
 use crate::scenario::Document;
 use crate::time::Instant;
-use crate::views::Viewer;
+use crate::views::{Viewer, WantedRequests};
 
 /// Reply to the page: an answer, and bulk data that travels beside it.
 #[derive(Clone, PartialEq, Debug)]
@@ -147,7 +147,7 @@ impl Session {
                     diagram: viewer.space_time(&wanted),
                 });
             }
-            Request::Why { run } => self.inquire(run),
+            Request::Why { run, wanted } => self.inquire(run, wanted),
             Request::Write { run, format } => self.look(run, |past| Response::Written {
                 run,
                 format,
@@ -184,9 +184,9 @@ impl Session {
     }
 
     /// Begins to make a run again that is still kept.
-    fn inquire(&mut self, run: u32) {
+    fn inquire(&mut self, run: u32, wanted: WantedRequests) {
         self.inquiry = self.kept(run).map(|past| {
-            let inquiry = Inquiry::new(&past.plan, &past.recording, past.seed);
+            let inquiry = Inquiry::new(&past.plan, &past.recording, past.seed, wanted);
             (run, Box::new(inquiry))
         });
     }
@@ -379,19 +379,24 @@ mod tests {
         );
     }
 
+    fn asked(run: u32) -> Request {
+        let wanted = WantedRequests::Slowest;
+        Request::Why { run, wanted }
+    }
+
     #[test]
     fn a_run_is_made_again_to_say_why_it_was_slow() {
         let mut session = Session::new();
         ask(&mut session, 1, "500/s");
-        session.ask(Request::Why { run: 1 });
+        session.ask(asked(1));
         let Response::Why { run: 1, why } = answer(&mut session) else {
             panic!("the run is kept");
         };
         assert!(why.slow.requests > 0 && why.slow.mean >= why.usual.mean);
-        session.ask(Request::Why { run: 1 });
+        session.ask(asked(1));
         ask(&mut session, 2, "5/s");
         assert!(session.is_idle(), "a newer run takes its place");
-        session.ask(Request::Why { run: 7 });
+        session.ask(asked(7));
         assert!(session.is_idle(), "there was no such run");
     }
 

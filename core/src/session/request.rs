@@ -6,7 +6,7 @@ use crate::formats::Format;
 use crate::frame::Frame;
 use crate::panel::{LogLine, Sought, StateTable};
 use crate::summary::Summary;
-use crate::views::{Operations, SpaceTime, WantedOperations, WantedSpaceTime, Why};
+use crate::views::{Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why};
 
 /// Request from the page to the worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -77,6 +77,8 @@ pub enum Request {
     Why {
         /// Number of the run that is meant.
         run: u32,
+        /// The requests that are shown one by one.
+        wanted: WantedRequests,
     },
     /// A run in a format that other tools read.
     Write {

@@ -23,7 +23,7 @@ pub use excerpt::{Because, Excerpt, excerpt};
 pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
 pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};
 pub use stretch::Stretch;
-pub use why::{Group, Groups, Part, Row, Spent, Waterfall, Why};
+pub use why::{Group, Groups, Part, Row, Spent, WantedRequests, Waterfall, Why};
 
 use crate::plan::Plan;
 use crate::recording::Recording;

@@ -348,7 +348,7 @@ impl Viewer {
         let mut lanes: Vec<Lane> = rows
             .iter()
             .map(|(group, lane)| Lane {
-                node: nodes[*group as usize].name.clone(),
+                node: nodes[*group as usize].label.clone(),
                 user: (store.is_none() && self.is_closed(*group)).then_some(lane + 1),
                 bars: Vec::new(),
             })
@@ -364,7 +364,7 @@ impl Viewer {
     pub(super) fn bar(&self, store: Option<u32>, number: u32) -> Bar {
         let seen = self.seen(store, number);
         let operation = &self.recording.operations[seen.request as usize];
-        let client = &self.plan.shape.topology.nodes[operation.client as usize].name;
+        let client = &self.plan.shape.topology.nodes[operation.client as usize].label;
         let who = if self.is_closed(operation.client) {
             format!("{client}, user {}", operation.user + 1)
         } else {

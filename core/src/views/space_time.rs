@@ -289,7 +289,7 @@ impl Viewer {
     }
 
     fn process_name(&self, process: u32) -> &str {
-        &self.plan.shape.topology.processes[process as usize].name
+        &self.plan.shape.topology.processes[process as usize].label
     }
 
     fn happening(&self, number: u32, event: &Event, tie: Tie) -> Happening {

@@ -8,7 +8,7 @@ use super::scale::alone;
 use super::{Scale, levels, trace};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};
-use crate::scene::{Anchor, Element, Scene};
+use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::{LEFT, RIGHT};
 
 /// Space above the plot, for one row of marks.
@@ -29,6 +29,8 @@ pub fn histogram(
     let counts = data.counts.iter().chain(others).map(|count| *count as f64);
     let scale = Scale::over(Unit::Count, counts, false, sheet.heights());
     let mut scene = sheet.scene("Histogram of latencies", &scale);
+    scene.interactive = true;
+    let highest = data.counts.iter().copied().max().unwrap_or_default();
     for (index, count) in data.counts.iter().enumerate() {
         if let (Some(from), Some(to)) = (data.bounds.get(index), data.bounds.get(index + 1))
             && *count > 0
@@ -42,7 +44,8 @@ pub fn histogram(
                 Unit::Seconds.print(*from),
                 Unit::Seconds.print(*to)
             );
-            scene.push(Element::rect("p-column", rect, 0.0).titled(title));
+            let column = Element::rect("p-column", rect, 0.0);
+            scene.push(button(column, index, title, *count == highest));
         }
     }
     if let Some(other) = other {
@@ -55,6 +58,18 @@ pub fn histogram(
     }
     scene.elements.extend(sheet.marks(marks));
     scene
+}
+
+/// A column that can be chosen, by its number. The keyboard stops at the highest, and goes from there to the others.
+fn button(column: Element, index: usize, title: String, stop: bool) -> Element {
+    let group = Group {
+        data: Some(("data-column", index.to_string())),
+        role: Some("button"),
+        label: Some(title.clone()),
+        tabindex: Some(if stop { 0 } else { -1 }),
+        ..Group::of(vec![column])
+    };
+    Element::group("", group).titled(title)
 }
 
 /// The line of another run.

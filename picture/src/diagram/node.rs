@@ -1,12 +1,14 @@
 //! Boxes: a node with its label, its details and its live numbers.
 
+use std::iter;
+
 use netsplit_core::topology::NodeShape;
 
 use super::icon::icon;
 use super::words::{self, Load};
 use super::{Part, View};
 use crate::geometry::{Point, Rect};
-use crate::layout::{Form, NodeBox, ZoneBox};
+use crate::layout::{Form, LINE, NodeBox, ZoneBox};
 use crate::lettering::Face;
 use crate::number::plural;
 use crate::scene::{Anchor, Element};
@@ -61,11 +63,15 @@ fn text(shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
     };
     let label = Element::words("", Face::Name, at(22.0), Anchor::Start, node.label.clone());
     // Broken processes matter more than the details of the configuration.
-    let detail = if load.up < load.all && load.up > 0 {
+    let details = if load.up < load.all && load.up > 0 {
         let up = format!("{} of {} up", load.up, load.all);
-        line("p-bad", Face::Detail, 40.0, &up)
+        vec![line("p-bad", Face::Detail, 40.0, &up)]
     } else {
-        line("", Face::Detail, 40.0, &node.detail)
+        let details = node.details.iter().zip(0..);
+        let line = |(words, place): (&String, u32)| {
+            line("", Face::Detail, 40.0 + LINE * f64::from(place), words)
+        };
+        details.map(line).collect()
     };
     let numbers = words::live(shape, load);
     let fits = |words: &&String| Face::Detail.width(words) <= node.text_width;
@@ -76,7 +82,13 @@ fn text(shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
         "p-live"
     };
     let words = words.map_or("", String::as_str);
-    vec![label, detail, line(class, Face::Detail, 57.0, words)]
+    let live = line(
+        class,
+        Face::Detail,
+        40.0 + LINE * details.len() as f64,
+        words,
+    );
+    iter::once(label).chain(details).chain([live]).collect()
 }
 
 fn zones(node: &NodeBox) -> Vec<Element> {

@@ -171,7 +171,7 @@ pub(super) fn known_as(shape: &NodeShape) -> String {
 /// A process in a sentence.
 pub(super) fn process(topology: &Topology, index: u32, state: &ProcessFrame) -> String {
     let shape = topology.processes.get(index as usize);
-    let own = shape.map_or_else(String::new, |shape| name(&shape.name));
+    let own = shape.map_or_else(String::new, |shape| name(&shape.label));
     let mut parts = vec![own, state.status.clone()];
     if state.utilisation > 0.0 {
         parts.push(format!("{} busy", percent(share(state.utilisation))));
@@ -230,7 +230,7 @@ pub(super) fn message(topology: &Topology, flight: &Flight) -> String {
     let link = topology.links.get(flight.link as usize);
     let end = |index: Option<u32>| {
         let found = index.and_then(|index| topology.processes.get(index as usize));
-        found.map_or_else(String::new, |shape| name(&shape.name))
+        found.map_or_else(String::new, |shape| name(&shape.label))
     };
     let from = end(link.map(|link| link.from));
     let to = end(link.map(|link| link.to));

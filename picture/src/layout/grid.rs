@@ -9,7 +9,7 @@ use netsplit_core::sort;
 use netsplit_core::topology::Topology;
 
 use super::neighbours::Neighbours;
-use super::{Direction, NodeBox, measure, rank};
+use super::{Direction, NodeBox, Spacing, measure, rank};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
@@ -31,6 +31,8 @@ pub(super) struct Grid {
     pub(super) layers: Vec<Layer>,
     /// Items of neighbouring layers that a call connects, the upper one first.
     pub(super) links: Vec<(usize, usize)>,
+    /// Space between layers, with room for the words at a call.
+    gap: f64,
     /// True if the author placed every node, so that rows are places and not just an order.
     pub(super) placed: bool,
     /// Most layers that a call with passages crosses; a longer one runs straight, behind the boxes.
@@ -67,17 +69,19 @@ impl Grid {
         topology: &Topology,
         boxes: &[NodeBox],
         calls: &[(usize, usize)],
-        direction: Direction,
+        (direction, spacing): (Direction, Spacing),
     ) -> Self {
+        let gap = gap(direction, spacing);
         let items = items(topology, boxes, direction);
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
-        let split = split(&groups, &items, direction);
+        let split = split(&groups, &items, direction, gap);
         let whole = split.len() == groups.len();
         let mut grid = Self {
             direction,
             items,
             layers: Vec::new(),
             links: Vec::new(),
+            gap,
             placed: whole && topology.nodes.iter().all(|node| node.place.is_some()),
             reach: 0,
             passages: BTreeMap::new(),
@@ -185,7 +189,6 @@ impl Grid {
 
     /// Places the layers one behind the other.
     fn space(&mut self) {
-        let gap = gap(self.direction);
         let mut start = 0.0;
         for layer in &mut self.layers {
             let extents = layer.items.iter().map(|item| self.items[*item].along);
@@ -195,7 +198,7 @@ impl Grid {
             }
             layer.start = start;
             layer.end = start + largest;
-            start = layer.end + gap;
+            start = layer.end + self.gap;
         }
     }
 
@@ -243,11 +246,11 @@ fn even(items: &mut [Item], layer: &[usize], largest: f64) {
     }
 }
 
-/// Space between layers, with room for the words at a call.
-fn gap(direction: Direction) -> f64 {
-    match direction {
-        Direction::Across => 124.0,
-        Direction::Down => 66.0,
+fn gap(direction: Direction, spacing: Spacing) -> f64 {
+    match (direction, spacing) {
+        (Direction::Across, Spacing::Wide) => 124.0,
+        (Direction::Across, Spacing::Close) => 98.0,
+        (Direction::Down, _) => 66.0,
     }
 }
 
@@ -309,10 +312,10 @@ fn groups(ranks: &[usize], calls: &[(usize, usize)], items: &[Item]) -> Vec<Vec<
 }
 
 /// Splits the groups that are longer than there is room.
-fn split(groups: &[Vec<usize>], items: &[Item], direction: Direction) -> Vec<Vec<usize>> {
+fn split(groups: &[Vec<usize>], items: &[Item], direction: Direction, gap: f64) -> Vec<Vec<usize>> {
     let limit = match direction {
         Direction::Down => DOWN_WIDTH + 1.0,
-        Direction::Across => limit_across(groups, items),
+        Direction::Across => limit_across(groups, items, gap),
     };
     let space = space_between(direction);
     groups
@@ -330,7 +333,7 @@ pub(super) fn space_between(direction: Direction) -> f64 {
 }
 
 /// The length of a layer that brings the whole nearest to the shape of a wide screen.
-fn limit_across(groups: &[Vec<usize>], items: &[Item]) -> f64 {
+fn limit_across(groups: &[Vec<usize>], items: &[Item], gap: f64) -> f64 {
     let error = |limit: f64| {
         let space = space_between(Direction::Across);
         let layers: Vec<Vec<usize>> = groups
@@ -339,7 +342,7 @@ fn limit_across(groups: &[Vec<usize>], items: &[Item]) -> f64 {
             .collect();
         let thickness = |layer: &Vec<usize>| {
             let extents = layer.iter().map(|item| items[*item].along);
-            extents.fold(0.0, f64::max) + gap(Direction::Across)
+            extents.fold(0.0, f64::max) + gap
         };
         let width: f64 = layers.iter().map(thickness).sum();
         let height = layers

@@ -20,11 +20,13 @@ fn system(nodes: u32, replicas: u32, calls: impl IntoIterator<Item = (u32, u32)>
     };
     let process = |index: u32| ProcessShape {
         name: index.to_string(),
+        label: index.to_string(),
         node: index / replicas,
         zone: format!("eu/{}", index % 3),
     };
     let route = |(from, to): (u32, u32)| RouteShape {
         name: format!("s{from}->s{to}"),
+        label: String::new(),
         from,
         to,
     };

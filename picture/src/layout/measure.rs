@@ -3,7 +3,7 @@
 use netsplit_core::sort;
 use netsplit_core::topology::{NodeShape, Topology};
 
-use super::{Crowd, Form, NodeBox, Seat, ZoneBox, ring};
+use super::{Crowd, Form, NodeBox, Seat, Spacing, ZoneBox, ring};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{self, Face};
 use crate::steps;
@@ -24,16 +24,16 @@ const WIDEST: f64 = 340.0;
 const WIDEST_DETAIL: f64 = 240.0;
 /// Height of the three lines of text with the space above them.
 const TEXT_HEIGHT: f64 = 66.0;
-/// Usual longest line of live numbers; a longer one is worded shorter.
-const LIVE_NUMBERS: &str = "88 % busy, 88 waiting";
-/// The same at a client.
-const LIVE_RATE: &str = "sends 12,345 /s";
+/// Height of one more line of text.
+pub(crate) const LINE: f64 = 17.0;
 
 /// The box of each node, at the origin.
-pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
+pub(super) fn boxes(topology: &Topology, spacing: Spacing) -> Vec<NodeBox> {
     let zoned = has_zones(topology);
     let nodes = topology.nodes.iter();
-    nodes.map(|node| measured(topology, node, zoned)).collect()
+    nodes
+        .map(|node| measured(topology, node, zoned, spacing))
+        .collect()
 }
 
 fn has_zones(topology: &Topology) -> bool {
@@ -44,11 +44,13 @@ fn has_zones(topology: &Topology) -> bool {
         .any(|process| first.is_some_and(|first| first.zone != process.zone))
 }
 
-fn measured(topology: &Topology, node: &NodeShape, zoned: bool) -> NodeBox {
+fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing) -> NodeBox {
     let label = Face::Name.fit(&node_label(node), WIDEST).into_owned();
+    let (least, beside) = least_width(node, &label, spacing);
     let detail = lettering::shown(&node.detail, 80);
-    let detail = Face::Detail.fit(&detail, WIDEST_DETAIL).into_owned();
-    let text_width = text_width(node, &label, &detail);
+    let details = details(&detail, least - beside, spacing);
+    let widths = details.iter().map(|line| Face::Detail.width(line) + beside);
+    let text_width = widths.fold(least, f64::max);
     let members = members(topology, node);
     let blocks = blocks(topology, &members, zoned);
     let crowd = if ring::is_open(topology, node) {
@@ -56,7 +58,7 @@ fn measured(topology: &Topology, node: &NodeShape, zoned: bool) -> NodeBox {
     } else {
         crowded(&members, blocks, text_width)
     };
-    boxed(label, detail, text_width, crowd)
+    boxed(label, details, text_width, crowd)
 }
 
 /// Label of a node, or what else is known of it.
@@ -68,21 +70,35 @@ fn node_label(node: &NodeShape) -> String {
         .unwrap_or_else(|| "no name".to_owned())
 }
 
-fn text_width(node: &NodeShape, label: &str, detail: &str) -> f64 {
-    let live = if node.kind == "client" {
-        LIVE_RATE
-    } else {
-        LIVE_NUMBERS
+/// The words under the label: where boxes stand close, in two lines if one is wider than there is room.
+fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
+    let words = text.split(' ').map(|word| Face::Detail.width(word));
+    let (width, lines) = match spacing {
+        Spacing::Wide => (WIDEST_DETAIL, 1),
+        Spacing::Close => (words.fold(room, f64::max).min(WIDEST_DETAIL), 2),
     };
+    Face::Detail.lines(text, width, lines)
+}
+
+/// Width that a node needs without its details, and what stands beside them.
+fn least_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
     // A lone process stands at the end of the first two lines, else a sign at the end of the first.
     let (first, second) = if node.replicas == 1 {
         (2.0 * RADIUS + 4.0, 2.0 * RADIUS + 4.0)
     } else {
         (22.0, 0.0)
     };
-    (Face::Name.width(label) + first)
-        .max(Face::Detail.width(detail) + second)
-        .max(Face::Detail.width(live))
+    let live = Face::Detail.width(usual_numbers(node, spacing));
+    (live.max(Face::Name.width(label) + first), second)
+}
+
+/// Usual longest line of live numbers; a longer one is worded shorter.
+fn usual_numbers(node: &NodeShape, spacing: Spacing) -> &'static str {
+    match spacing {
+        _ if node.kind == "client" => "sends 12,345 /s",
+        Spacing::Wide => "88 % busy, 88 waiting",
+        Spacing::Close => "88 %, 88 waiting",
+    }
 }
 
 /// Index and number of each process of the node that exists; replicas and coordinators each count from 1.
@@ -210,28 +226,29 @@ pub(super) fn seat_block(
 }
 
 /// Puts text and processes together: one process stands beside the text, several below it.
-fn boxed(label: String, detail: String, text_width: f64, crowd: Crowd) -> NodeBox {
+fn boxed(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> NodeBox {
+    let text_height = TEXT_HEIGHT + LINE * (details.len() as f64 - 1.0);
     let mut node = NodeBox {
         label,
-        detail,
+        details,
         text_width,
         crowd,
         ..NodeBox::default()
     };
     let empty = node.crowd.seats.is_empty() && node.crowd.form != Form::Bar;
     if empty || node.crowd.lone().is_some() {
-        return with_lone_process(node);
+        return with_lone_process(node, text_height);
     }
     let inside = crowd_extent(&node.crowd);
-    node.shift(PADDING, TEXT_HEIGHT);
+    node.shift(PADDING, text_height);
     let width = text_width.max(inside.0) + 2.0 * PADDING;
-    node.rect = Rect::new(0.0, 0.0, width, TEXT_HEIGHT + inside.1 + PADDING - 4.0);
+    node.rect = Rect::new(0.0, 0.0, width, text_height + inside.1 + PADDING - 4.0);
     node
 }
 
-fn with_lone_process(mut node: NodeBox) -> NodeBox {
+fn with_lone_process(mut node: NodeBox, text_height: f64) -> NodeBox {
     let width = node.text_width + 2.0 * PADDING;
-    node.rect = Rect::new(0.0, 0.0, width, TEXT_HEIGHT + 4.0);
+    node.rect = Rect::new(0.0, 0.0, width, text_height + 4.0);
     if let Some(seat) = node.crowd.seats.first_mut() {
         seat.center = Point::new(width - PADDING - RADIUS + 2.0, PADDING + RADIUS - 2.0);
     }

@@ -33,7 +33,7 @@ use netsplit_core::topology::Topology;
 use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
-pub(crate) use measure::{CELL, RADIUS};
+pub(crate) use measure::{CELL, LINE, RADIUS};
 pub(crate) use ring::between;
 pub use tag::Tag;
 
@@ -45,6 +45,18 @@ pub enum Direction {
     /// From top to bottom, for phones.
     Down,
 }
+
+/// Space that boxes have and leave.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Spacing {
+    /// As much as is pleasant.
+    Wide,
+    /// As much as is needed: details take two lines, live numbers fewer words.
+    Close,
+}
+
+/// Width up to which a picture fits on a usual screen without being made smaller.
+const SCREEN: f64 = 880.0;
 
 /// Layout of a topology.
 #[derive(Clone, PartialEq, Debug)]
@@ -69,8 +81,8 @@ pub struct NodeBox {
     pub rect: Rect,
     /// Its label, as far as it fits.
     pub label: String,
-    /// The words under the label, as far as they fit.
-    pub detail: String,
+    /// Lines of words under the label, as far as they fit; one at least.
+    pub details: Vec<String>,
     /// Extent that a line of text may have.
     pub text_width: f64,
     /// Its processes.
@@ -143,11 +155,20 @@ impl Wire {
 }
 
 impl Layout {
-    /// The layout of a topology.
+    /// The layout of a topology. Boxes stand closer where the picture would be made small to fit on a screen.
     pub fn of(topology: &Topology, direction: Direction) -> Self {
-        let mut boxes = measure::boxes(topology);
+        let wide = Self::spaced(topology, direction, Spacing::Wide);
+        if direction == Direction::Across && wide.width > SCREEN {
+            Self::spaced(topology, direction, Spacing::Close)
+        } else {
+            wide
+        }
+    }
+
+    fn spaced(topology: &Topology, direction: Direction, spacing: Spacing) -> Self {
+        let mut boxes = measure::boxes(topology, spacing);
         let calls = rank::calls(topology);
-        let mut grid = grid::Grid::of(topology, &boxes, &calls, direction);
+        let mut grid = grid::Grid::of(topology, &boxes, &calls, (direction, spacing));
         order::order(&mut grid);
         align::align(&mut grid);
         grid.seat(&mut boxes);

@@ -160,6 +160,7 @@ mod tests {
         };
         let route = |(from, to): &(u32, u32)| RouteShape {
             name: String::new(),
+            label: String::new(),
             from: *from,
             to: *to,
         };

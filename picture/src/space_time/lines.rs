@@ -67,7 +67,7 @@ impl Lines {
             };
             all.push(Element::line(class, from, to));
             let words = Face::Small
-                .fit(&name(&process.name), plot.x - 12.0)
+                .fit(&name(&process.label), plot.x - 12.0)
                 .into_owned();
             let class = if proves { "p-bad" } else { "p-live" };
             let at = Point::new(plot.x - 8.0, y + 4.0);

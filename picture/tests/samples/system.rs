@@ -58,6 +58,7 @@ impl System {
         for replica in 1..=replicas {
             self.topology.processes.push(ProcessShape {
                 name: format!("{name}/{replica}"),
+                label: format!("{name}/{replica}"),
                 node: index,
                 zone: "eu/a".to_owned(),
             });
@@ -82,6 +83,7 @@ impl System {
         let name = |index: u32| self.topology.nodes[index as usize].name.clone();
         self.topology.routes.push(RouteShape {
             name: format!("{}->{}", name(from), name(to)),
+            label: format!("{}->{}", name(from), name(to)),
             from,
             to,
         });

@@ -1,7 +1,7 @@
 // A design of one's own: drawn from nothing by mouse, by keyboard and by touch.
 
 import assert from "node:assert/strict";
-import { afterRun, button, metrics, settled, whole } from "../page.mjs";
+import { afterRun, button, metrics, settled, whole, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -154,5 +154,16 @@ export const tests = {
     const control = page.locator(".controls [data-control=queue]");
     await control.waitFor();
     assert.match(await control.textContent(), /queue/i);
+    // Its words and its range are the author's.
+    const place = await page.locator(".controls [data-control]").evaluateAll((all) => all.findIndex((one) => one.dataset.control === "queue"));
+    const own = page.locator(".controls details").nth(place);
+    await own.getByText("Range and words").click();
+    const type = (name, text) => typed(page, `controls.${place}.${name}`).fill(text);
+    await type("label", "Places to wait");
+    await page.keyboard.press("Enter");
+    await control.getByText("Places to wait").waitFor();
+    await type("step", "nothing");
+    await page.keyboard.press("Enter");
+    await own.locator(".refusal").waitFor();
   },
 };

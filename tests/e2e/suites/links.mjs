@@ -65,6 +65,16 @@ const broken = Object.entries(BROKEN).map(([name, link]) => [
 ]);
 
 export const tests = {
+  "a link leads to a chart": async (world) => {
+    const page = await world.open(`?lab=${LAB}&chart=availability`);
+    await page.waitForFunction(() => {
+      const { top, bottom } = document.querySelector("[data-chart=availability]").getBoundingClientRect();
+      return top >= 0 && bottom <= innerHeight;
+    });
+    const other = await world.open(`?lab=${LAB}&chart=weather`);
+    await alert(other).getByText("This run has no chart called weather.").waitFor();
+  },
+
   "a shared link shows the same in a fresh profile": async (world) => {
     const page = await world.open(`?lab=${LAB}&seed=7`);
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));

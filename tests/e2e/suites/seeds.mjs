@@ -78,6 +78,22 @@ export const tests = {
     assert.equal(await slider(page, name).getAttribute("aria-valuetext"), chosen);
   },
 
+  "a sweep has another range and more seeds": async (world) => {
+    const page = await world.open(`?lab=${LAB}&rate=200/s`);
+    await button(page, "Sweep a control").click();
+    await card(page).getByLabel("Control").selectOption("rate");
+    const from = card(page).getByLabel("from");
+    await from.fill("5 parsecs");
+    await from.press("Enter");
+    await card(page).getByRole("alert").waitFor();
+    await from.fill("100/s");
+    await from.press("Enter");
+    await card(page).getByLabel("Seeds").selectOption("30");
+    await card(page).getByText("Means of 30 seeds").waitFor();
+    assert.equal(await values(page).first().getAttribute("data-value"), "100/s");
+    assert.match(await card(page).getByLabel("In a terminal", { exact: true }).inputValue(), /--seeds 30$/);
+  },
+
   "two controls make a map, and a cell sets both": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, "Sweep a control").click();

@@ -194,8 +194,15 @@ export const tests = {
     const rows = page.locator(".log tbody tr");
     await rows.first().waitFor();
     const all = await rows.count();
-    await page.getByLabel("Only what went wrong or changed").check();
+    const choose = (list, words) => page.locator(".sought label", { hasText: list }).locator("select").selectOption(words);
+    await choose("show", "what went wrong or changed");
     await page.waitForFunction((all) => document.querySelectorAll(".log tbody tr").length < all, all);
+    await choose("show", "messages");
+    await choose("at", "Database");
+    await page.waitForFunction(() => {
+      const places = [...document.querySelectorAll(".log tbody td:nth-child(2)")];
+      return places.length > 0 && places.every((place) => place.textContent.includes("Database"));
+    });
     await page.getByLabel("Find").fill("nothing says this");
     await page.getByText("No line has this.").waitFor();
   },

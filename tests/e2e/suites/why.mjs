@@ -21,7 +21,7 @@ async function asked(world, options = {}) {
 export const tests = {
   "the tile of p99 leads to the server that is to blame": async (world) => {
     const page = await asked(world);
-    assert.match(await answer(page).innerText(), /servers\/1/);
+    assert.match(await answer(page).innerText(), /Servers 1/);
     assert.equal(await tab(page, "Latencies").getAttribute("aria-selected"), "true");
     assert.equal(await answer(page).locator("svg").count(), 2, "two bars, and a waterfall");
     assert.deepEqual(await violations(page), []);
@@ -38,6 +38,26 @@ export const tests = {
       before,
     );
     assert.ok(Math.abs((await cursor(page)) - from) < 0.01, `${await cursor(page)}, not ${from}`);
+  },
+
+  "a bar, a moment of the chart and a line of the log lead to their requests": async (world) => {
+    const page = await asked(world);
+    const shown = (words) => page.getByRole("heading", { name: words }).waitFor();
+    const bar = page.locator("[data-column]").nth(1);
+    const words = await bar.getByRole("button").or(bar).first().getAttribute("aria-label");
+    await bar.focus();
+    await page.keyboard.press("Enter");
+    await shown(`Requests that took ${words.split(" took ")[1]}`);
+    await button(page, "the slowest instead").click();
+    await shown("The slowest requests");
+    await tab(page, "Charts").click();
+    await button(page, /why, at the cursor$/).click();
+    await shown(/^The slowest requests at [\d.]+ s$/);
+    await tab(page, "Log").click();
+    await button(page, /^Where the time of request \d+ went$/).click();
+    await shown(/^Request \d+$/);
+    await answer(page).locator(".p-waterfall").waitFor();
+    assert.deepEqual(await violations(page), []);
   },
 
   "another run has another answer": async (world) => {

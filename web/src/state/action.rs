@@ -9,6 +9,7 @@ use netsplit_core::panel::Sought;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::{Document, apply, change};
 use netsplit_core::session::Response;
+use netsplit_core::views::WantedRequests;
 use serde_json::Value;
 use yew::Reducible;
 
@@ -79,6 +80,8 @@ pub enum Action {
     Tab(Tab),
     /// Other lines of the log are sought.
     Sift(Sought),
+    /// Other requests are shown one by one.
+    Follow(WantedRequests),
     /// A stretch of the run is looked at.
     Look(Looking),
     /// The last choice is let go of.
@@ -140,6 +143,10 @@ impl Reducible for State {
             Action::Select(selection) => state.selection = selection,
             Action::Tab(tab) => state.open_tab(tab),
             Action::Sift(sought) => state.sought = sought,
+            Action::Follow(requests) => {
+                state.requests = requests;
+                state.tab = Tab::Latencies;
+            }
             Action::Look(looking) => state.look(looking),
             Action::Deselect => state.deselect(),
             Action::Show(dialog) => state.dialog = dialog,
@@ -308,6 +315,7 @@ impl State {
                 self.frame = Some(Shared::new(frame));
                 self.issues = Shared::default();
                 self.open_awaited();
+                self.find_chart();
                 self.follow_up();
             }
             // The run before is still the one that is shown, and that the worker can be asked about.

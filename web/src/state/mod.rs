@@ -21,14 +21,14 @@ use netsplit_core::link::Link;
 use netsplit_core::panel::{LogLine, Sought, StateTable};
 use netsplit_core::scenario::{ControlState, Document, Scenario, controls};
 use netsplit_core::summary::Summary;
-use netsplit_core::views::Why;
+use netsplit_core::views::{WantedRequests, Why};
 
 pub use action::Action;
 use history::History;
 pub use look::{Look, Looking, Proof, WANTED, Window};
 pub use netsplit_core::scenario::Tab;
 pub use samples::Samples;
-pub use study::{Pairs, Study, Sweep, Topic, sliders};
+pub use study::{Pairs, Range, SEEDS, Study, Sweep, Topic, sliders};
 pub use trials::{Stage, Trials};
 
 use crate::shared::Shared;
@@ -106,10 +106,14 @@ pub struct State {
     pub look: Look,
     /// Where the time of slow requests went, with the number of the run.
     pub why: Option<(u32, Shared<Why>)>,
+    /// The requests that are shown one by one with it.
+    pub requests: WantedRequests,
     /// Metrics that the try that was done last points at.
     pub pointed: Shared<Vec<String>>,
     /// A verdict that is opened as soon as its run is there.
     awaited: Option<String>,
+    /// The chart that a link leads to, by its id.
+    pub chart: Option<String>,
     /// A scenario and its seed that are run as soon as the run before them is pinned.
     following: Option<(Shared<Document>, u32)>,
     /// State tables of the selected node at the cursor, with the index of that node.
@@ -262,8 +266,10 @@ impl State {
             sought: Sought::default(),
             look: Look::default(),
             why: None,
+            requests: WantedRequests::default(),
             pointed: Shared::default(),
             awaited: None,
+            chart: None,
             following,
             state_tables: None,
             theme: Theme::Auto,

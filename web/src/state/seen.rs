@@ -14,6 +14,7 @@ impl State {
                 "name-a" => self.name(0, value),
                 "name-b" => self.name(1, value),
                 "proof" => self.awaited = Some(value.clone()),
+                "chart" => self.chart = Some(value.clone()),
                 _ => {}
             }
         }
@@ -37,7 +38,11 @@ impl State {
             }
             _ => None,
         };
-        let all = [tab, selection, proof, stretch].into_iter().flatten();
+        let chart = self.chart.clone().filter(|_| self.tab == Tab::Charts);
+        let chart = chart.map(|chart| ("chart", chart));
+        let all = [tab, selection, proof, stretch, chart]
+            .into_iter()
+            .flatten();
         all.map(|(name, value)| (name.to_owned(), value)).collect()
     }
 }

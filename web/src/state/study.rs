@@ -19,14 +19,35 @@ const PAIRS: u32 = 7;
 pub enum Topic {
     /// Effect of the changes since A, beyond chance.
     Check,
-    /// Effect of a control over its range; `None` for the first slider.
-    Sweep(Option<String>),
+    /// Effect of a control over a range.
+    Sweep(Range),
     /// Effect of two controls over their ranges, by their names.
     Map([String; 2]),
     /// Other seeds and faults that break an objective or a verdict; `None` for any that holds.
     Search(Option<String>),
     /// The moment that decided that an objective or a verdict is violated.
     Inevitable(String),
+}
+
+/// A range that a sweep was asked for.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Range {
+    /// The control; the first slider if none is named.
+    pub control: Option<String>,
+    /// The ends, as people write them; those of the slider if they are left out.
+    pub ends: [Option<String>; 2],
+    /// Seeds for each value; [`SEEDS`] if that is left out.
+    pub seeds: Option<u32>,
+}
+
+/// Seeds for each value of a sweep, if nothing else is asked for.
+pub const SEEDS: u32 = 6;
+
+impl Range {
+    /// Seeds for each value.
+    pub fn seeds(&self) -> u32 {
+        self.seeds.unwrap_or(SEEDS)
+    }
 }
 
 /// A question, with the scenarios that it was asked of.
@@ -139,11 +160,12 @@ pub fn sliders(document: &Document) -> Vec<ControlState> {
 
 impl Sweep {
     /// Values of a slider at equal distances; of the first one if none is named. `None` if there is none.
-    pub fn new(document: &Document, name: Option<&str>) -> Option<Self> {
-        Self::of(document, name, VALUES)
+    pub fn new(document: &Document, range: &Range) -> Option<Self> {
+        Self::of(document, range, VALUES)
     }
 
-    fn of(document: &Document, name: Option<&str>, most: u32) -> Option<Self> {
+    fn of(document: &Document, range: &Range, most: u32) -> Option<Self> {
+        let name = range.control.as_deref();
         let mut all = sliders(document).into_iter();
         let control = all.find(|control| name.is_none_or(|name| control.name == name))?;
         let Editor::Slider {
@@ -151,12 +173,17 @@ impl Sweep {
             min,
             max,
             logarithmic,
+            step,
             ..
         } = control.editor
         else {
             return None;
         };
-        let scale = Scale::new(kind, min, max, logarithmic);
+        let end = |text: &Option<String>| kind.parse(text.as_deref()?).ok();
+        let [low, high] = &range.ends;
+        let min = end(low).map_or(min, |low| low.clamp(min, max));
+        let max = end(high).map_or(max, |high| high.clamp(min, max));
+        let scale = Scale::new(kind, (min, max), logarithmic, step);
         let last = scale.last();
         let steps = last.clamp(1, most - 1);
         let positions: Vec<_> = (0..=steps).map(|step| step * last / steps).collect();
@@ -171,6 +198,22 @@ impl Sweep {
             positions,
             scale,
         })
+    }
+
+    /// Checks an end of the range.
+    ///
+    /// # Errors
+    /// If the control does not allow it: what was found, what is allowed.
+    pub fn check(&self, text: &str) -> Result<(), String> {
+        let Editor::Slider { kind, min, max, .. } = self.control.editor else {
+            return Ok(());
+        };
+        let value = kind.parse(text)?;
+        if (min..=max).contains(&value) {
+            return Ok(());
+        }
+        let [min, max] = [min, max].map(|end| kind.print(end));
+        Err(format!("found {text}, allowed is {min} to {max}"))
     }
 
     /// The scenario with each of the values.
@@ -217,8 +260,12 @@ pub struct Pairs {
 impl Pairs {
     /// Pairs of the values of two sliders; `None` unless both are there.
     pub fn new(document: &Document, names: &[String; 2]) -> Option<Self> {
-        let up = Sweep::of(document, Some(&names[1]), PAIRS)?;
-        let across = Sweep::of(up.first.as_ref()?, Some(&names[0]), PAIRS)?;
+        let [across, up] = names.clone().map(|name| Range {
+            control: Some(name),
+            ..Range::default()
+        });
+        let up = Sweep::of(document, &up, PAIRS)?;
+        let across = Sweep::of(up.first.as_ref()?, &across, PAIRS)?;
         Some(Self { across, up })
     }
 

@@ -10,7 +10,7 @@ use netsplit_core::views::Operations;
 use serde_json::json;
 use yew::Reducible;
 
-use super::{Action, Looking, Proof, Selection, State, Sweep, Tab, Topic, Window};
+use super::{Action, Looking, Proof, Range, Selection, State, Sweep, Tab, Topic, Window};
 
 fn opened() -> Rc<State> {
     Rc::new(State::open(Link::open("lab=start", "")))
@@ -449,7 +449,11 @@ fn a_check_is_of_both_designs_until_one_of_them_changes() {
 #[test]
 fn a_sweep_stays_true_while_only_its_control_moves() {
     let state = opened();
-    let sweep = Sweep::new(state.document(), Some("rate")).unwrap();
+    let of = |name: &str| Range {
+        control: Some(name.to_owned()),
+        ..Range::default()
+    };
+    let sweep = Sweep::new(state.document(), &of("rate")).unwrap();
     let ends = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
     let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
         panic!("a rate has a slider");
@@ -464,7 +468,18 @@ fn a_sweep_stays_true_while_only_its_control_moves() {
     assert!(other.is_some() && state.document().get("nodes.app").is_some());
     let state = state.reduce(set(path, "7", false));
     assert!(!sweep.is_of(state.document()));
-    assert_eq!(Sweep::new(state.document(), Some("nope")), None);
+    assert_eq!(Sweep::new(state.document(), &of("nope")), None);
+    let part = Range {
+        ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
+        ..of("rate")
+    };
+    let part = Sweep::new(state.document(), &part).unwrap();
+    assert_eq!(
+        (&*part.values[0], &*part.values[part.values.len() - 1]),
+        ("100/s", "200/s")
+    );
+    assert!(part.check("150/s").is_ok());
+    assert!(part.check("1ms").is_err() && part.check("9000000/s").is_err());
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Things to try: a click on one sets what it sets, goes where it goes, and opens what it shows.
 
-use netsplit_core::params::Issues;
+use netsplit_core::params::{Issues, shorten};
 use netsplit_core::scenario::{Document, Shown, Try, changed};
 
 use super::history::Edit;
@@ -70,6 +70,19 @@ impl State {
     pub(super) fn point_at_nothing(&mut self) {
         self.pointed = Shared::default();
         self.awaited = None;
+    }
+
+    /// Says so if the chart that a link leads to is not there.
+    pub(super) fn find_chart(&mut self) {
+        let Some((id, summary)) = self.chart.as_ref().zip(self.summary.as_ref()) else {
+            return;
+        };
+        let mut known = summary.charts.iter().map(|chart| &chart.id);
+        if !known.any(|known| known == id) {
+            let says = format!("This run has no chart called {}.", shorten(id));
+            self.problems.change().push(says);
+            self.chart = None;
+        }
     }
 
     /// Opens the verdict that a try shows, once the run that it is about is shown.

@@ -22,6 +22,7 @@ use super::help::Help;
 use super::icon::Icon;
 use super::inspector::Inspector;
 use super::panel::Panel;
+use super::parameters::Parameters;
 use super::share::Share;
 use super::sheets;
 use super::size::use_size;
@@ -36,7 +37,7 @@ use crate::address;
 use crate::embed::{Embed, Pictures};
 use crate::labs::Opening;
 use crate::shared::Shared;
-use crate::state::{Action, Dialog, State, Topic};
+use crate::state::{Action, Dialog, Range, State, Topic};
 
 /// Properties of the page.
 #[derive(Properties, PartialEq)]
@@ -148,7 +149,7 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
             }
             if has_panel {
                 <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                    look={state.look.clone()} stretch={state.stretch()} {why} {dispatch} />
+                    chart={state.chart.clone()} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests} {dispatch} />
             }
         </main>
     }
@@ -185,7 +186,12 @@ fn editor(state: &Handle) -> Html {
 /// Content of the middle before the first picture, or where none will come.
 fn before_a_run(state: &State) -> Html {
     if state.issues.is_empty() {
-        return html! { <p class="nothing" role="status">{ "The simulation starts." }</p> };
+        let says = if state.broken {
+            "There is no picture, because the simulation does not run here."
+        } else {
+            "The simulation starts."
+        };
+        return html! { <p class="nothing" role="status">{ says }</p> };
     }
     refused(state, "This scenario cannot be run.")
 }
@@ -237,7 +243,7 @@ fn side(state: &Handle, embed: &Embed) -> Html {
     if embed.on && embed.controls.as_ref().is_some_and(Vec::is_empty) {
         return Html::default();
     }
-    let wanted = |control: &&ControlState| {
+    let wanted = |control: &ControlState| {
         embed
             .controls
             .as_ref()
@@ -258,9 +264,11 @@ fn side(state: &Handle, embed: &Embed) -> Html {
                         <span class="count">{ format!("{changed} changed") }</span>
                     }
                 </div>
-                { for state.controls.iter().filter(wanted).map(|control| html! {
-                    <Control key={control.name.clone()} control={control.clone()} refusal={state.refusals.get(&control.name).cloned()}
-                        dispatch={state.dispatcher()} />
+                { for state.controls.iter().enumerate().filter(|(_, control)| wanted(control)).map(|(place, control)| html! {
+                    <div key={control.name.clone()}>
+                        <Control control={control.clone()} refusal={state.refusals.get(&control.name).cloned()} dispatch={state.dispatcher()} />
+                        if state.editing.is_some() { { definition(state, place) } }
+                    </div>
                 }) }
             </section>
             if !embed.on {
@@ -269,6 +277,17 @@ fn side(state: &Handle, embed: &Embed) -> Html {
                 { faults(state) }
             }
         </aside>
+    }
+}
+
+/// The range, the step and the words of a control, which can be changed with the design.
+fn definition(state: &Handle, place: usize) -> Html {
+    html! {
+        <details class="part">
+            <summary>{ "Range and words" }</summary>
+            <Parameters paths={vec![format!("controls.{place}")]} document={state.document().clone()} original={state.original.clone()}
+                refusals={state.refusals.clone()} dispatch={state.dispatcher()} />
+        </details>
     }
 }
 
@@ -291,7 +310,7 @@ fn compare(state: &Handle) -> Html {
                 }
                 <button type="button" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Advice)))}>{ "Advice" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Check)))}>{ "Check 30 seeds" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Sweep(None))))}>{ "Sweep a control" }</button>
+                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Sweep(Range::default()))))}>{ "Sweep a control" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Search(None))))}>{ "Find a failure" }</button>
                 if let Some(want) = state.violated() {
                     <button type="button" data-study="" onclick={move |_| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want.clone()))))}>

@@ -1,17 +1,22 @@
 //! Lines over time, and the distribution of latencies.
 
-use netsplit_core::summary::{Chart, Metric, Summary};
+use netsplit_core::summary::{Chart, Histogram, Metric, Summary};
+use netsplit_core::views::WantedRequests;
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_picture::time_axis::TimeAxis;
+use wasm_bindgen::JsCast;
+use web_sys::Element;
 use yew::prelude::*;
 
+use super::share::Copy;
 use super::size::use_size;
 use super::state_timelines::StateTimelines;
 use super::turn::use_turn;
+use super::walk::walk;
 use super::{Dispatch, by_hand, pointer};
 use crate::shared::Shared;
 use crate::state::{Action, Baseline};
-use crate::{browser, scene};
+use crate::{address, browser, scene};
 
 /// Properties of the charts.
 #[derive(Properties, PartialEq)]
@@ -22,6 +27,8 @@ pub struct ChartsProps {
     pub baseline: Option<Shared<Baseline>>,
     /// The cursor, in seconds.
     pub cursor: f64,
+    /// The chart that a link leads to, by its id.
+    pub wanted: Option<String>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -45,7 +52,7 @@ pub fn Charts(props: &ChartsProps) -> Html {
     let chart = |(index, chart): (usize, &Chart)| {
         html! {
             <OverTime key={chart.id.clone()} {index} summary={props.summary.clone()} baseline={props.baseline.clone()}
-                cursor={props.cursor} dispatch={props.dispatch.clone()} />
+                cursor={props.cursor} wanted={props.wanted.as_ref() == Some(&chart.id)} dispatch={props.dispatch.clone()} />
         }
     };
     html! {
@@ -95,6 +102,7 @@ struct OverTimeProps {
     summary: Shared<Summary>,
     baseline: Option<Shared<Baseline>>,
     cursor: f64,
+    wanted: bool,
     dispatch: Dispatch,
 }
 
@@ -111,6 +119,11 @@ fn OverTime(props: &OverTimeProps) -> Html {
     let place = use_node_ref();
     let manner = use_state(Manner::default);
     let turn = use_turn(&place, props.clone());
+    use_effect_with((place.clone(), props.wanted), |(place, wanted)| {
+        if let Some(chart) = place.cast::<Element>().filter(|_| *wanted) {
+            browser::bring_into_sight(&chart);
+        }
+    });
     let Some(chart) = props.summary.charts.get(props.index) else {
         return Html::default();
     };
@@ -130,6 +143,16 @@ fn OverTime(props: &OverTimeProps) -> Html {
             }
         })
     };
+    let why = {
+        let (dispatch, at) = (props.dispatch.clone(), props.cursor);
+        Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::Follow(WantedRequests::At(at)));
+        })
+    };
+    let link = {
+        let id = chart.id.clone();
+        Callback::from(move |()| address::here_with("chart", &id))
+    };
     let drawn = turn.is_some();
     let what = turn.unwrap_or_else(|| props.clone());
     html! {
@@ -137,11 +160,15 @@ fn OverTime(props: &OverTimeProps) -> Html {
             <figcaption>
                 <h3>{ &chart.title }</h3>
                 <span class="gap" />
+                if chart.id == "latency" {
+                    <button type="button" class="tiny" aria-label={format!("{}: why, at the cursor", chart.title)} onclick={why}>{ "why?" }</button>
+                }
                 <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
                     onclick={flip(|manner| manner.log = !manner.log)}>{ "log" }</button>
                 <button type="button" class="tiny" aria-pressed={manner.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
                     onclick={flip(|manner| manner.table = !manner.table)}>{ "table" }</button>
                 <button type="button" class="tiny" aria-label={format!("{}: download CSV", chart.title)} onclick={csv}>{ "csv" }</button>
+                <Copy says="link" name={format!("{}: copy link", chart.title)} text={link} class="tiny" />
             </figcaption>
             <Lines {what} manner={(*manner).clone()} {drawn} />
         </figure>
@@ -268,6 +295,8 @@ pub struct LatenciesProps {
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
 }
 
 /// The histogram of latencies, and their cumulative distribution.
@@ -286,10 +315,29 @@ pub fn Latencies(props: &LatenciesProps) -> Html {
     let other = props.baseline.as_ref();
     let other = other.map(|baseline| &baseline.summary.latencies);
     let half = ((width - 24.0) / 2.0).max(width.min(300.0));
+    let follow = {
+        let (summary, dispatch) = (summary.clone(), props.dispatch.clone());
+        move |event: &Event| {
+            if let Some(requests) = column(event, &summary.latencies) {
+                dispatch.dispatch(Action::Follow(requests));
+            }
+        }
+    };
+    let onclick = {
+        let follow = follow.clone();
+        Callback::from(move |event: MouseEvent| follow(&event))
+    };
+    let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" | " " => {
+            event.prevent_default();
+            follow(&event);
+        }
+        _ => walk(&event, "[data-column]"),
+    });
     html! {
         <div class="latencies" ref={place}>
             if width > 0.0 && summary.latencies.counts.iter().any(|count| *count > 0) {
-                <figure class="chart">
+                <figure class="chart" {onclick} {onkeydown}>
                     <figcaption><h3>{ "Requests by latency" }</h3></figcaption>
                     { scene::draw(&chart::histogram(&summary.latencies, other, half, HEIGHT, &marks), Vec::new()) }
                 </figure>
@@ -302,4 +350,14 @@ pub fn Latencies(props: &LatenciesProps) -> Html {
             }
         </div>
     }
+}
+
+/// The requests of the column that an event happened on.
+fn column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
+    let target = event.target()?.dyn_into::<Element>().ok()?;
+    let column = target.closest("[data-column]").ok()??;
+    let index: usize = column.get_attribute("data-column")?.parse().ok()?;
+    let from = *latencies.bounds.get(index)?;
+    let to = *latencies.bounds.get(index + 1)?;
+    Some(WantedRequests::Took { from, to })
 }

@@ -75,8 +75,9 @@ pub fn Control(props: &ControlProps) -> Html {
             max,
             magnitude,
             logarithmic,
+            step,
         } => {
-            let scale = Scale::new(*kind, *min, *max, *logarithmic);
+            let scale = Scale::new(*kind, (*min, *max), *logarithmic, *step);
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
         Editor::Choice { options } => choice(props, options),

@@ -87,7 +87,10 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     html! {
         <section class="inspector" aria-labelledby="selected" ref={place}>
             <div class="row">
-                <h2 id="selected">{ label.unwrap_or_else(|| name.to_owned()) }</h2>
+                <h2 id="selected">{ label.as_deref().unwrap_or(name) }</h2>
+                if label.as_deref().is_some_and(|label| label != name) {
+                    <code title="Its name in files and links">{ name }</code>
+                }
                 <span class="gap" />
                 { icon_button(Icon::Close, "Select nothing", false, close) }
             </div>
@@ -150,7 +153,7 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
             "{}, {} busy, {} queued",
             process.status, process.busy, process.queued
         );
-        rows.push((shape.name.clone(), status));
+        rows.push((shape.label.clone(), status));
     }
     if let Some(summary) = summary
         .nodes
@@ -189,21 +192,20 @@ fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     ];
     let reported = process.rows.iter();
     rows.extend(reported.map(|row| (row.label.clone(), row.value.clone())));
-    (None, rows)
+    (Some(shape.label.clone()), rows)
 }
 
 fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let InspectorProps { summary, frame, .. } = props;
     let name = props.selection.name();
-    let label = name
-        .split_once("->")
-        .map(|(from, to)| format!("{from} \u{2192} {to}"));
     let mut rows = Vec::new();
+    let mut label = None;
     let shapes = summary.topology.routes.iter().zip(&frame.routes);
     let counts = summary.routes.iter().find(|summary| summary.route == name);
     let messages = counts.and_then(|counts| counts.messages);
     let sent = messages.map_or("attempts", |_| "messages");
-    if let Some((_, route)) = shapes.into_iter().find(|(shape, _)| shape.name == name) {
+    if let Some((shape, route)) = shapes.into_iter().find(|(shape, _)| shape.name == name) {
+        label = Some(shape.label.replace("->", " \u{2192} "));
         rows.push(row(sent, Unit::PerSecond.print(route.rate)));
         rows.push(row("failed", Unit::Share.print(route.failed)));
         rows.push(row("links cut", Unit::Share.print(route.cut)));

@@ -1,13 +1,15 @@
 //! The log: events around the cursor, as sentences.
 
 use netsplit_core::formats::account;
-use netsplit_core::panel::{LogLine, Sought};
+use netsplit_core::panel::{EventKind, LogLine, Sought};
 use netsplit_core::summary::Summary;
+use netsplit_core::topology::NodeShape;
+use netsplit_core::views::WantedRequests;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::{Dispatch, moment, typed};
+use super::{Dispatch, chosen, moment, typed};
 use crate::shared::Shared;
 use crate::state::Action;
 
@@ -79,24 +81,42 @@ fn in_short(props: &LogProps) -> Html {
     }
 }
 
-/// The lines that are sought: by words, and without what goes well.
+/// The lines that are sought: by words, by node, and by the kind of event.
 fn search(props: &LogProps) -> Html {
-    let sift = |change: fn(&mut Sought, String)| {
+    let sift = |change: fn(&mut Sought, &str)| {
         let (dispatch, sought) = (props.dispatch.clone(), props.sought.clone());
-        move |text| {
+        move |text: String| {
             let mut sought = sought.clone();
-            change(&mut sought, text);
+            change(&mut sought, &text);
             dispatch.dispatch(Action::Sift(sought));
         }
     };
-    let find = sift(|sought, text| sought.text = text);
-    let flip = sift(|sought, _| sought.events = !sought.events);
+    let find = sift(|sought, text| text.clone_into(&mut sought.text));
+    let at = sift(|sought, index| sought.node = index.parse().ok());
+    let of = sift(|sought, index| {
+        let kind = index
+            .parse()
+            .ok()
+            .and_then(|index: usize| EventKind::ALL.get(index));
+        sought.kind = kind.map_or(EventKind::All, |(kind, _)| *kind);
+    });
+    let nodes = props.summary.topology.nodes.iter().zip(0..);
+    let node = |(node, index): (&NodeShape, u32)| {
+        let selected = props.sought.node == Some(index);
+        html! { <option key={index} value={index.to_string()} {selected}>{ &node.label }</option> }
+    };
+    let kind = |(index, (kind, says)): (usize, &(EventKind, &'static str))| {
+        let selected = props.sought.kind == *kind;
+        html! { <option key={index} value={index.to_string()} {selected}>{ says }</option> }
+    };
     html! {
         <div class="row sought">
             <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| find(typed(&event))} /></label>
-            <label class="check">
-                <input type="checkbox" checked={props.sought.events} onchange={move |_| flip(String::new())} />{ " Only what went wrong or changed" }
-            </label>
+            <label>{ "at " }<select onchange={move |event: Event| at(chosen(&event))}>
+                <option value="" selected={props.sought.node.is_none()}>{ "every node" }</option>
+                { for nodes.map(node) }
+            </select></label>
+            <label>{ "show " }<select onchange={move |event: Event| of(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
         </div>
     }
 }
@@ -114,11 +134,21 @@ fn show_here(place: &NodeRef) {
 fn draw(line: &LogLine, here: bool, index: usize, props: &LogProps) -> Html {
     let (at, dispatch) = (line.at, props.dispatch.clone());
     let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
+    let follow = |request: u32| {
+        let dispatch = props.dispatch.clone();
+        move |_: MouseEvent| dispatch.dispatch(Action::Follow(WantedRequests::One(request)))
+    };
     html! {
         <tr key={index} class={classes!(line.bad.then_some("bad"), here.then_some("here"))} aria-current={here.then_some("time")}>
             <td><button type="button" class="link" onclick={seek}>{ moment(line.at) }</button></td>
             <td>{ &line.place }</td>
-            <td>{ &line.says }</td>
+            <td>
+                { &line.says }
+                if let Some(request) = line.request {
+                    { " " }<button type="button" class="tiny" aria-label={format!("Where the time of request {request} went")}
+                        onclick={follow(request)}>{ "its time" }</button>
+                }
+            </td>
         </tr>
     }
 }

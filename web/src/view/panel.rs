@@ -2,7 +2,7 @@
 
 use netsplit_core::panel::{LogLine, Sought};
 use netsplit_core::summary::Summary;
-use netsplit_core::views;
+use netsplit_core::views::{self, WantedRequests};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -32,12 +32,16 @@ pub struct PanelProps {
     pub log: Shared<Vec<LogLine>>,
     /// Lines of it that are sought.
     pub sought: Sought,
+    /// The chart that a link leads to, by its id.
+    pub chart: Option<String>,
     /// View of a stretch of the run.
     pub look: Look,
     /// The stretch that is shown, in seconds.
     pub stretch: Option<(f64, f64)>,
     /// Where the time of slow requests went, once that is known.
     pub why: Option<Shared<views::Why>>,
+    /// The requests that are shown one by one with it.
+    pub requests: WantedRequests,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -77,11 +81,11 @@ fn body(props: &PanelProps) -> Html {
     match props.tab {
         Tab::Charts => {
             let cursor = coarse(cursor, summary.duration);
-            html! { <Charts {summary} baseline={props.baseline.clone()} {cursor} {dispatch} /> }
+            html! { <Charts {summary} baseline={props.baseline.clone()} {cursor} wanted={props.chart.clone()} {dispatch} /> }
         }
         Tab::Latencies => {
             let why = props.why.clone();
-            html! { <><Why {why} {dispatch} /><Latencies {summary} baseline={props.baseline.clone()} /></> }
+            html! { <><Why {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies {summary} baseline={props.baseline.clone()} {dispatch} /></> }
         }
         Tab::Operations => {
             html! { <Operations {summary} {look} {stretch} {cursor} {dispatch} /> }

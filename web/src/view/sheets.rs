@@ -31,10 +31,18 @@ pub type Open = UseStateHandle<Option<Sheet>>;
 #[hook]
 pub(super) fn use_sheet(state: &Handle) -> Open {
     let sheet = use_state_eq(|| None);
+    let (open, selected) = (sheet.setter(), state.selection.clone());
+    use_effect_with(selected, move |selected| {
+        // The part has a sheet of its own, which would stand behind this one.
+        if selected.is_some() {
+            open.set(None);
+        }
+    });
     let open = sheet.setter();
     let proof = state.look.proof.as_ref().map(|proof| proof.badge.clone());
-    use_effect_with((state.tab, proof), move |(tab, proof)| {
-        if *tab != Tab::Charts || proof.is_some() {
+    let asked = (state.tab, proof.or(state.chart.clone()));
+    use_effect_with(asked, move |(tab, asked)| {
+        if *tab != Tab::Charts || asked.is_some() {
             open.set(Some(Sheet::Charts));
         }
     });

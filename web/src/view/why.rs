@@ -1,21 +1,24 @@
 //! Why slow requests are slow: their time beside that of usual ones, and each of the slowest as a waterfall.
 
 use netsplit_core::unit::Unit;
-use netsplit_core::views::{self, Waterfall};
+use netsplit_core::views::{self, WantedRequests, Waterfall};
 use netsplit_picture::why;
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::size::use_size;
 use super::{Dispatch, moment};
-use crate::scene;
 use crate::shared::Shared;
 use crate::state::Action;
+use crate::{browser, scene};
 
 /// Properties of the view.
 #[derive(Properties, PartialEq)]
 pub struct WhyProps {
     /// The answer, once it is there.
     pub why: Option<Shared<views::Why>>,
+    /// The requests that are shown one by one.
+    pub wanted: WantedRequests,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -25,6 +28,20 @@ pub struct WhyProps {
 pub fn Why(props: &WhyProps) -> Html {
     let (place, (width, _)) = use_size();
     let chosen = use_state(|| 0);
+    {
+        let chosen = chosen.clone();
+        let place = place.clone();
+        use_effect_with(props.wanted, move |wanted| {
+            chosen.set(0);
+            // What was asked for below, or in another tab, is up here.
+            if let Some(view) = place
+                .cast::<Element>()
+                .filter(|_| *wanted != WantedRequests::Slowest)
+            {
+                browser::bring_into_sight(&view);
+            }
+        });
+    }
     let known = props.why.as_ref().filter(|why| why.slow.requests > 0);
     html! {
         <div class="view why" ref={place}>
@@ -32,13 +49,15 @@ pub fn Why(props: &WhyProps) -> Html {
             if let Some(why) = known.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
                 { scene::draw(&why::bars(why, width), Vec::new()) }
-                { requests(why, &chosen, &props.dispatch) }
-                if let Some(request) = why.slowest.get(*chosen).or(why.slowest.first()) {
+                { requests(why, &chosen, props.wanted, &props.dispatch) }
+                if let Some(request) = why.shown.get(*chosen).or(why.shown.first()) {
                     <p class="hint">{ &request.says }</p>
                     { scene::draw(&why::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
                         <p class="hint">{ format!("{} more rows are left out.", request.more) }</p>
                     }
+                } else {
+                    <p class="nothing">{ "There was none." }</p>
                 }
             } else {
                 <p class="nothing">{ if props.why.is_some() { "There was nothing to measure." } else { "The run is made again, to follow its requests." } }</p>
@@ -47,8 +66,13 @@ pub fn Why(props: &WhyProps) -> Html {
     }
 }
 
-/// The slowest requests. The one that is chosen is shown, and the cursor goes to its beginning.
-fn requests(why: &views::Why, chosen: &UseStateHandle<usize>, dispatch: &Dispatch) -> Html {
+/// The requests that can be shown, with the way back to the slowest. The one that is chosen is shown, and the cursor goes to its beginning.
+fn requests(
+    why: &views::Why,
+    chosen: &UseStateHandle<usize>,
+    wanted: WantedRequests,
+    dispatch: &Dispatch,
+) -> Html {
     let button = |(place, request): (usize, &Waterfall)| {
         let (chosen, dispatch, from) = (chosen.clone(), dispatch.clone(), request.from);
         let on = *chosen == place;
@@ -63,9 +87,19 @@ fn requests(why: &views::Why, chosen: &UseStateHandle<usize>, dispatch: &Dispatc
             </button>
         }
     };
+    let back = dispatch.clone();
+    let back = move |_: MouseEvent| back.dispatch(Action::Follow(WantedRequests::Slowest));
     html! {
-        <div class="buttons" role="group" aria-label="The slowest requests">
-            { for why.slowest.iter().enumerate().map(button) }
+        <>
+        <div class="row">
+            <h4 id="shown">{ &why.shows }</h4>
+            if wanted != WantedRequests::Slowest {
+                <button type="button" class="tiny" onclick={back}>{ "the slowest instead" }</button>
+            }
         </div>
+        <div class="buttons" role="group" aria-labelledby="shown">
+            { for why.shown.iter().enumerate().map(button) }
+        </div>
+        </>
     }
 }

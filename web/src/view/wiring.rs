@@ -163,9 +163,11 @@ fn use_inside(state: &Handle, engine: &Engine) {
 fn use_why(state: &Handle, engine: &Engine) {
     let engine = engine.clone();
     let seen = state.tab == Tab::Latencies && state.shown > 0 && !state.is_dragging();
-    use_effect_with((seen, state.shown), move |(seen, run)| {
+    let asked = (seen, state.shown, state.requests);
+    use_effect_with(asked, move |(seen, run, wanted)| {
         if *seen {
-            engine.ask(Request::Why { run: *run });
+            let (run, wanted) = (*run, *wanted);
+            engine.ask(Request::Why { run, wanted });
         }
     });
 }

@@ -237,7 +237,7 @@ fn row(facts: &Facts<'_>, lists: &Lists, process: u32) -> StateTimelineRow {
     });
     StateTimelineRow {
         label: facts.plan.shape.topology.processes[process as usize]
-            .name
+            .label
             .clone(),
         spans: spans.collect(),
     }
@@ -262,6 +262,6 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Misdirected { callee } = seen.what else {
         return None;
     };
-    let name = &facts.plan.shape.topology.processes[callee as usize].name;
+    let name = &facts.plan.shape.topology.processes[callee as usize].label;
     Some((format!("calls {name}, which is down and on its list"), true))
 }

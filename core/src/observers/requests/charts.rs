@@ -192,7 +192,7 @@ fn routes(facts: &Facts<'_>, between_machines: bool) -> Vec<Line> {
             .iter()
             .map(|count| u64::from(*count))
             .collect();
-        Line::new(&*route.name, course.rates(&counts))
+        Line::new(&*route.label, course.rates(&counts))
     };
     wanted.map(line).collect()
 }

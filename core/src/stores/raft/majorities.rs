@@ -140,7 +140,7 @@ pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
     };
     let told = split.sides.map(|(members, side)| {
         let topology = &facts.plan.shape.topology;
-        let names = names(side).map(|process| &*topology.processes[process as usize].name);
+        let names = names(side).map(|process| &*topology.processes[process as usize].label);
         let names = names.collect::<Vec<_>>().join(", ");
         format!("{names} by members {}", members.says())
     });
@@ -184,7 +184,7 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let mut rows: Vec<_> = group
         .member_processes()
         .map(|process| StateTimelineRow {
-            label: processes[process as usize].name.clone(),
+            label: processes[process as usize].label.clone(),
             spans: Vec::new(),
         })
         .collect();

@@ -10,9 +10,6 @@ use crate::sort;
 use crate::unit::Unit;
 use crate::views::Viewer;
 
-/// Slow requests that are shown one by one.
-const SHOWN: usize = 8;
-
 /// Parts that are told apart; the others are one.
 const PARTS: usize = 8;
 
@@ -54,7 +51,6 @@ impl Viewer {
         let by_place = parts(&followed, groups);
         let by_node = of_nodes(&by_place, &self.plan.shape);
         let [slow, usual] = [&groups.slow, &groups.usual].map(|group| summed_up(&followed, group));
-        let slowest = groups.slow.iter().take(SHOWN);
         let says = if slow.mean - usual.mean > usual.mean * HARDLY {
             self.difference(&by_place, &by_node, slow.mean - usual.mean)
         } else {
@@ -65,7 +61,10 @@ impl Viewer {
             usual,
             parts: self.told(&by_node),
             says,
-            slowest: slowest
+            shows: groups.wanted.says(),
+            shown: groups
+                .shown
+                .iter()
                 .filter_map(|request| self.waterfall(&followed, *request))
                 .collect(),
         }
@@ -111,7 +110,7 @@ impl Viewer {
             at_node.filter(|((own, place), _)| *own == spent && place.of_node(shape) == node);
         let most = match largest(at_node) {
             Some(((_, Place::Process(process)), own)) if own.more() > means.more() * GUILTY => {
-                let process = &shape.topology.processes[*process as usize].name;
+                let process = &shape.topology.processes[*process as usize].label;
                 let is_named = what.ends_with(process.as_str());
                 (!is_named).then(|| format!(", most of it at {process}"))
             }

@@ -18,6 +18,7 @@ pub use groups::Groups;
 use crate::panel::Tone;
 use crate::plan::Shape;
 use crate::time::Instant;
+use crate::unit::Unit;
 
 /// Where the time of slow requests went, beside that of usual ones.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -30,8 +31,45 @@ pub struct Why {
     pub parts: Vec<Part>,
     /// The largest difference, in a sentence.
     pub says: String,
-    /// The slowest requests, the slowest first.
-    pub slowest: Vec<Waterfall>,
+    /// The requests that are shown one by one, in a few words: `The slowest requests`.
+    pub shows: String,
+    /// Those requests, the slowest first.
+    pub shown: Vec<Waterfall>,
+}
+
+/// Requests that are shown one by one.
+#[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WantedRequests {
+    /// The slowest of the measured window.
+    #[default]
+    Slowest,
+    /// Some of the measured window that took at least one time and less than another, in seconds.
+    Took {
+        /// The shortest time.
+        from: f64,
+        /// The time that all of them are below.
+        to: f64,
+    },
+    /// The slowest that were on their way at a moment, in seconds.
+    At(f64),
+    /// A single one, by its number.
+    One(u32),
+}
+
+impl WantedRequests {
+    /// The words for them.
+    fn says(self) -> String {
+        match self {
+            Self::Slowest => "The slowest requests".to_owned(),
+            Self::Took { from, to } => {
+                let [from, to] = [from, to].map(|time| Unit::Seconds.print(time));
+                format!("Requests that took {from} to {to}")
+            }
+            Self::At(at) => format!("The slowest requests at {at:.3} s"),
+            Self::One(number) => format!("Request {number}"),
+        }
+    }
 }
 
 /// Requests of similar latency.
@@ -196,12 +234,12 @@ impl Place {
         match self {
             Self::Process(process) => {
                 let node = shape.processes[process as usize].node;
-                topology.nodes[node as usize].name.clone()
+                topology.nodes[node as usize].label.clone()
             }
             Self::Call(route) => {
                 let route = &topology.routes[route as usize];
                 let [from, to] =
-                    [route.from, route.to].map(|node| &topology.nodes[node as usize].name);
+                    [route.from, route.to].map(|node| &topology.nodes[node as usize].label);
                 format!("{from} to {to}")
             }
         }

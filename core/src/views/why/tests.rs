@@ -159,7 +159,7 @@ fn retries_cost_what_was_tried_in_vain_and_the_waits_between() {
     };
     assert!(slow(Spent::InVain) > Some(0.02), "{:?}", why.parts);
     assert!(slow(Spent::Backoff) > Some(0.03), "{:?}", why.parts);
-    let slowest = &why.slowest[0];
+    let slowest = &why.shown[0];
     let has = |says: &str| slowest.rows.iter().any(|row| row.says == says);
     assert!(has("waits before the next attempt"), "{:?}", slowest.rows);
     assert!(
@@ -172,7 +172,7 @@ fn retries_cost_what_was_tried_in_vain_and_the_waits_between() {
 #[test]
 fn rows_lie_within_what_they_were_done_for() {
     let why = replicas(|_| {});
-    for request in &why.slowest {
+    for request in &why.shown {
         let mut around: Vec<&Row> = Vec::new();
         for row in &request.rows {
             around.truncate(row.depth as usize);
@@ -187,4 +187,36 @@ fn rows_lie_within_what_they_were_done_for() {
         }
         assert_eq!(request.rows[0].outcome, "success");
     }
+}
+
+#[test]
+fn requests_are_shown_that_were_asked_for() {
+    let run = experiment::run(&presets::first().document(), 1).unwrap();
+    let operations = &run.recording.operations;
+    let latency = |number: u32| {
+        let one = &operations[number as usize];
+        (one.completed - one.arrived).as_secs()
+    };
+    let shown = |wanted| Groups::of(&run.plan, &run.recording, wanted).shown;
+    let took = WantedRequests::Took {
+        from: 0.01,
+        to: 0.02,
+    };
+    let took = shown(took);
+    assert!(!took.is_empty() && took.len() <= 8);
+    assert!(took.iter().all(|one| (0.01..0.02).contains(&latency(*one))));
+    let none = WantedRequests::Took {
+        from: 0.02,
+        to: 0.01,
+    };
+    assert!(shown(none).is_empty());
+    let at = shown(WantedRequests::At(12.0));
+    assert!(!at.is_empty());
+    assert!(at.iter().all(|one| {
+        let one = &operations[*one as usize];
+        one.arrived.as_secs() <= 12.0 && one.completed.as_secs() >= 12.0
+    }));
+    assert!(at.is_sorted_by(|one, next| latency(*one) >= latency(*next)));
+    assert_eq!(shown(WantedRequests::One(7)), [7]);
+    assert!(shown(WantedRequests::One(u32::MAX)).is_empty());
 }

@@ -109,7 +109,7 @@ impl Listing<'_> {
     fn attempt(&mut self, attempt: &Attempt, depth: u32) {
         let to = attempt
             .to
-            .map(|to| self.topology.processes[to as usize].name.as_str());
+            .map(|to| self.topology.processes[to as usize].label.as_str());
         let to = to.unwrap_or("not sent");
         let says = match attempt.number {
             1 => to.to_owned(),

@@ -8,12 +8,13 @@ use yew::prelude::*;
 
 use super::{StudyCardProps, choosing, progress, use_in_sight, use_work};
 use crate::scene;
-use crate::state::{self, Action, Samples, Topic, sliders};
+use crate::state::{self, Action, Range, Samples, Topic, sliders};
 use crate::view::share::Snippet;
 use crate::view::size::use_size;
+use crate::view::typed;
 
-/// Seeds for each value.
-const SEEDS: u32 = 6;
+/// Numbers of seeds to choose from.
+const SEEDS: [u32; 4] = [state::SEEDS, 30, 100, 300];
 
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;
@@ -23,13 +24,11 @@ const HEIGHT: f64 = 230.0;
 pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let chosen = use_state(|| None::<String>);
-    let swept = use_memo(study.number, |_| {
-        let name = match &study.topic {
-            Topic::Sweep(name) => name.as_deref(),
-            _ => None,
-        };
-        state::Sweep::new(&study.document, name)
-    });
+    let range = match &study.topic {
+        Topic::Sweep(range) => range.clone(),
+        _ => Range::default(),
+    };
+    let swept = use_memo(study.number, |_| state::Sweep::new(&study.document, &range));
     let current = swept
         .as_ref()
         .as_ref()
@@ -37,7 +36,7 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     let runs = || {
         let designs = swept.as_ref().as_ref();
         let designs = designs.map(|swept| swept.designs(&study.document));
-        Samples::new(designs.unwrap_or_default(), SEEDS)
+        Samples::new(designs.unwrap_or_default(), range.seeds())
     };
     let work = use_work(study.number, runs, current);
     let samples = work.task.borrow();
@@ -52,9 +51,13 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
             <div class="tools">
                 { choice("Control", &swept.control.name, controls(props), &{
                     let dispatch = props.dispatch.clone();
-                    Callback::from(move |name| dispatch.dispatch(Action::Study(Some(Topic::Sweep(Some(name))))))
+                    Callback::from(move |name| {
+                        let range = Range { control: Some(name), ..Range::default() };
+                        dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))));
+                    })
                 }) }
                 { second(props, &swept.control.name) }
+                <Extent range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
                 if let Some((first, metric)) = first.zip(metric) {
                     { choice("Metric", &metric.id, metrics(first), &Callback::from(move |id| chosen.set(Some(id)))) }
                 }
@@ -63,10 +66,10 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
             { refusals(swept, &samples) }
             if let Some((first, metric)) = first.zip(metric) {
                 <Course swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    limits={Limit::on(&metric.id, first)} here={swept.place(&props.document)} dispatch={props.dispatch.clone()} />
+                    limits={Limit::on(&metric.id, first)} here={swept.place(&props.document)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (study.links.last(), metric) {
-                <Snippet name="In a terminal" text={command(link, swept, metric)} />
+                <Snippet name="In a terminal" text={command(link, swept, metric, range.seeds())} />
             }
         </div>
     }
@@ -96,6 +99,67 @@ pub(super) fn means(samples: &Samples, id: &str) -> Vec<Option<Estimate>> {
     (0..samples.designs()).map(mean).collect()
 }
 
+/// Properties of the fields for a range.
+#[derive(Properties, PartialEq)]
+struct ExtentProps {
+    range: Range,
+    swept: state::Sweep,
+    dispatch: super::Dispatch,
+}
+
+/// The ends of the range, and the number of seeds. What is refused stays as it was typed.
+#[component]
+fn Extent(props: &ExtentProps) -> Html {
+    let refused = use_state(|| None::<String>);
+    let ask = {
+        let dispatch = props.dispatch.clone();
+        move |range| dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))))
+    };
+    let end = |place: usize, label: &'static str| {
+        let values = &props.swept.values;
+        let own = if place == 0 {
+            values.first()
+        } else {
+            values.last()
+        };
+        let (ask, refused) = (ask.clone(), refused.clone());
+        let (range, swept) = (props.range.clone(), props.swept.clone());
+        let onchange = move |event: Event| {
+            let text = typed(&event);
+            let problem = swept.check(&text).err();
+            if problem.is_none() {
+                let mut range = range.clone();
+                range.control = Some(swept.control.name.clone());
+                range.ends[place] = Some(text);
+                ask(range);
+            }
+            refused.set(problem);
+        };
+        html! { <label>{ label }{ " " }<input type="text" size="7" value={own.cloned()} {onchange} /></label> }
+    };
+    let choose = {
+        let (ask, range) = (ask.clone(), props.range.clone());
+        Callback::from(move |text: String| {
+            let seeds = text.parse().ok();
+            ask(Range {
+                seeds,
+                ..range.clone()
+            });
+        })
+    };
+    let numbers = SEEDS.map(|count| (count.to_string(), count.to_string()));
+    html! {
+        <>
+            { end(0, "from") }
+            { end(1, "to") }
+            { choice("Seeds", &props.range.seeds().to_string(), numbers.into(), &choose) }
+            if let Some(problem) = &*refused {
+                <p class="refused" role="alert">{ problem }</p>
+            }
+        </>
+    }
+}
+
 /// A choice of a second control, which makes a map.
 fn second(props: &StudyCardProps, first: &str) -> Html {
     let mut others = controls(props);
@@ -122,10 +186,10 @@ fn refusals(swept: &state::Sweep, samples: &Samples) -> Html {
     }
 }
 
-fn command(link: &str, swept: &state::Sweep, metric: &Metric) -> String {
+fn command(link: &str, swept: &state::Sweep, metric: &Metric, seeds: u32) -> String {
     let (name, values) = (&swept.control.name, swept.values.join(","));
     format!(
-        "netsplit sweep '{link}' --over '{name}={values}' --metric '{}' --seeds {SEEDS}",
+        "netsplit sweep '{link}' --over '{name}={values}' --metric '{}' --seeds {seeds}",
         metric.id
     )
 }
@@ -159,6 +223,7 @@ struct CourseProps {
     limits: Vec<Limit>,
     /// Place of the present value among the values.
     here: Option<f64>,
+    seeds: u32,
     dispatch: super::Dispatch,
 }
 
@@ -193,7 +258,7 @@ fn Course(props: &CourseProps) -> Html {
             { for props.limits.iter().map(|limit| html! {
                 <p key={limit.want.clone()} class="tips">{ limit.says(values, &props.means) }</p>
             }) }
-            <p class="hint">{ format!("Means of {SEEDS} seeds with their intervals of 95 % confidence. Choose a value to set the control.") }</p>
+            <p class="hint">{ format!("Means of {} seeds with their intervals of 95 % confidence. Choose a value to set the control.", props.seeds) }</p>
         </>
     }
 }

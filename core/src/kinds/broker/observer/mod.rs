@@ -291,7 +291,7 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let what = format!("{} {}", shape.topic_name(event.topic()), event.number());
     let name = |route: u16| {
         let node = shape.routes[route as usize].to;
-        &shape.topology.nodes[node as usize].name
+        &shape.topology.nodes[node as usize].label
     };
     let says = match change {
         EventChange::Dead { to } => format!("puts {what} aside: {} has failed too often", name(to)),

@@ -72,7 +72,7 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
     let Observed::Breaker { route, to, .. } = observation.what else {
         return None;
     };
-    let name = &facts.plan.shape.topology.routes[route as usize].name;
+    let name = &facts.plan.shape.topology.routes[route as usize].label;
     let says = format!("breaker of {name} is {}", to.word());
     Some((says, to == BreakerState::Open))
 }

@@ -69,7 +69,7 @@ fn changes(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
         })
         .map(|(route, process)| {
             let callee = &topology.nodes[plan.shape.routes[route].to as usize].label;
-            let caller = &topology.processes[process as usize].name;
+            let caller = &topology.processes[process as usize].label;
             let changes = observed.remove(&(route as u16, process));
             (format!("{caller} to {callee}"), changes.unwrap_or_default())
         })

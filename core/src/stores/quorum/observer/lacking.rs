@@ -152,7 +152,7 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let lines = copies.0.iter().flat_map(|store| {
         let own = processes[store.first as usize..].iter();
         own.zip(&store.over_time)
-            .map(|(process, values)| Line::new(&process.name, values.clone()))
+            .map(|(process, values)| Line::new(&process.label, values.clone()))
     });
     lines.collect()
 }
@@ -163,7 +163,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let copies = facts.get::<AllCopies>();
     let first = copies.0.iter().find_map(|store| store.missing(to).next());
     let found = first.map(|(replica, key, (.., value), at)| {
-        let name = &facts.plan.shape.topology.processes[replica as usize].name;
+        let name = &facts.plan.shape.topology.processes[replica as usize].label;
         Evidence {
             at: facts.recording.end.as_secs(),
             requests: value.checked_sub(written_by(0)).into_iter().collect(),

@@ -177,8 +177,8 @@ fn evidence(plan: &Plan, step: &Step, wrong: Wrong) -> Evidence {
         says: format!(
             "At {:.3} s the breaker of {} for {} {}{about}.",
             step.at.as_secs(),
-            topology.processes[step.process as usize].name,
-            topology.routes[step.route as usize].name,
+            topology.processes[step.process as usize].label,
+            topology.routes[step.route as usize].label,
             wrong.says(),
         ),
     }
