@@ -160,7 +160,7 @@ pub fn judge(
 ) -> Result<Judged, Issue> {
     if let Some(Judge::Workload(workload)) = question.judge {
         let steps = history::workload::read(bytes)?;
-        return judge_workload(workload, steps, question.consistency, begins);
+        return judge_workload(workload, steps, question, begins);
     }
     let issue = match history::read_with(bytes, &question.reading) {
         Ok(read) => return judge_keys(read.history, read.keys, question, begins),
@@ -170,7 +170,7 @@ pub fn judge(
     let steps = history::workload::read(bytes).ok();
     let steps = steps.filter(|_| question.judge.is_none());
     match steps.and_then(|steps| Some((Workload::of(&steps)?, steps))) {
-        Some((workload, steps)) => judge_workload(workload, steps, question.consistency, begins),
+        Some((workload, steps)) => judge_workload(workload, steps, question, begins),
         None => Err(issue),
     }
 }
@@ -178,12 +178,12 @@ pub fn judge(
 fn judge_workload(
     workload: Workload,
     steps: Vec<Step>,
-    consistency: Option<Consistency>,
+    question: &Question,
     begins: impl FnOnce(usize),
 ) -> Result<Judged, Issue> {
-    let level = level(workload, consistency)?;
+    let level = level(workload, question.consistency)?;
     begins(steps.len());
-    let judgement = workloads::check(workload, &steps, level)?;
+    let judgement = workloads::check(workload, &steps, level, &question.options)?;
     Ok(Judged::Workload(JudgedWorkload {
         workload,
         level,
@@ -197,6 +197,11 @@ fn level(workload: Workload, consistency: Option<Consistency>) -> Result<Level, 
     let is_transactional = matches!(workload, Workload::ListAppend | Workload::RwRegister);
     match consistency {
         None => Ok(Level::default()),
+        Some(other) if workload == Workload::MultiRegister => {
+            let fits = other == Consistency::Keys(Guarantee::Linearizable);
+            fits.then(Level::default)
+                .ok_or_else(|| unfit(other, "the transactions", "linearizable"))
+        }
         Some(Consistency::Transactions(level)) if is_transactional => Ok(level),
         Some(other) if is_transactional => Err(unfit(
             other,
@@ -287,6 +292,7 @@ mod tests {
         assert_eq!(called_for(&[("txn", "[[:append 1 1]]")]), "list-append");
         assert_eq!(called_for(&[("txn", "[[:r 1 []]]")]), "list-append");
         assert_eq!(called_for(&[("txn", "[[:w 1 1]]")]), "rw-register");
+        assert_eq!(called_for(&[("txn", "[[:write 1 1]]")]), "multi-register");
         assert_eq!(called_for(&[("read", "{0 5}"), ("transfer", "{}")]), "bank");
         assert_eq!(called_for(&[("add", "1"), ("read", "1")]), "counter");
         assert_eq!(called_for(&[("add", "1"), ("read", "#{1}")]), "set");

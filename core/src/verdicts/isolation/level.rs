@@ -29,6 +29,10 @@ impl FromStr for Level {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
+        // A database of a scenario calls it so.
+        if text == "snapshot" {
+            return Ok(Self::Snapshot);
+        }
         choose(text, &LEVELS.map(|(level, name)| (name, level)))
     }
 }

@@ -6,6 +6,7 @@
 mod appends;
 mod bank;
 mod counter;
+mod multi_register;
 mod queue;
 mod registers;
 mod set;
@@ -19,6 +20,7 @@ use crate::history::workload::{End, Step, Tree};
 use crate::params::Issue;
 use crate::summary::Holds;
 use crate::verdicts::isolation::Level;
+use crate::verdicts::linearizability::Options;
 
 /// A workload, by what its operations work on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,6 +29,8 @@ pub enum Workload {
     ListAppend,
     /// Transactions that write and read registers; every write of a key has a value of its own.
     RwRegister,
+    /// Transactions that write and read registers, and must be linearizable; values may repeat.
+    MultiRegister,
     /// Transfers between accounts, and reads of all balances.
     Bank,
     /// Additions to a number, and reads of it.
@@ -38,9 +42,10 @@ pub enum Workload {
 }
 
 /// All workloads and their names.
-pub const WORKLOADS: [(Workload, &str); 6] = [
+pub const WORKLOADS: [(Workload, &str); 7] = [
     (Workload::ListAppend, "list-append"),
     (Workload::RwRegister, "rw-register"),
+    (Workload::MultiRegister, "multi-register"),
     (Workload::Bank, "bank"),
     (Workload::Counter, "counter"),
     (Workload::Set, "set"),
@@ -171,14 +176,20 @@ impl Judgement {
     }
 }
 
-/// Judges a history; transactions by the consistency that they should have.
+/// Judges a history; transactions by the consistency that they should have. `options` are for the search of `multi-register`.
 ///
 /// # Errors
 /// An operation that the workload does not have, with its line.
-pub fn check(workload: Workload, steps: &[Step], level: Level) -> Result<Judgement, Issue> {
+pub fn check(
+    workload: Workload,
+    steps: &[Step],
+    level: Level,
+    options: &Options,
+) -> Result<Judgement, Issue> {
     match workload {
         Workload::ListAppend => appends::check(steps, level),
         Workload::RwRegister => registers::check(steps, level),
+        Workload::MultiRegister => multi_register::check(steps, options),
         Workload::Bank => bank::check(steps),
         Workload::Counter => counter::check(steps),
         Workload::Set => set::check(steps),

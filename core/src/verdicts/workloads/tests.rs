@@ -1,7 +1,8 @@
 //! Histories that must pass and must fail, in the notations of Jepsen.
 
 use super::*;
-use crate::history::workload;
+use crate::history::{Value, workload};
+use crate::verdicts::linearizability::Nil;
 
 /// A history of operations that follow one another, each `(function, asked, type, told)` in EDN.
 fn steps(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
@@ -16,7 +17,13 @@ fn steps(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
 }
 
 fn judged(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgement {
-    check(workload, &steps(operations), Level::Serializable).unwrap()
+    check(
+        workload,
+        &steps(operations),
+        Level::Serializable,
+        &Options::default(),
+    )
+    .unwrap()
 }
 
 /// Transactions that have happened, by what they were told.
@@ -30,7 +37,12 @@ fn transactions(told: &[&str]) -> Vec<Step> {
 
 fn level(workload: Workload, told: &[&str]) -> Option<Level> {
     let steps = transactions(told);
-    let holds = |level| check(workload, &steps, level).unwrap().holds == Holds::Yes;
+    let holds = |level| {
+        check(workload, &steps, level, &Options::default())
+            .unwrap()
+            .holds
+            == Holds::Yes
+    };
     [Level::Serializable, Level::Snapshot, Level::ReadCommitted]
         .into_iter()
         .find(|level| holds(*level))
@@ -223,6 +235,7 @@ fn operations_of_another_workload_are_refused() {
             workload,
             &steps(&[("fly", "1", "ok", "1")]),
             Level::Serializable,
+            &Options::default(),
         );
         let problem = refused.unwrap_err().to_string();
         assert!(
@@ -230,4 +243,54 @@ fn operations_of_another_workload_are_refused() {
             "{problem}"
         );
     }
+}
+
+#[test]
+fn registers_that_change_together_are_read_together() {
+    let write = "[[:write x 1] [:write y 1]]";
+    let found = |end, read| {
+        judged(
+            Workload::MultiRegister,
+            &[("txn", write, end, write), ("txn", read, "ok", read)],
+        )
+    };
+    let [all, half, none] = [
+        "[[:read x 1] [:read y 1]]",
+        "[[:read x 1] [:read y nil]]",
+        "[[:read x nil] [:read y nil]]",
+    ];
+    for (end, allowed) in [
+        ("ok", [true, false, false]),
+        ("info", [true, false, true]),
+        ("fail", [false, false, true]),
+    ] {
+        assert_eq!(
+            [all, half, none].map(|read| found(end, read).holds == Holds::Yes),
+            allowed,
+            "{end}"
+        );
+    }
+    assert_eq!(
+        found("ok", half).evidence[0].says,
+        "Line 3, [[read x 1] [read y nil]], fits no order of the transactions up to its end. Its keys were last written by line 1."
+    );
+}
+
+#[test]
+fn options_say_what_registers_begin_with_and_how_long_to_search() {
+    let steps = transactions(&["[[:read x 0] [:read y nil]]"]);
+    let holds = |options: &Options| {
+        check(Workload::MultiRegister, &steps, Level::default(), options)
+            .unwrap()
+            .holds
+    };
+    let mut options = Options {
+        initial: Value::Int(0),
+        ..Options::default()
+    };
+    assert_eq!(holds(&options), Holds::No);
+    options.nil = Nil::Unknown;
+    assert_eq!(holds(&options), Holds::Yes);
+    options.steps = 0;
+    assert_eq!(holds(&options), Holds::Undecided);
 }

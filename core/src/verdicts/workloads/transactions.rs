@@ -38,6 +38,7 @@ pub(super) fn workload(step: &Step) -> Option<Workload> {
     parts(step).ok()?.iter().find_map(|part| match part {
         ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
         ("w", ..) => Some(Workload::RwRegister),
+        ("read" | "write", ..) => Some(Workload::MultiRegister),
         _ => None,
     })
 }

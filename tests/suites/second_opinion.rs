@@ -1,0 +1,137 @@
+//! The checkers of histories beside those of Stateright, on random histories of three clients and two registers.
+
+use std::fmt::Write as _;
+
+use netsplit_core::summary::Holds;
+use netsplit_core::verdicts::judge::{Question, judge};
+use netsplit_tests::dice::Dice;
+use stateright::semantics::{
+    ConsistencyTester, LinearizabilityTester, SequentialConsistencyTester, SequentialSpec,
+};
+
+const HISTORIES: u64 = 2_000;
+
+/// A key, and the value to write; `None` reads it.
+type Access = (usize, Option<u32>);
+
+/// Two registers, in which 0 is nil. An operation is a list of accesses, and returns the value after each.
+#[derive(Clone, Default)]
+struct Registers([u32; 2]);
+
+impl SequentialSpec for Registers {
+    type Op = Vec<Access>;
+    type Ret = Vec<u32>;
+
+    fn invoke(&mut self, accesses: &Self::Op) -> Self::Ret {
+        let access = |(key, value): &Access| {
+            self.0[*key] = value.unwrap_or(self.0[*key]);
+            self.0[*key]
+        };
+        accesses.iter().map(access).collect()
+    }
+}
+
+/// Accesses of one operation at most, and the EDN of such an operation.
+type Notation = (u32, fn(&[(&str, usize, String)]) -> String);
+
+const KEYS: Notation = (1, |accesses| {
+    let (function, key, value) = &accesses[0];
+    format!(":f :{function}, :key {key}, :value {value}")
+});
+
+const TRANSACTIONS: Notation = (3, |accesses| {
+    let parts = accesses
+        .iter()
+        .map(|(function, key, value)| format!("[:{function} {key} {value}]"));
+    format!(":f :txn, :value [{}]", parts.collect::<Vec<_>>().join(" "))
+});
+
+fn printed((_, print): Notation, accesses: &[Access], told: &[u32]) -> String {
+    let part = |(place, (key, written)): (usize, &Access)| {
+        let value = written
+            .or(told.get(place).copied())
+            .filter(|value| *value > 0);
+        let value = value.map_or("nil".to_owned(), |value| value.to_string());
+        (written.map_or("read", |_| "write"), *key, value)
+    };
+    print(&accesses.iter().enumerate().map(part).collect::<Vec<_>>())
+}
+
+/// A history as text, which a tester is told too. Some operations are answered from an older state, and some never end.
+fn history(
+    seed: u64,
+    notation: Notation,
+    tester: &mut impl ConsistencyTester<usize, Registers>,
+) -> String {
+    let dice = &mut Dice::new(seed);
+    let (mut text, mut states) = (String::new(), vec![Registers::default()]);
+    let mut open: [Option<Vec<Access>>; 3] = Default::default();
+    for _ in 0..18 {
+        let client = dice.between(0, 2) as usize;
+        let (kind, event) = if let Some(accesses) = open[client].take() {
+            let told = dice.pick(&states).invoke(&accesses);
+            let mut newest = states[states.len() - 1].clone();
+            let fresh = newest.invoke(&accesses);
+            states.push(newest);
+            let told = if dice.chance(0.5) { told } else { fresh };
+            let event = printed(notation, &accesses, &told);
+            tester.on_return(client, told).expect("it was invoked");
+            ("ok", event)
+        } else {
+            let count = dice.between(1, notation.0);
+            let access = |_| {
+                (
+                    dice.pick(&[0, 1]),
+                    dice.pick(&[None, None, Some(1), Some(2)]),
+                )
+            };
+            let accesses = open[client].insert((0..count).map(access).collect());
+            tester
+                .on_invoke(client, accesses.clone())
+                .expect("the client is free");
+            ("invoke", printed(notation, accesses, &[]))
+        };
+        let _ = writeln!(text, "{{:process {client}, :type :{kind}, {event}}}");
+    }
+    text
+}
+
+fn agree<T: ConsistencyTester<usize, Registers>>(
+    consistency: &str,
+    notation: Notation,
+    tester: fn(Registers) -> T,
+) {
+    let question = Question {
+        consistency: consistency.parse().ok(),
+        ..Question::default()
+    };
+    let mut answers = [0, 0];
+    for seed in 0..HISTORIES {
+        let mut tester = tester(Registers::default());
+        let text = history(seed, notation, &mut tester);
+        let theirs = tester.is_consistent();
+        let ours = judge(text.as_bytes(), &question, |_| {}).expect("a sound history");
+        assert_eq!(
+            ours.holds(),
+            if theirs { Holds::Yes } else { Holds::No },
+            "seed {seed}:\n{text}"
+        );
+        answers[usize::from(theirs)] += 1;
+    }
+    assert!(answers.iter().all(|count| *count > 100), "{answers:?}");
+}
+
+#[test]
+fn keys_are_linearizable_for_both_or_neither() {
+    agree("linearizable", KEYS, LinearizabilityTester::new);
+}
+
+#[test]
+fn keys_are_sequentially_consistent_for_both_or_neither() {
+    agree("sequential", KEYS, SequentialConsistencyTester::new);
+}
+
+#[test]
+fn transactions_are_linearizable_for_both_or_neither() {
+    agree("linearizable", TRANSACTIONS, LinearizabilityTester::new);
+}
