@@ -3,6 +3,7 @@
 //!
 //! A sent message stays available, so that it may arrive at any time. Crashes and timeouts are bounded, so that runs end.
 
+use super::specification::{self, Stage, Stages};
 use super::{credit, debit};
 use crate::machine::Output;
 use crate::transactions::saga::Command;
@@ -15,7 +16,7 @@ use std::sync::Arc;
 const WRITES: usize = 2;
 
 /// The most worlds that are looked at.
-const LIMIT: usize = 10_000;
+const LIMIT: usize = 100_000;
 
 /// A record on its way to the disk, and the outputs that wait for it.
 type Write<M, P, T, R, V> = (P, Vec<Output<M, P, T, R, V>>);
@@ -57,13 +58,14 @@ impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
     }
 
     /// The oldest record is durable. Returns the messages that waited for it. One that repeats the last about the same thing says
-    /// nothing new, and is left out, so that logs end.
+    /// nothing new, and is left out; of an earlier repetition only the later one stays. So logs end.
     fn sync(&mut self, same: impl Fn(&P, &P) -> bool) -> Vec<(u32, M)> {
         let Some((record, waiting)) = self.writes.pop_front() else {
             return Vec::new();
         };
         let mut known = self.log.iter().rev();
         if known.find(|other| same(other, &record)) != Some(&record) {
+            self.log.retain(|other| *other != record);
             self.log.push(record);
         }
         self.take(waiting)
@@ -331,6 +333,28 @@ impl World {
         }
     }
 
+    /// The first transaction in the words of the specification. Only disks count, and a coordinator that has forgotten it has aborted it.
+    fn stages(&self) -> Stages {
+        let coordinator = match self.coordinator.phase(0) {
+            _ if self.log.log.iter().any(|record| transaction(record) == 0) => Stage::Committed,
+            None | Some((_, Phase::Ended(Decision::Aborted))) if self.begun > 0 => Stage::Aborted,
+            None | Some(_) => Stage::Working,
+        };
+        let stage = |(_, disk): &(Participant, ParticipantDisk)| {
+            let records = disk
+                .log
+                .iter()
+                .filter(|one| one.branch.key.transaction == 0);
+            records.fold(Stage::Working, |stage, record| match record.turn {
+                // A late order to prepare is followed once more, and aborted again.
+                Turn::Prepared | Turn::PreCommitted => stage.max(Stage::Prepared),
+                Turn::Committed => Stage::Committed,
+                Turn::Aborted => Stage::Aborted,
+            })
+        };
+        (coordinator, self.participants.iter().map(stage).collect())
+    }
+
     fn is_done(&self) -> bool {
         let total: i64 = self.participants.iter().map(|(own, _)| own.total()).sum();
         self.begun > 0 && total == 200 && self.participants[0].0.total() < 100
@@ -344,6 +368,7 @@ fn search(bounds: Bounds) -> (usize, usize) {
     let mut seen = BTreeSet::from([hash(&first)]);
     let mut next = VecDeque::from([first]);
     let mut moved = 0;
+    let allowed = specification::steps(2);
     while let Some(world) = next.pop_front() {
         moved += usize::from(world.is_done());
         for action in world.actions(bounds) {
@@ -351,6 +376,11 @@ fn search(bounds: Bounds) -> (usize, usize) {
             after.act(action);
             while bounds.fast_disks && after.sync_all() {}
             after.check(action);
+            let step = (world.stages(), after.stages());
+            assert!(
+                step.0 == step.1 || allowed.contains(&step),
+                "{action:?}: {step:?}"
+            );
             if seen.len() < LIMIT && seen.insert(hash(&after)) {
                 next.push_back(after);
             }
@@ -373,16 +403,16 @@ fn bounds([transactions, crashes, timeouts]: [u32; 3], fast_disks: bool) -> Boun
 }
 
 #[test]
-fn every_run_without_faults_is_whole() {
-    let (worlds, moved) = search(bounds([1, 0, 0], true));
-    assert!(worlds < LIMIT && moved > 0, "{worlds} worlds");
+fn every_run_of_one_transaction_is_whole() {
+    for (size, fast_disks) in [([1, 0, 0], true), ([1, 2, 2], true), ([1, 1, 1], false)] {
+        let (worlds, moved) = search(bounds(size, fast_disks));
+        assert!(worlds < LIMIT && moved > 0, "{size:?}: {worlds} worlds");
+    }
 }
 
-/// Of longer runs the shortest: there are too many to see them all.
+/// There are too many to see them all.
 #[test]
-fn runs_with_crashes_and_disks_that_lag_are_whole() {
-    for (size, fast_disks) in [([1, 1, 0], true), ([1, 1, 1], false), ([2, 2, 1], false)] {
-        let (worlds, _) = search(bounds(size, fast_disks));
-        assert!(worlds > 1_000, "{worlds} worlds");
-    }
+fn the_shortest_runs_of_two_transactions_are_whole() {
+    let (worlds, _) = search(bounds([2, 2, 1], false));
+    assert_eq!(worlds, LIMIT);
 }

@@ -1,6 +1,7 @@
 //! A golden dialogue, who waits for whom, and every run of a small group.
 
 mod exhaustive;
+mod specification;
 mod three_phase;
 
 use super::*;

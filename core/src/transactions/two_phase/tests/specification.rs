@@ -1,0 +1,94 @@
+//! The specification `TwoPhase`, whose states have been counted by others. `exhaustive` holds every step of the machines against it.
+//!
+//! Source: Gray and Lamport 2006, "Consensus on transaction commit", appendix A.2.
+
+use std::collections::BTreeSet;
+
+/// State of a participant or of the coordinator, which is never prepared.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Stage {
+    Working,
+    Prepared,
+    Committed,
+    Aborted,
+}
+
+/// The stages of the coordinator and of all participants.
+pub(super) type Stages = (Stage, Vec<Stage>);
+
+/// A state. The message of a decision is there from the decision on.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct State {
+    stages: Stages,
+    /// Participants that have said that they are prepared, a bit each.
+    said: u32,
+    /// Those that the coordinator has heard.
+    heard: u32,
+}
+
+impl State {
+    fn next(&self) -> Vec<Self> {
+        let (coordinator, participants) = &self.stages;
+        let mut all = Vec::new();
+        let mut rule = |is_enabled: bool, act: &dyn Fn(&mut Self)| {
+            if is_enabled {
+                let mut next = self.clone();
+                act(&mut next);
+                all.push(next);
+            }
+        };
+        let is_open = *coordinator == Stage::Working;
+        let has_all = self.heard.count_ones() as usize == participants.len();
+        rule(is_open && has_all, &|next| next.stages.0 = Stage::Committed);
+        rule(is_open, &|next| next.stages.0 = Stage::Aborted);
+        for (one, stage) in participants.iter().enumerate() {
+            let (bit, works) = (1 << one, *stage == Stage::Working);
+            rule(is_open && self.said & bit != 0, &|next| next.heard |= bit);
+            rule(works, &|next| {
+                next.stages.1[one] = Stage::Prepared;
+                next.said |= bit;
+            });
+            rule(works, &|next| next.stages.1[one] = Stage::Aborted);
+            rule(!is_open, &|next| next.stages.1[one] = *coordinator);
+        }
+        all
+    }
+}
+
+fn states(participants: usize) -> BTreeSet<State> {
+    let stages = (Stage::Working, vec![Stage::Working; participants]);
+    let (mut seen, mut next) = (
+        BTreeSet::new(),
+        vec![State {
+            stages,
+            said: 0,
+            heard: 0,
+        }],
+    );
+    while let Some(state) = next.pop() {
+        if seen.insert(state.clone()) {
+            next.extend(state.next());
+        }
+    }
+    seen
+}
+
+/// Every change of stages that the specification allows.
+pub(super) fn steps(participants: usize) -> BTreeSet<(Stages, Stages)> {
+    let steps = |state: State| {
+        state
+            .next()
+            .into_iter()
+            .map(move |next| (state.stages.clone(), next.stages))
+    };
+    states(participants).into_iter().flat_map(steps).collect()
+}
+
+/// As TLC and Stateright count them.
+#[test]
+fn it_has_the_known_number_of_states() {
+    assert_eq!(
+        [3, 5].map(|participants| states(participants).len()),
+        [288, 8_832]
+    );
+}
