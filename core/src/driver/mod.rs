@@ -284,8 +284,8 @@ pub enum ReadPromise {
     Session,
     /// The same, and no effect without its cause.
     Causal,
-    /// Nobody misses a write that was confirmed so long ago.
-    Within(Span),
+    /// Nobody misses a write that was confirmed so long ago, nor more than so many versions of a key.
+    Within(Span, Option<u32>),
 }
 
 /// The live values of what a process runs beside its slots.

@@ -1,4 +1,4 @@
-//! Bounded staleness: nobody misses a write that was confirmed longer ago than a store promises.
+//! Bounded staleness: nobody misses a write that was confirmed longer ago than a store promises, nor more versions of a key.
 //!
 //! ```text
 //! write 1   |------|
@@ -27,9 +27,9 @@ pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
 };
 
 /// Stores that promise a bound.
-fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span)> {
+fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
     promises(plan).filter_map(|(store, promise)| match promise {
-        ReadPromise::Within(bound) => Some((store, bound)),
+        ReadPromise::Within(bound, versions) => Some((store, bound, versions)),
         ReadPromise::Unsaid
         | ReadPromise::OwnWrites
         | ReadPromise::Session
@@ -46,26 +46,37 @@ fn check(facts: &Facts<'_>) -> Judgement {
             evidence: None,
         };
     }
-    let found = bounds.find_map(|(store, bound)| first_late(facts, store, bound));
-    let says = "No read missed a write that was confirmed before its store's bound.";
+    let found =
+        bounds.find_map(|(store, bound, versions)| first_late(facts, store, bound, versions));
+    let says = "No read was further behind than its store's bound.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     Judgement::by(says.to_owned(), found)
 }
 
 /// The first read of a store that was further behind, and how many were.
-fn first_late(facts: &Facts<'_>, store: usize, bound: Span) -> Option<Evidence> {
+fn first_late(
+    facts: &Facts<'_>,
+    store: usize,
+    bound: Span,
+    versions: Option<u32>,
+) -> Option<Evidence> {
     let calls: Vec<StoreCall> = facts.calls_of(store).into_iter().copied().collect();
     let judged = reads(&calls);
     let asked = calls.iter().filter(|call| is_read(call));
-    let late = |(_, read): &(&StoreCall, &Read)| read.outdated > bound;
+    let late = |(_, read): &(&StoreCall, &Read)| {
+        read.outdated > bound || versions.is_some_and(|most| read.behind > most)
+    };
     let late: Vec<_> = asked.zip(&judged).filter(late).collect();
     let (call, read) = late.first()?;
+    let or = versions.map(|most| format!(" or {most} versions"));
+    let or = or.unwrap_or_default();
     let says = format!(
-        "{} reads were behind by more than {bound}; the first, at {:.3} s, returned a value of key {} that had been out of date for {:.3} s.",
+        "{} reads were behind by more than {bound}{or}; the first, at {:.3} s, returned a value of key {} that had been out of date for {:.3} s, and missed {} writes.",
         late.len(),
         call.invoked.as_secs(),
         call.key,
-        read.outdated.as_secs()
+        read.outdated.as_secs(),
+        read.behind
     );
     Some(Evidence {
         at: call.invoked.as_secs(),

@@ -74,7 +74,10 @@ impl<T: Clone> Replica<T> {
         match input {
             Input::Request { request, what } => self.request(now, request, what, out),
             Input::Received { from, message } => self.receive(now, from, message, out),
-            Input::Timer(Timer::Repeat) => self.repeat(out),
+            Input::Timer(Timer::Repeat) => {
+                self.forget_readers(now, out);
+                self.repeat(out);
+            }
             Input::Timer(Timer::Release) => self.release(now, out),
             Input::Timer(Timer::Refer) => self.refer_late(now, out),
             Input::Timer(Timer::Ask) => {}
@@ -120,7 +123,7 @@ impl<T: Clone> Replica<T> {
             Message::Stored { term, index } if term == self.term => self.stored(from, index, out),
             Message::Differs { term, last } if term == self.term => self.differs(from, last, out),
             Message::Differs { term, .. } if term > self.term => self.follow(term, None, out),
-            Message::Inquiry { at } => self.tell(from, at, out),
+            Message::Inquiry { at } => self.tell(now, from, at, out),
             Message::Latest { term, at, last } if term == self.term => {
                 self.learn_latest(at, last, out);
             }
@@ -220,7 +223,7 @@ impl<T: Clone> Replica<T> {
         match self.role {
             Role::Follower if self.matched > 0 => self.acknowledge(out),
             Role::Appointed(record) if record <= records => {
-                self.lead(out);
+                self.lead(now, out);
                 self.answer_waiting(now, out);
             }
             Role::Leader(_) => self.confirm(out),

@@ -39,6 +39,8 @@ struct Progress {
     stored: Option<u64>,
     /// True if it has acknowledged something since the last repetition.
     moved: bool,
+    /// End of the time in which it may answer bounded reads, unless that is over.
+    reads_until: Option<Instant>,
 }
 
 impl<T> Leader<T> {
@@ -55,22 +57,40 @@ impl<T> Leader<T> {
     pub(super) fn shown(&self) -> u64 {
         self.confirmed.max(self.start)
     }
+
+    /// A follower may answer reads until then.
+    pub(super) fn lets_read(&mut self, follower: u32, until: Instant) {
+        let own = &mut self.followers[follower as usize].reads_until;
+        *own = Some(until).max(*own);
+    }
+
+    /// The last index that leaves no follower which may answer reads more than so many versions behind.
+    fn furthest(&self, versions: u32) -> Option<u64> {
+        let reading = self
+            .followers
+            .iter()
+            .filter(|one| one.reads_until.is_some());
+        let slowest = reading.map(|one| one.stored.unwrap_or(0)).min()?;
+        Some(slowest + u64::from(versions))
+    }
 }
 
 impl<T: Clone> Replica<T> {
     /// Begins to lead: the followers are asked how far their logs are the same.
-    pub(super) fn lead(&mut self, out: &mut Vec<Output<T>>) {
+    pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let start = self.log.last().index;
-        let progress = Progress {
+        let progress = |replica| Progress {
             sent: start,
             stored: None,
             moved: false,
+            // The leader before it may have let them read.
+            reads_until: (replica != self.me).then_some(now + self.settings.bound),
         };
         self.role = Role::Leader(Leader {
             start,
             released: start,
             held: VecDeque::new(),
-            followers: vec![progress; self.settings.replicas as usize],
+            followers: (0..self.settings.replicas).map(progress).collect(),
             confirmed: 0,
             waiting: VecDeque::new(),
         });
@@ -226,6 +246,18 @@ impl<T: Clone> Replica<T> {
         out.push(Output::timer(Timer::Repeat, self.settings.heartbeat));
     }
 
+    /// Followers that have not asked for a whole bound answer no reads any more, and hold up no writes.
+    pub(super) fn forget_readers(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+        if let Role::Leader(led) = &mut self.role
+            && self.settings.versions.is_some()
+        {
+            for follower in &mut led.followers {
+                follower.reads_until.take_if(|until| *until < now);
+            }
+            self.confirm(out);
+        }
+    }
+
     /// Asks a follower whether its log is the same up to what was sent last.
     fn probe(&self, to: u32, out: &mut Vec<Output<T>>) {
         if let Role::Leader(led) = &self.role {
@@ -283,9 +315,9 @@ impl<T: Clone> Replica<T> {
             Acknowledge::SemiSync => stored.max(),
             Acknowledge::Sync => stored.min(),
         };
-        led.confirmed = led
-            .confirmed
-            .max(copied.map_or(own, |copied| copied.min(own)));
+        let furthest = self.settings.versions.and_then(|most| led.furthest(most));
+        let limits = copied.into_iter().chain(furthest);
+        led.confirmed = led.confirmed.max(limits.fold(own, u64::min));
         self.log.apply(led.confirmed);
         while let Some((index, ..)) = led.waiting.front()
             && *index <= led.confirmed

@@ -23,6 +23,7 @@
 //! Reads by followers are behind, unless the client or the follower knows by how much: see [`Reads`]. In a session the client
 //! brings along the last index that it has seen, and a follower that has not got there waits, or refers to the leader. With a
 //! bound a follower answers only if it has lately asked the leader how far it is, and has got there since.
+//! A bound on versions is the leader's to keep: it confirms no write that would leave such a follower further behind, so writers pay.
 //!
 //! Use it where reads are many and a pause of seconds is bearable. It costs a copy of each write for each follower, and,
 //! synchronously, the slowest disk and network of them all. The monitor has no replacement here.
@@ -88,6 +89,8 @@ pub struct LeaderFollowerSettings {
     pub wait: Span,
     /// Time that followers may be behind, with [`Reads::Bounded`]. Default: 500 ms.
     pub bound: Span,
+    /// Confirmed writes that such followers may lack. Default: any number.
+    pub versions: Option<u32>,
     /// Time between two questions of the monitor, and after which a leader repeats what was not acknowledged. Default: 200 ms.
     pub heartbeat: Span,
     /// Time that the leader may be silent before another is appointed. Default: 2 s.
@@ -105,6 +108,7 @@ impl Default for LeaderFollowerSettings {
             reads: Reads::Leader,
             wait: Span::ZERO,
             bound: Span::from_millis(500),
+            versions: None,
             heartbeat: Span::from_millis(200),
             timeout: Span::from_millis(2_000),
             fencing: false,

@@ -170,8 +170,9 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Tells a follower how far it is.
-    pub(super) fn tell(&self, from: u32, at: Instant, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = &self.role {
+    pub(super) fn tell(&mut self, now: Instant, from: u32, at: Instant, out: &mut Vec<Output<T>>) {
+        if let Role::Leader(led) = &mut self.role {
+            led.lets_read(from, now + self.settings.bound);
             let (term, last) = (self.term, self.log.at(led.shown()));
             let message = Message::Latest { term, at, last };
             out.push(Output::Send { to: from, message });

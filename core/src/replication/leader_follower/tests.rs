@@ -357,6 +357,28 @@ fn a_follower_that_lacks_what_the_leader_told_of_is_not_up_to_date() {
 }
 
 #[test]
+fn writes_wait_while_a_follower_that_answers_would_lack_too_many() {
+    let mut group = answering(Reads::Bounded, 0);
+    let versions = Some(2);
+    group.configure(LeaderFollowerSettings {
+        versions,
+        ..group.settings
+    });
+    group.run(400);
+    group.cut.insert((0, 2));
+    let written = Some(Reply::Written);
+    assert_eq!(
+        [7, 8, 9].map(|value| group.write(0, value)),
+        [written, written, None]
+    );
+    let third = group.asked;
+    assert_eq!(group.read(2), Some(Reply::Value(None)), "two behind");
+    group.run(700);
+    assert_eq!(group.replies[&third].reply, Reply::Written);
+    assert_eq!(group.read(2), REFERRED);
+}
+
+#[test]
 fn compare_and_set_looks_at_the_end_of_the_log() {
     let mut group = Group::new(Acknowledge::Sync, false);
     let set = |expected, value| Request::CompareAndSet {

@@ -54,6 +54,11 @@ impl StoreMode for LeaderFollower {
     }
 
     fn check(&self, path: &Path, issues: &mut Issues) {
+        if self.versions.is_some() && self.reads != Reads::Bounded {
+            let reads = self.reads.word();
+            let problem = format!("found it where `reads` is {reads}, allowed is bounded");
+            issues.add(&path.child("versions"), problem);
+        }
         let (timeout, heartbeat) = (self.timeout, self.heartbeat);
         if timeout < heartbeat + heartbeat {
             issues.add(
@@ -103,6 +108,7 @@ impl StoreMode for LeaderFollower {
             },
             wait: self.wait,
             bound: self.bound,
+            versions: self.versions,
             heartbeat: self.heartbeat,
             timeout: self.timeout,
             fencing: self.fencing,
@@ -132,7 +138,7 @@ impl MachineSettings for LeaderFollowerSettings {
             leader_follower::Reads::Leader | leader_follower::Reads::Any => ReadPromise::Unsaid,
             leader_follower::Reads::OwnWrites => ReadPromise::OwnWrites,
             leader_follower::Reads::Causal => ReadPromise::Causal,
-            leader_follower::Reads::Bounded => ReadPromise::Within(self.bound),
+            leader_follower::Reads::Bounded => ReadPromise::Within(self.bound, self.versions),
         }
     }
 

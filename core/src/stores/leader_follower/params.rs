@@ -20,6 +20,9 @@ declare! {
         /// Time that a replica may be behind and answer all the same, with bounded reads. It asks the leader with each heartbeat,
         /// so a bound below that leaves most reads to the leader.
         bound: Span = Span::from_millis(500), in 0.001..=3600.0;
+        /// Confirmed writes that a replica may lack and answer all the same, with bounded reads; any number if left out. Further writes wait
+        /// until it has caught up, or has been silent for the bound.
+        versions: Option<u32> = None, in 0.0..=1_000_000.0, @fixed;
         /// Time between two questions of the monitor to all replicas.
         heartbeat: Span = Span::from_millis(200), in 0.001..=60.0;
         /// Time that the leader may be silent before the monitor appoints the replica with the longest log that it hears of.
