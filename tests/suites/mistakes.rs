@@ -48,8 +48,26 @@ fn said(document: &Document) -> Vec<String> {
 type Case = (&'static str, Value, &'static str, &'static str);
 
 /// Mistakes for which a scenario is refused.
-fn refused() -> [Case; 4] {
+fn refused() -> [Case; 7] {
     [
+        (
+            "nodes.bank.shards",
+            json!(["here", "there"]),
+            "nodes.bank.shards",
+            "allowed is the protocol two-phase",
+        ),
+        (
+            "nodes.bank.shards",
+            json!(["here", "here"]),
+            "nodes.bank.shards.1",
+            "found here twice",
+        ),
+        (
+            "nodes.bank.shards",
+            json!(["here", "shop"]),
+            "nodes.bank.shards.1",
+            "found the service shop",
+        ),
         (
             "nodes.events.topics.paid.to",
             json!([]),

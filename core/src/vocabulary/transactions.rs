@@ -69,6 +69,13 @@ pub enum CommitmentChange {
         /// Its new state.
         turn: Turn,
     },
+    /// A part goes to the shard that has its account.
+    Routed {
+        /// The part, from 0.
+        part: u16,
+        /// The route to the shard.
+        route: u16,
+    },
 }
 
 /// How a saga gets further. All of it is durable when it is observed.

@@ -21,6 +21,9 @@ declare! {
         /// Processes of a coordinator of two-phase commit, which agree on its log by Raft: if the one that leads is gone, the next knows what was
         /// decided.
         copies: u32 = 1, in 1.0..=7.0, @fixed;
+        /// Participants among which the accounts are divided, by the remainder of their numbers, for two-phase commit. A step that names one of
+        /// them goes to the one that has its account: the key of the request for the first step, any account for the others.
+        shards: Vec<String> = Vec::new(), @fixed;
         /// Amount that each step takes or gives, in dollars.
         amount: u32 = 100, in 1.0..=1_000_000.0;
         /// Attempts of an action before the saga turns back.

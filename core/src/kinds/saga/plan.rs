@@ -66,8 +66,7 @@ impl NodeKind for Orchestrator {
     }
 
     fn callees(&self, _: Site<'_>) -> Vec<String> {
-        let steps = self.steps.iter();
-        steps.map(|step| step.participant().to_owned()).collect()
+        self.participants().map(str::to_owned).collect()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
@@ -87,7 +86,8 @@ impl NodeKind for Orchestrator {
                 issues.add(&path.child(name), problem);
             }
         }
-        let names: BTreeSet<&str> = self.steps.iter().map(SagaStep::participant).collect();
+        self.check_shards(site, &path.child("shards"), issues);
+        let names: BTreeSet<&str> = self.participants().collect();
         for participant in names {
             site.check_no_policies(participant, REPEATS, issues);
             self.check_protocol(site, participant, &path.child("protocol"), issues);
@@ -182,6 +182,46 @@ impl NodeKind for Participant {
 }
 
 impl Orchestrator {
+    /// All whom it may order from.
+    fn participants(&self) -> impl Iterator<Item = &str> {
+        let named = self.steps.iter().map(SagaStep::participant);
+        named.chain(self.shards.iter().map(String::as_str))
+    }
+
+    fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        if self.shards.is_empty() {
+            return;
+        }
+        if self.protocol != Protocol::TwoPhase {
+            let protocol = self.protocol.word();
+            let problem = format!(
+                "found them for the protocol {protocol}, allowed is the protocol two-phase"
+            );
+            issues.add(path, problem);
+        }
+        let mut names = BTreeSet::new();
+        for (place, name) in self.shards.iter().enumerate() {
+            let path = path.child(&place.to_string());
+            check_participant(site.scenario, name, &path, issues);
+            if !names.insert(name.as_str()) {
+                issues.add(
+                    &path,
+                    format!("found {} twice, allowed is each once", shorten(name)),
+                );
+            }
+        }
+        if !self
+            .steps
+            .iter()
+            .any(|step| names.contains(step.participant()))
+        {
+            issues.add(
+                path,
+                "found none that a step names, allowed is one at least",
+            );
+        }
+    }
+
     /// A participant keeps its promises by one protocol: two would not see each other's locks.
     fn check_protocol(&self, site: Site<'_>, participant: &str, path: &Path, issues: &mut Issues) {
         let others = orchestrators(site.scenario, participant);
@@ -209,11 +249,7 @@ fn orchestrators<'a>(
             Kind::Orchestrator(own) => Some((name.as_str(), own)),
             _ => None,
         });
-    all.filter(move |(_, own)| {
-        own.steps
-            .iter()
-            .any(|step| step.participant() == participant)
-    })
+    all.filter(move |(_, own)| own.participants().any(|name| name == participant))
 }
 
 fn check_steps(scenario: &Scenario, steps: &[SagaStep], path: &Path, issues: &mut Issues) {

@@ -8,7 +8,6 @@ use super::group::{GroupLog, Turn};
 use super::settings::CoordinatorSettings;
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way, begin_sync};
 use crate::kernel::Disk;
-use crate::kinds::saga::OrderPlan;
 use crate::kinds::saga::waiting::{Waiting, part};
 use crate::letters::Letter;
 use crate::machine::Output;
@@ -57,11 +56,16 @@ pub(super) struct CoordinatorDriver {
     under_way: BTreeSet<u64>,
 }
 
-/// The parts of the transaction that a request with this key asks for.
-fn parts(settings: &CoordinatorSettings, key: u32) -> Arc<[(u32, Command)]> {
-    let amount = settings.amount;
-    let part = |order: &OrderPlan| (u32::from(order.route), order.command(key, amount));
-    settings.parts.iter().map(part).collect()
+/// Tells which shard has each part of a transaction that has just begun.
+fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runtime) {
+    for (part, (route, _)) in (0..).zip(parts) {
+        let route = *route as u16;
+        let change = CommitmentChange::Routed { part, route };
+        run.observe(Observed::Commitment {
+            transaction,
+            change,
+        });
+    }
 }
 
 impl CoordinatorDriver {
@@ -304,13 +308,18 @@ impl Driver for CoordinatorDriver {
         let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
         run.begin_conversation(transaction, request.fortune, request.traced);
         self.requests.insert(task);
+        let parts = self.settings.parts_of(request);
+        let is_new = self.machine.phase(transaction).is_none();
         let begin = CoordinatorInput::Begin {
             request: task,
             transaction,
-            parts: parts(&self.settings, request.key),
+            parts: Arc::clone(&parts),
             phases: self.settings.phases,
         };
         self.step(transaction, begin, run);
+        if is_new && !self.settings.shards.is_empty() {
+            observe_routes(transaction, &parts, run);
+        }
         self.follow_group(run);
     }
 

@@ -2,6 +2,7 @@
 
 use std::any::Any;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::coordinator::CoordinatorDriver;
 use super::participant::ParticipantDriver;
@@ -9,8 +10,10 @@ use crate::driver::{Driver, MachineSettings, Way};
 use crate::kinds::saga::OrderPlan;
 use crate::kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
 use crate::kinds::saga::settings::order_plan;
-use crate::luck::Sampler;
+use crate::luck::{Sampler, mixed};
+use crate::packet::Request;
 use crate::plan::{Plan, Resolver, Shape};
+use crate::transactions::saga::Command;
 use crate::transactions::two_phase::{Patience, Phases};
 
 /// The live values of a coordinator.
@@ -23,6 +26,8 @@ pub(in crate::kinds) struct CoordinatorSettings {
     pub(super) phases: Phases,
     /// Parts of a transaction.
     pub(super) parts: Vec<OrderPlan>,
+    /// Participants among which accounts are divided.
+    pub(super) shards: Vec<OrderPlan>,
     /// Amount that each part takes or gives.
     pub(super) amount: u32,
     /// Processes that keep its log.
@@ -59,6 +64,7 @@ fn patience(node: &Orchestrator) -> Patience {
 impl CoordinatorSettings {
     pub(in crate::kinds) fn new(resolver: &Resolver<'_>, node: &Orchestrator) -> Self {
         let parts = node.steps.iter();
+        let shard = |name: &String| order_plan(resolver, &SagaStep::Action(name.clone()));
         Self {
             node: resolver.node,
             patience: patience(node),
@@ -69,9 +75,40 @@ impl CoordinatorSettings {
             parts: parts
                 .filter_map(|step| order_plan(resolver, step))
                 .collect(),
+            shards: node.shards.iter().filter_map(shard).collect(),
             amount: node.amount,
             copies: node.copies,
         }
+    }
+
+    /// The parts of the transaction that a request asks for, each with the route to its participant.
+    pub(super) fn parts_of(&self, request: &Request) -> Arc<[(u32, Command)]> {
+        let part = |(order, place): (&OrderPlan, u64)| {
+            let sharded = self.at_shard(*order, request, place);
+            let (order, key) = sharded.unwrap_or((*order, request.key));
+            (u32::from(order.route), order.command(key, self.amount))
+        };
+        self.parts.iter().zip(0..).map(part).collect()
+    }
+
+    /// A part at the shard that has its account, with the number of the account there; `None` if it is for no shard.
+    fn at_shard(
+        &self,
+        order: OrderPlan,
+        request: &Request,
+        place: u64,
+    ) -> Option<(OrderPlan, u32)> {
+        self.shards.iter().find(|one| one.route == order.route)?;
+        // No draw of this process: whichever copy of the coordinator is asked, the request means the same accounts.
+        let other = mixed(request.fortune.as_u64() ^ place << 32 ^ u64::from(request.key));
+        let account = if place == 0 {
+            request.key
+        } else {
+            other as u32
+        };
+        let count = self.shards.len() as u32;
+        let (shard, moves) = (self.shards[(account % count) as usize], order.moves);
+        Some((OrderPlan { moves, ..shard }, account / count))
     }
 }
 

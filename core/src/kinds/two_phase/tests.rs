@@ -234,3 +234,21 @@ fn only_two_phase_commit_has_copies() {
         "{refused}"
     );
 }
+
+#[test]
+fn transfers_between_shards_are_whole_through_deadlocks_and_crashes() {
+    for target in ["transfer", "a", "b"] {
+        let crash =
+            json!([{ "fault": "crash", "at": "1003ms", "lasts": "120ms", "target": target }]);
+        let changes = [
+            ("nodes.transfer.shards", json!(["a", "b"])),
+            ("nodes.transfer.amount", json!(1)),
+            ("network.latency", json!("exp(3ms)")),
+            ("faults", crash),
+        ];
+        let run = transfers("50/s", &changes).unwrap();
+        check(&run, target);
+        assert!((0.4..0.6).contains(&value(&run, "cross_shard")));
+        assert!(value(&run, "transactions_aborted") > 0.0);
+    }
+}

@@ -136,6 +136,14 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
                     own.take(at, part, turn);
                 }
             }
+            CommitmentChange::Routed { part, route } => {
+                let life = lives.get(&transaction).copied().unwrap_or_default();
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    let shard = plan.shape.routes[route as usize].to;
+                    own.parts[part as usize].participant =
+                        plan.shape.topology.nodes[shard as usize].first;
+                }
+            }
             CommitmentChange::Ended { .. } => {}
         }
     }

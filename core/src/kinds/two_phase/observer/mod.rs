@@ -34,7 +34,19 @@ pub(in crate::kinds) const TRANSACTIONS: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 5] = [
+const METRICS: [MetricDefinition; 6] = [
+    MetricDefinition {
+        id: "cross_shard",
+        name: "Across shards",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Share of the transactions, of those that began in the measured window, that need more than one participant.",
+        applies: has_shards,
+        measure: cross_shard,
+        note: no_note,
+    },
     MetricDefinition {
         id: "in_doubt",
         name: "Longest in doubt",
@@ -110,6 +122,11 @@ fn has_transactions(plan: &Plan) -> bool {
     plan.nodes_with::<CoordinatorSettings>().next().is_some()
 }
 
+fn has_shards(plan: &Plan) -> bool {
+    let mut all = plan.nodes_with::<CoordinatorSettings>();
+    all.any(|(_, own)| !own.shards.is_empty())
+}
+
 /// Every transaction of a run, as it was at the end.
 struct All(Vec<Transaction>);
 
@@ -149,6 +166,17 @@ fn aborted(facts: &Facts<'_>) -> Option<f64> {
     let decisions: Vec<_> = measured.filter_map(|one| one.decision).collect();
     let aborted = decisions.iter().filter(|one| **one == Decision::Aborted);
     share(aborted.count() as u64, decisions.len() as u64)
+}
+
+fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let all = facts.get::<All>();
+    let measured = all.0.iter().filter(|one| (from..to).contains(&one.begun));
+    let across = measured.clone().filter(|one| {
+        let mut pairs = one.parts.windows(2);
+        pairs.any(|pair| pair[0].participant != pair[1].participant)
+    });
+    share(across.count() as u64, measured.count() as u64)
 }
 
 fn messages(facts: &Facts<'_>) -> Option<f64> {
