@@ -1224,13 +1224,17 @@ export type Scenario = {
       replicas?: number;
       /** Time that the leader may be silent before the monitor appoints the replica with the longest log that it hears of. From 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
+      /** Confirmed writes that a replica may lack and answer all the same, with bounded reads; any number if left out. Further writes wait until it has caught up, or has been silent for the bound. From 0 to 1000000. */
+      versions?: number | null;
       /** Time that a replica waits for what a session has seen before it refers to the leader, with reads of own writes or causal ones. From 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
       /** A replica shows a write only after all that the writer's replica had shown before it. Default: `false`. */
       causal?: boolean;
       /** Resolution of conflicts: two writes of a key conflict if neither replica had the other write when it took its own. Default: `"last-write-wins"`. */
-      conflicts?: "last-write-wins" | "siblings" | "union";
+      conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
+      /** Type of the content of keys. Default: `"register"`. */
+      data?: "register" | "counter" | "set";
       /** Time after which a replica tells the others again which writes it has, and gets those that it lacks (anti-entropy). From 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
       /** Timestamps exceed all that their replica has seen, whatever its clock says. Without it, a write by a clock that is behind may lose to an older one. Default: `false`. */
@@ -1697,6 +1701,8 @@ export type Scenario = {
       /** Order in which requests get a slot. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
+    /** Participants among which the accounts are divided, by the remainder of their numbers, for two-phase commit. A step that names one of them goes to the one that has its account: the key of the request for the first step, any account for the others. */
+    shards?: string[];
     /** Steps of a saga, in order: `{"debit": node}` takes the amount, `{"credit": node}` gives it, `{"action": node}` does something that moves no money. */
     steps: {
       debit: string;

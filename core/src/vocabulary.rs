@@ -480,6 +480,15 @@ pub enum Observed {
         /// Their number, the leader included.
         replicas: u32,
     },
+    /// The write that a replica has just merged was an update of a counter or a set.
+    Updated {
+        /// The key.
+        key: u32,
+        /// The update.
+        update: crate::replication::multi_leader::Update,
+        /// Content of the key there from now on: a count, or a bit for each item.
+        content: u32,
+    },
 }
 
 impl Observed {
@@ -524,6 +533,7 @@ impl Observed {
             | Self::Written { .. }
             | Self::Merged { .. }
             | Self::Replaced { .. }
+            | Self::Updated { .. }
             | Self::Event { .. }
             | Self::Group { .. }
             | Self::InSync { .. }

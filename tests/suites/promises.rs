@@ -40,8 +40,11 @@ const BOUNDED: Promise = Keeps(&["bounded-staleness"]);
 /// Users see their own writes, and never less than before.
 const SESSION: Promise = Keeps(&["read-your-writes", "monotonic-reads"]);
 
+/// Counters and sets hold what their updates come to.
+const CRDT: Promise = Keeps(&["updates-kept"]);
+
 /// Modes of a store, in the order of the columns: name, replication, and attempts of a caller.
-const MODES: [(&str, &str, u32); 22] = [
+const MODES: [(&str, &str, u32); 25] = [
     ("fsync", r#"{ "mode": "single", "durability": "fsync" }"#, 1),
     (
         "fsync, retried",
@@ -144,6 +147,21 @@ const MODES: [(&str, &str, u32); 22] = [
         r#"{ "mode": "multi-paxos", "replicas": 3, "reads": "causal" }"#,
         3,
     ),
+    (
+        "followers, versions",
+        r#"{ "mode": "leader-follower", "replicas": 3, "acknowledge": "semi-sync", "fencing": true, "reads": "bounded", "bound": "400ms", "versions": 1, "heartbeat": "20ms", "timeout": "2s" }"#,
+        1,
+    ),
+    (
+        "leaders, counters",
+        r#"{ "mode": "multi-leader", "replicas": 3, "data": "counter", "conflicts": "crdt", "exchange": "100ms" }"#,
+        1,
+    ),
+    (
+        "leaders, sets",
+        r#"{ "mode": "multi-leader", "replicas": 3, "data": "set", "conflicts": "crdt", "exchange": "100ms" }"#,
+        1,
+    ),
 ];
 
 /// Promises by kind of fault (row) and mode (column).
@@ -158,14 +176,14 @@ const MODES: [(&str, &str, u32); 22] = [
 /// replicas that are told what a user has seen, unless clocks make a write older than what it replaces.
 #[rustfmt::skip]
 const TABLE: [(Faults, [Promise; MODES.len()]); 7] = [
-    //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal
-    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL]),
-    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL]),
-    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL]),
-    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL]),
-    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL]),
-    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL]),
-    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL]),
+    //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets
+    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
+    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL,       Unsaid,   CRDT,     CRDT]),
+    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
+    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
+    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
+    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
+    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
 ];
 
 /// Kinds of faults.

@@ -175,10 +175,19 @@ impl Architecture {
     }
 
     fn multi_leader(&mut self, replicas: u32) -> Value {
+        let (data, conflicts) = self.dice.pick(&[
+            ("register", "last-write-wins"),
+            ("register", "siblings"),
+            ("register", "union"),
+            ("counter", "crdt"),
+            ("set", "merge"),
+            ("set", "crdt"),
+        ]);
         json!({
             "mode": "multi-leader",
             "replicas": replicas,
-            "conflicts": self.dice.pick(&["last-write-wins", "siblings", "union"]),
+            "data": data,
+            "conflicts": conflicts,
             "hybrid_clock": self.dice.chance(0.5),
             "causal": self.dice.chance(0.5),
             "lag": self.dice.pick(&["0s", "20ms"]),

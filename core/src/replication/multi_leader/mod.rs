@@ -21,6 +21,7 @@
 //! - `Siblings`: a write carries a version vector of what it replaces, which is all that its replica had of the key. What it
 //!   does not replace stays beside it, for the next writer to merge.
 //! - `Union`: a key is a set, each write adds its value, and none removes any: a grow-only set, the simplest CRDT.
+//! - `Crdt`: a key is a counter, or a set whose items can be removed, and every update counts: see [`Data`].
 //!
 //! In a session a user says which version of a key they have seen last, by its timestamp. A replica that has neither that one nor a newer
 //! one yet lets the read wait, and refuses it after a while: another replica may have it. Timestamps are hybrid then, so that a version
@@ -37,6 +38,7 @@
 //! section 3; Kulkarni et al. 2014, "Logical physical clocks"; Terry et al. 2013, "Consistency-based service level agreements for cloud
 //! storage", section 4.4 (the timestamp that a read must reach in a session).
 
+mod content;
 #[cfg(test)]
 mod tests;
 mod vector;
@@ -48,6 +50,7 @@ use std::sync::Arc;
 use crate::machine;
 use crate::replication::waiting::Waiting;
 use crate::time::{Instant, Span};
+pub use content::{Data, ITEMS, Update};
 pub use vector::{Dot, Vector};
 use versions::Versions;
 
@@ -59,10 +62,12 @@ const BATCH: usize = 64;
 pub enum Conflicts {
     /// The one with the later timestamp counts.
     LastWriteWins,
-    /// Both count until a writer has seen them.
+    /// Both count until a writer has seen them. Readers of a counter or a set merge them.
     Siblings,
     /// All writes count: a key is a set.
     Union,
+    /// The updates of both count, in a counter or a set.
+    Crdt,
 }
 
 /// Settings of a store with several leaders.
@@ -70,6 +75,8 @@ pub enum Conflicts {
 pub struct MultiLeaderSettings {
     /// Replicas. Default: 3.
     pub replicas: u32,
+    /// Type of the content of keys. Default: registers.
+    pub data: Data,
     /// Resolution of conflicts. Default: the last write wins.
     pub conflicts: Conflicts,
     /// Timestamps exceed all that the replica has seen. Default: no, they are those of its clock.
@@ -90,6 +97,7 @@ impl Default for MultiLeaderSettings {
     fn default() -> Self {
         Self {
             replicas: 3,
+            data: Data::Register,
             conflicts: Conflicts::LastWriteWins,
             hybrid_clock: false,
             causal: false,
@@ -110,6 +118,10 @@ pub struct Write {
     pub key: u32,
     /// The value.
     pub value: u32,
+    /// The change, if the key is a counter or a set.
+    pub update: Option<Update>,
+    /// The content of such a key after that, as its writer saw it.
+    pub content: u32,
     /// Nanoseconds by the clock of its replica.
     pub timestamp: u64,
     /// All that its replica had shown when it took it.
@@ -206,6 +218,8 @@ pub enum Change {
     Merged(Write, bool),
     /// It had counted, and does not any more.
     Replaced(Write),
+    /// The one that was just merged has changed a counter or a set: the key, the update, and the content from now on.
+    Updated(u32, Update, u32),
 }
 
 /// State of a replica.
@@ -362,10 +376,14 @@ impl<T> MultiLeader<T> {
         // Its own writes come one after the other, on disk or not.
         let mut after = self.shown;
         after.add(before);
+        let found = self.found_by_writer(key);
+        let update = self.settings.data.update(found, value);
         let write = Write {
             dot: Dot { number, ..before },
             key,
             value,
+            update,
+            content: update.map_or(0, |update| update.apply(found)),
             timestamp: now.0.max(latest + 1),
             after,
             replaces: self.replaced_by(key, before),
@@ -378,6 +396,17 @@ impl<T> MultiLeader<T> {
             out.push(Output::timer(Timer::Release(number), self.settings.lag));
         }
         write.timestamp
+    }
+
+    /// Content of a key with the own updates that are still on their way to the disk.
+    fn found_by_writer(&self, key: u32) -> u32 {
+        let Some(shown) = self.content(key) else {
+            return 0;
+        };
+        let own = &self.logs[self.me as usize][self.shown.of(self.me) as usize..];
+        let own = own.iter().filter(|write| write.key == key);
+        let updates = own.filter_map(|write| write.update);
+        updates.fold(shown, |content, update| update.apply(content))
     }
 
     /// Writes that the next write of a key replaces: all that there are here, the last of its own writes included.
@@ -492,6 +521,9 @@ impl<T> MultiLeader<T> {
             self.changes.extend(others.copied().map(Change::Replaced));
             self.changes.push(Change::Merged(write, counts));
             let key = write.key;
+            if let Some((update, content)) = write.update.zip(self.content(key)) {
+                self.changes.push(Change::Updated(key, update, content));
+            }
             let reached = (key, 0)..=(key, self.timestamp(key));
             while let Some(request) = self.waiting.take(reached.clone()) {
                 out.push(self.answer(request, key));
@@ -525,6 +557,13 @@ impl<T> MultiLeader<T> {
     /// Timestamp of that value; 0 if there is none.
     fn timestamp(&self, key: u32) -> u64 {
         self.newest(key).map_or(0, |write| write.timestamp)
+    }
+
+    /// Content of a key: a count, or a bit for each item of a set. A register has only its value.
+    pub fn content(&self, key: u32) -> Option<u32> {
+        let (data, conflicts) = (self.settings.data, self.settings.conflicts);
+        let content = |versions: &Versions| versions.content(data, conflicts);
+        (data != Data::Register).then(|| self.keys.get(&key).map_or(0, content))
     }
 
     /// Keys that have a value.

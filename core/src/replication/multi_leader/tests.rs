@@ -371,3 +371,68 @@ fn in_a_session_a_write_is_newer_than_what_its_user_has_seen() {
     let written = Reply::Written { timestamp: 1_001 };
     assert_eq!(answers(&group.input(0, write)), [written]);
 }
+
+fn holding(data: Data, conflicts: Conflicts) -> Group {
+    Group::new(MultiLeaderSettings {
+        data,
+        conflicts,
+        ..MultiLeaderSettings::default()
+    })
+}
+
+/// The table of `content.rs`.
+#[test]
+fn only_a_crdt_keeps_the_updates_of_both_sides() {
+    for (data, conflicts, content) in [
+        (Data::Counter, Conflicts::LastWriteWins, 2),
+        (Data::Counter, Conflicts::Siblings, 2),
+        (Data::Counter, Conflicts::Crdt, 3),
+        (Data::Set, Conflicts::LastWriteWins, 0b00),
+        (Data::Set, Conflicts::Siblings, 0b11),
+        (Data::Set, Conflicts::Crdt, 0b10),
+    ] {
+        let mut group = holding(data, conflicts);
+        group.write(0, 7, 0);
+        group.deliver_all();
+        group.write(0, 7, 1);
+        group.write(1, 7, 0);
+        group.deliver_all();
+        for replica in &group.replicas {
+            assert_eq!(replica.content(7), Some(content), "{data:?}, {conflicts:?}");
+        }
+    }
+}
+
+/// The set by its definition: the items with an addition that no removal had seen.
+fn observed_remove(writes: &[Write]) -> u32 {
+    let stands = |item: &u8| {
+        let all = |update| writes.iter().filter(move |one| one.update == Some(update));
+        let is_seen = |dot| all(Update::Remove(*item)).any(|one| one.after.covers(dot));
+        all(Update::Add(*item)).any(|one| !is_seen(one.dot))
+    };
+    (0..ITEMS).filter(stands).map(|item| 1 << item).sum()
+}
+
+#[test]
+fn a_set_is_what_its_definition_says_in_any_order_of_arrival() {
+    for seed in 0..100 {
+        let luck = Luck::new(Seed(seed));
+        let mut group = holding(Data::Set, Conflicts::Crdt);
+        for turn in 0..150 {
+            let draw = |purpose| luck.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));
+            let (me, item) = draw(Purpose::Key).two_below(3, 2);
+            match (draw(Purpose::Operation).below(20), group.mail.len() as u32) {
+                (0, _) => group.restart(me),
+                (1..8, _) | (_, 0) => group.write(me, 7, item),
+                (_, mail) => group.deliver(draw(Purpose::Reorder).below(mail) as usize),
+            }
+            for (replica, disk) in group.replicas.iter().zip(&group.disks) {
+                assert_eq!(
+                    replica.content(7),
+                    Some(observed_remove(disk)),
+                    "seed {seed}"
+                );
+            }
+        }
+    }
+}

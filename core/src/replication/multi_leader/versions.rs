@@ -2,28 +2,42 @@
 
 use std::collections::BTreeMap;
 
-use super::{Conflicts, Dot, Vector, Write};
+use super::content::Crdt;
+use super::{Conflicts, Data, Dot, Vector, Write};
 
-/// The writes of a key that count, by their timestamps: the newest is the last.
+/// A key at a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Versions(BTreeMap<(u64, Dot), Write>);
+pub(super) struct Versions {
+    /// The writes that count, by their timestamps: the newest is the last.
+    writes: BTreeMap<(u64, Dot), Write>,
+    crdt: Crdt,
+}
 
 impl Versions {
     /// The write that a read shows.
     pub(super) fn newest(&self) -> Option<&Write> {
-        self.0.last_key_value().map(|(_, write)| write)
+        self.writes.last_key_value().map(|(_, write)| write)
+    }
+
+    /// Content of a counter or a set.
+    pub(super) fn content(&self, data: Data, conflicts: Conflicts) -> u32 {
+        if conflicts == Conflicts::Crdt {
+            return self.crdt.content();
+        }
+        let contents = self.writes.values().map(|write| write.content);
+        contents.fold(0, |merged, content| data.merge(merged, content))
     }
 
     /// Values of all that count, the newest last.
     #[cfg(test)]
     pub(super) fn values(&self) -> Vec<u32> {
-        self.0.values().map(|write| write.value).collect()
+        self.writes.values().map(|write| write.value).collect()
     }
 
     /// All writes of the key that these replace or are.
     pub(super) fn history(&self) -> Vector {
         let mut history = Vector::default();
-        for write in self.0.values() {
+        for write in self.writes.values() {
             history.join(&write.replaces);
             history.add(write.dot);
         }
@@ -36,21 +50,15 @@ impl Versions {
         match conflicts {
             Conflicts::LastWriteWins => {
                 self.add(write);
-                let loser = (self.0.len() > 1).then(|| self.0.pop_first()).flatten();
+                let loser = (self.writes.len() > 1)
+                    .then(|| self.writes.pop_first())
+                    .flatten();
                 loser.into_iter().map(|(_, write)| write).collect()
             }
-            Conflicts::Siblings if self.0.values().any(|own| own.replaces.covers(write.dot)) => {
-                vec![write]
-            }
-            Conflicts::Siblings => {
-                let mut replaced = Vec::new();
-                self.0.retain(|_, own| {
-                    let stays = !write.replaces.covers(own.dot);
-                    replaced.extend((!stays).then_some(*own));
-                    stays
-                });
-                self.add(write);
-                replaced
+            Conflicts::Siblings => self.add_sibling(write),
+            Conflicts::Crdt => {
+                self.crdt.take(&write);
+                self.add_sibling(write)
             }
             Conflicts::Union => {
                 self.add(write);
@@ -59,7 +67,26 @@ impl Versions {
         }
     }
 
+    /// A write replaces those that its writer had seen, unless another writer had seen it.
+    fn add_sibling(&mut self, write: Write) -> Vec<Write> {
+        if self
+            .writes
+            .values()
+            .any(|own| own.replaces.covers(write.dot))
+        {
+            return vec![write];
+        }
+        let mut replaced = Vec::new();
+        self.writes.retain(|_, own| {
+            let stays = !write.replaces.covers(own.dot);
+            replaced.extend((!stays).then_some(*own));
+            stays
+        });
+        self.add(write);
+        replaced
+    }
+
     fn add(&mut self, write: Write) {
-        self.0.insert((write.timestamp, write.dot), write);
+        self.writes.insert((write.timestamp, write.dot), write);
     }
 }

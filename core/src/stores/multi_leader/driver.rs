@@ -188,6 +188,11 @@ fn observed(change: &Change) -> Observed {
             replica: write.dot.replica as u8,
             counts,
         },
+        Change::Updated(key, update, content) => Observed::Updated {
+            key,
+            update,
+            content,
+        },
         Change::Replaced(write) => Observed::Replaced {
             key: write.key,
             value: write.value,

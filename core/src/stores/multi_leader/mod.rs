@@ -12,13 +12,14 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::driver::{Driver, MachineSettings, ReadPromise, Replica};
+use crate::params::{Issues, Path, listed};
 use crate::plan::{Promise, Weakness};
 use crate::replication::multi_leader::{self, MultiLeaderSettings};
 use crate::stores::StoreMode;
 use crate::time::Span;
 use crate::vocabulary::MessageKind;
 use driver::MultiLeaderReplica;
-use params::{Conflicts, MultiLeader};
+use params::{Conflicts, Data, MultiLeader};
 
 impl StoreMode for MultiLeader {
     fn replicas(&self) -> u32 {
@@ -40,16 +41,33 @@ impl StoreMode for MultiLeader {
         )
     }
 
+    fn check(&self, path: &Path, issues: &mut Issues) {
+        let allowed = self.data.resolutions();
+        if !allowed.contains(&self.conflicts) {
+            let (found, data) = (self.conflicts.word(), self.data.word());
+            let allowed = listed(allowed.map(Conflicts::word));
+            let problem = format!(
+                "found {found}, which cannot merge a {data}; allowed for this `data` are {allowed}"
+            );
+            issues.add(&path.child("conflicts"), problem);
+        }
+    }
+
     fn weaknesses(&self) -> Vec<Weakness> {
         // No parameter of this mode mends the first: it is its price.
         let odd = (self.replicas | 1).max(3);
         let other = [("replication", json!({ "mode": "raft", "replicas": odd }))];
         let why = "a read sees what its own replica has so far: writes elsewhere come later";
         let late = Weakness::new(Promise::Fresh, why, &other);
-        let lost = (self.conflicts == Conflicts::LastWriteWins).then(|| {
+        let loses = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);
+        let lost = loses.then(|| {
             let why =
                 "of two writes that have not seen each other one is dropped, and nobody is told";
-            let fix = [("replication.conflicts", json!("siblings"))];
+            let keeps = match self.data {
+                Data::Register => Conflicts::Siblings,
+                Data::Counter | Data::Set => Conflicts::Crdt,
+            };
+            let fix = [("replication.conflicts", json!(keeps.word()))];
             Weakness::new(Promise::Kept, why, &fix)
         });
         [late].into_iter().chain(lost).collect()
@@ -58,9 +76,15 @@ impl StoreMode for MultiLeader {
     fn machine(&self) -> Arc<dyn MachineSettings> {
         Arc::new(MultiLeaderSettings {
             replicas: self.replicas,
+            data: match self.data {
+                Data::Register => multi_leader::Data::Register,
+                Data::Counter => multi_leader::Data::Counter,
+                Data::Set => multi_leader::Data::Set,
+            },
             conflicts: match self.conflicts {
                 Conflicts::LastWriteWins => multi_leader::Conflicts::LastWriteWins,
-                Conflicts::Siblings => multi_leader::Conflicts::Siblings,
+                Conflicts::Siblings | Conflicts::Merge => multi_leader::Conflicts::Siblings,
+                Conflicts::Crdt => multi_leader::Conflicts::Crdt,
                 Conflicts::Union => multi_leader::Conflicts::Union,
             },
             hybrid_clock: self.hybrid_clock,

@@ -8,6 +8,8 @@ declare! {
     pub struct MultiLeader {
         /// Replicas, each of which takes writes.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
+        /// Type of the content of keys.
+        data: Data = Data::Register, @fixed;
         /// Resolution of conflicts: two writes of a key conflict if neither replica had the other write when it took its own.
         conflicts: Conflicts = Conflicts::LastWriteWins, @fixed;
         /// Timestamps exceed all that their replica has seen, whatever its clock says. Without it, a write by a clock that is behind
@@ -36,5 +38,37 @@ choices! {
         Siblings = "siblings",
         /// A key is a set: each write adds its value, and none is ever removed (a CRDT). A read shows the newest.
         Union = "union",
+        /// The application merges both counters or sets: it takes the larger count, and every item that either has.
+        Merge = "merge",
+        /// The updates of both counters or sets count. Where one adds an item and the other removes it, the addition wins.
+        Crdt = "crdt",
+    }
+}
+
+choices! {
+    /// Type of the content of keys.
+    pub enum Data {
+        /// A value, which each write replaces.
+        Register = "register",
+        /// A number, to which each write adds one.
+        Counter = "counter",
+        /// Up to eight items, such as a shopping cart. A write adds one of them, or removes it if it is there.
+        Set = "set",
+    }
+}
+
+impl Data {
+    /// The resolutions that fit it.
+    pub(super) fn resolutions(self) -> [Conflicts; 3] {
+        match self {
+            Self::Register => [
+                Conflicts::LastWriteWins,
+                Conflicts::Siblings,
+                Conflicts::Union,
+            ],
+            Self::Counter | Self::Set => {
+                [Conflicts::LastWriteWins, Conflicts::Merge, Conflicts::Crdt]
+            }
+        }
     }
 }

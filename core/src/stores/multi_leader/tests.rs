@@ -128,3 +128,37 @@ fn a_compare_and_set_is_refused() {
         "{says}"
     );
 }
+
+#[test]
+fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
+    for (data, conflicts, loses, says) in [
+        ("counter", "last-write-wins", true, "and counts"),
+        ("counter", "merge", true, "and counts"),
+        ("counter", "crdt", false, "Every counter"),
+        ("set", "last-write-wins", true, "item"),
+        ("set", "merge", false, "nobody added it again"),
+        ("set", "crdt", false, "Every counter"),
+    ] {
+        let run = store(
+            &json!({ "data": data, "conflicts": conflicts, "causal": true }),
+            &cut(),
+        );
+        let found = &verdict(&run, "updates-kept").says;
+        assert!(found.contains(says), "{data}, {conflicts}: {found}");
+        assert_eq!(
+            value(&run, "updates_lost") > 0.0,
+            loses,
+            "{data}, {conflicts}"
+        );
+        assert!(holds(&run, "converges"));
+    }
+}
+
+#[test]
+fn one_replica_has_nothing_to_merge() {
+    let alone = json!([{ "fault": "crash", "at": "0s", "target": "db/2" }]);
+    for data in ["counter", "set"] {
+        let run = store(&json!({ "data": data, "replicas": 2 }), &alone);
+        assert!(holds(&run, "updates-kept"), "{data}");
+    }
+}

@@ -2,6 +2,7 @@
 
 mod promises;
 mod table;
+mod updates;
 mod words;
 mod writes;
 
@@ -10,12 +11,13 @@ use crate::observer::{
     VerdictDefinition, no_note, quantiles, share,
 };
 use crate::plan::Plan;
-use crate::replication::multi_leader::MultiLeaderSettings;
+use crate::replication::multi_leader::{Data, MultiLeaderSettings};
 use crate::summary::{Better, Line};
 use crate::time::{Instant, Span};
 use crate::topology::NodeShape;
 use crate::unit::Unit;
 use crate::vocabulary::Outcome;
+use updates::Undone;
 use writes::{AllWrites, Made, Writes};
 
 /// Stores with several leaders.
@@ -34,6 +36,12 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
             applies: |plan| is_there(plan) && (is_causal(plan) || plan.wants("causal")),
             check: promises::check_order,
         },
+        VerdictDefinition {
+            id: "updates-kept",
+            name: "Merges keep every update",
+            applies: has_updates,
+            check: updates::check,
+        },
     ],
     charts: &[ChartDefinition {
         id: "differing",
@@ -43,7 +51,7 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
         lines,
     }],
     losses: &[LossDefinition {
-        applies: is_there,
+        applies: |plan| has_data(plan, Data::Register),
         find: losses,
     }],
     tables: &[table::of],
@@ -51,7 +59,31 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 4] = [
+const METRICS: [MetricDefinition; 6] = [
+    MetricDefinition {
+        id: "updates_lost",
+        name: "Updates lost",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Increments of counters and additions to sets, in the whole run, that a merge has undone: a replica had them, and did not show them.",
+        applies: has_updates,
+        measure: |facts| Some(facts.get::<Undone>().lost.into()),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "items_back",
+        name: "Items back",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Removals from sets, in the whole run, that a merge has undone: the item was there again, and nobody had added it.",
+        applies: has_updates,
+        measure: |facts| Some(facts.get::<Undone>().back.into()),
+        note: no_note,
+    },
     MetricDefinition {
         id: "conflicts",
         name: "Conflicting writes",
@@ -114,6 +146,14 @@ fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &MultiLeaderSettings
 
 fn is_there(plan: &Plan) -> bool {
     stores(plan).next().is_some()
+}
+
+fn has_data(plan: &Plan, data: Data) -> bool {
+    stores(plan).any(|(_, settings)| settings.data == data)
+}
+
+fn has_updates(plan: &Plan) -> bool {
+    has_data(plan, Data::Counter) || has_data(plan, Data::Set)
 }
 
 /// True if a store promises causal order.
@@ -193,12 +233,13 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     vec![Line::new("keys", keys)]
 }
 
-/// Writes that were confirmed and gave way to others whose writers had not seen them.
+/// Writes of registers that were confirmed and gave way to others whose writers had not seen them.
 fn losses(facts: &Facts<'_>) -> Vec<Loss> {
     let writes = facts.get::<AllWrites>();
     writes
         .0
         .iter()
+        .filter(|store| store.applied.is_empty())
         .flat_map(|store| lost(facts, store))
         .collect()
 }

@@ -50,7 +50,7 @@ fn missing(facts: &Facts<'_>, store: &Writes, to: Instant) -> Option<Evidence> {
     })
 }
 
-fn request(write: &Made) -> Option<u32> {
+pub(super) fn request(write: &Made) -> Option<u32> {
     write.value.checked_sub(written_by(0))
 }
 

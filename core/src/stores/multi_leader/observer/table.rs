@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::updates::letter;
 use crate::observer::{Moment, NodeTable};
 use crate::panel::{Cell, StateTable, StateTableRow, Tone};
 use crate::plan::Plan;
 use crate::recording::Recording;
-use crate::replication::multi_leader::MultiLeaderSettings;
+use crate::replication::multi_leader::{Data, ITEMS, MultiLeaderSettings};
 use crate::vocabulary::Observed;
 
 /// So many keys are shown, those that were written last.
@@ -18,19 +19,21 @@ const LOOKED_AT: usize = 4096;
 /// So many values of a key are spelled out.
 const SPELLED: usize = 2;
 
-/// Values of the keys that were written last, by key and replica; the value merged last comes first.
+/// Values of the keys that were written last, by key and replica; the value merged last comes first. A counter or a set has its
+/// content in their place.
 type Values = BTreeMap<u32, Vec<Vec<u32>>>;
 
 #[derive(Debug)]
 struct Store {
     node: u32,
+    data: Data,
 }
 
 /// The values of a node, if all of its replicas take writes.
 pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let settings = plan.settings[0].nodes.get(node as usize)?;
-    settings.machine_as::<MultiLeaderSettings>()?;
-    Some(Box::new(Store { node }))
+    let data = settings.machine_as::<MultiLeaderSettings>()?.data;
+    Some(Box::new(Store { node, data }))
 }
 
 impl NodeTable for Store {
@@ -41,7 +44,7 @@ impl NodeTable for Store {
             label: moment.name(shape.first + replica).to_owned(),
             cells: values
                 .iter()
-                .map(|(key, all)| cell(*key, all, replica as usize))
+                .map(|(key, all)| cell(self.data, *key, all, replica as usize))
                 .collect(),
         });
         StateTable {
@@ -67,11 +70,13 @@ impl Store {
         let (mut values, mut replaced) = (Values::new(), BTreeSet::new());
         for seen in own.take(LOOKED_AT) {
             let here = seen.process - shape.first;
-            match seen.what {
+            let is_register = self.data == Data::Register;
+            let (key, value) = match seen.what {
                 Observed::Replaced {
                     number, replica, ..
                 } => {
                     replaced.insert((here, replica, number));
+                    continue;
                 }
                 Observed::Merged {
                     key,
@@ -79,14 +84,18 @@ impl Store {
                     number,
                     replica,
                     counts: true,
-                } if values.len() < KEYS || values.contains_key(&key) => {
-                    let all = values.entry(key);
-                    let all = all.or_insert_with(|| vec![Vec::new(); shape.members() as usize]);
-                    if !replaced.contains(&(here, replica, number)) {
-                        all[here as usize].push(value);
-                    }
+                } if is_register => {
+                    let counts = !replaced.contains(&(here, replica, number));
+                    (key, counts.then_some(value))
                 }
-                _ => {}
+                Observed::Updated { key, content, .. } => (key, Some(content)),
+                _ => continue,
+            };
+            if values.len() < KEYS || values.contains_key(&key) {
+                let all = values.entry(key);
+                let all = all.or_insert_with(|| vec![Vec::new(); shape.members() as usize]);
+                let own = &mut all[here as usize];
+                own.extend(value.filter(|_| is_register || own.is_empty()));
             }
         }
         values
@@ -106,7 +115,7 @@ fn keys(values: &Values) -> StateTableRow {
     }
 }
 
-fn cell(key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
+fn cell(data: Data, key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
     let sorted = |values: &Vec<u32>| values.iter().copied().collect::<BTreeSet<_>>();
     let own = sorted(&all[replica]);
     let differs = all.iter().any(|other| sorted(other) != own);
@@ -116,7 +125,7 @@ fn cell(key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
             .iter()
             .rev()
             .take(most)
-            .map(ToString::to_string)
+            .map(|value| spelled(data, *value))
             .collect();
         listed.join(", ")
     };
@@ -139,5 +148,17 @@ fn cell(key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
         },
         group: newest,
         tone: if differs { Tone::Bad } else { Tone::Plain },
+    }
+}
+
+/// A number, or the letters of the items of a set.
+fn spelled(data: Data, value: u32) -> String {
+    match data {
+        Data::Register | Data::Counter => value.to_string(),
+        Data::Set if value == 0 => "empty".to_owned(),
+        Data::Set => (0..ITEMS)
+            .filter(|item| value & 1 << item != 0)
+            .map(letter)
+            .collect(),
     }
 }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 use crate::observer::{Derived, Facts};
 use crate::recording::Observation;
-use crate::replication::multi_leader::{Dot, MultiLeaderSettings, Vector};
+use crate::replication::multi_leader::{Dot, MultiLeaderSettings, Update, Vector};
 use crate::time::Instant;
 use crate::topology::NodeShape;
 use crate::vocabulary::Observed;
@@ -26,7 +26,7 @@ pub(super) struct Made {
     pub(super) at: Instant,
     turn: u32,
     /// Writes that its replica had merged by then.
-    had: Vector,
+    pub(super) had: Vector,
     /// Replicas where it counts.
     counts: u32,
     /// Time from which it counts nowhere, if it once did or should have.
@@ -70,6 +70,18 @@ pub(super) struct Disorder {
     pub(super) missing: u32,
 }
 
+/// An update of a counter or a set, carried out at a replica.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Applied {
+    pub(super) at: Instant,
+    pub(super) replica: u32,
+    /// Index of its write.
+    pub(super) write: u32,
+    pub(super) update: Update,
+    /// Content of the key there from then on.
+    pub(super) content: u32,
+}
+
 /// All writes of a store.
 pub(super) struct Writes {
     /// The first process of the store.
@@ -83,6 +95,8 @@ pub(super) struct Writes {
     /// Number of keys whose values differ between replicas, from each moment on.
     pub(super) differing: Vec<(Instant, u32)>,
     pub(super) disorders: Vec<Disorder>,
+    /// Empty if its keys are registers.
+    pub(super) applied: Vec<Applied>,
     /// A key for which all replicas had the same writes and not the same values, and when.
     pub(super) unequal: Option<(u32, Instant)>,
 }
@@ -192,6 +206,8 @@ struct Fold {
     spread: BTreeMap<u32, Spread>,
     /// Keys of which a write counts only at some replicas.
     differing: u32,
+    /// The write that was merged last.
+    last: Option<u32>,
 }
 
 impl Fold {
@@ -206,6 +222,7 @@ impl Fold {
                 by_key: BTreeMap::new(),
                 differing: Vec::new(),
                 disorders: Vec::new(),
+                applied: Vec::new(),
                 unequal: None,
             },
             numbers: vec![Vec::new(); members as usize],
@@ -213,6 +230,7 @@ impl Fold {
             shown: BTreeMap::new(),
             spread: BTreeMap::new(),
             differing: 0,
+            last: None,
         }
     }
 
@@ -234,7 +252,8 @@ impl Fold {
                 counts,
                 ..
             } => {
-                if let Some(write) = index(self, replica, number) {
+                self.last = index(self, replica, number);
+                if let Some(write) = self.last {
                     self.merged(Merged { turn, at }, here, write, counts);
                 }
             }
@@ -244,6 +263,18 @@ impl Fold {
                 if let Some(write) = index(self, replica, number) {
                     self.replaced(at, here, write);
                 }
+            }
+            Observed::Updated {
+                update, content, ..
+            } => {
+                let applied = self.last.map(|write| Applied {
+                    at,
+                    replica: here,
+                    write,
+                    update,
+                    content,
+                });
+                self.writes.applied.extend(applied);
             }
             _ => {}
         }

@@ -1,0 +1,118 @@
+//! Counters and sets: keys whose writers change what they find, and three ways to merge their changes.
+//!
+//! ```text
+//!                  both have    one side     the other    last write wins    merge      CRDT
+//! counter          5            + 1          + 1          6                  6          7
+//! set              {a}          remove a     add b        {} or {a, b}       {a, b}     {b}
+//! ```
+//!
+//! An application that merges siblings sees only their contents: it takes the larger count, and the union of sets, so what one side has
+//! removed comes back. A CRDT merges the updates themselves. In its set a removal takes away the additions that its writer had seen: of an
+//! addition and a removal that have not seen each other, the addition wins.
+//!
+//! Sources: `DeCandia` et al. 2007, "Dynamo", section 4.4 (the shopping cart); Shapiro et al. 2011, "A comprehensive study of convergent
+//! and commutative replicated data types", sections 3.1 (counters) and 3.3.5 (the observed-remove set).
+
+use std::collections::BTreeMap;
+
+use super::{Vector, Write};
+
+/// Items that a set may have. Its content has a bit for each.
+pub const ITEMS: u8 = 8;
+
+/// Type of the content of a key.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Data {
+    /// A value, which each write replaces.
+    Register,
+    /// A number, to which each write adds one.
+    Counter,
+    /// Items. The value of a write names one, which it adds, or removes if it is there.
+    Set,
+}
+
+/// A change of a counter or a set.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Update {
+    /// Adds one.
+    Increment,
+    /// Adds an item.
+    Add(u8),
+    /// Removes an item.
+    Remove(u8),
+}
+
+impl Data {
+    /// The update of a writer who finds this content. A register has none.
+    pub(super) fn update(self, found: u32, value: u32) -> Option<Update> {
+        let item = (value % u32::from(ITEMS)) as u8;
+        match self {
+            Self::Register => None,
+            Self::Counter => Some(Update::Increment),
+            Self::Set if found & 1 << item == 0 => Some(Update::Add(item)),
+            Self::Set => Some(Update::Remove(item)),
+        }
+    }
+
+    /// The content that an application makes of two siblings.
+    pub(super) fn merge(self, one: u32, other: u32) -> u32 {
+        match self {
+            Self::Register | Self::Counter => one.max(other),
+            Self::Set => one | other,
+        }
+    }
+}
+
+impl Update {
+    /// The content after it.
+    pub(super) fn apply(self, content: u32) -> u32 {
+        match self {
+            Self::Increment => content.saturating_add(1),
+            Self::Add(item) => content | 1 << item,
+            Self::Remove(item) => content & !(1 << item),
+        }
+    }
+}
+
+/// A counter or a set whose updates commute. It must get each once.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Crdt {
+    content: u32,
+    items: BTreeMap<u8, Item>,
+}
+
+/// An item is in the set unless those who removed it had seen all of its additions.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+struct Item {
+    /// The last addition by each replica.
+    added: Vector,
+    /// All that any removal had seen.
+    removed: Vector,
+}
+
+impl Crdt {
+    pub(super) fn content(&self) -> u32 {
+        self.content
+    }
+
+    pub(super) fn take(&mut self, write: &Write) {
+        let effect = match write.update {
+            None => return,
+            Some(Update::Increment) => Update::Increment,
+            Some(Update::Add(item)) => self.settle(item, |own| own.added.add(write.dot)),
+            Some(Update::Remove(item)) => self.settle(item, |own| own.removed.join(&write.after)),
+        };
+        self.content = effect.apply(self.content);
+    }
+
+    /// Changes the record of an item. Returns the effect on the set.
+    fn settle(&mut self, item: u8, change: impl FnOnce(&mut Item)) -> Update {
+        let own = self.items.entry(item).or_default();
+        change(own);
+        if own.removed.includes(&own.added) {
+            Update::Remove(item)
+        } else {
+            Update::Add(item)
+        }
+    }
+}
