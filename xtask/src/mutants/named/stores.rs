@@ -56,11 +56,11 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a merge that does not commute: what comes last wins",
         file: "replication/multi_leader/versions.rs",
-        from: "(self.0.len() > 1).then(|| self.0.pop_first()).flatten()",
+        from: "self.writes.pop_first()",
         to: "{
-            let other = self.0.iter().find(|(_, one)| one.dot != write.dot);
+            let other = self.writes.iter().find(|(_, one)| one.dot != write.dot);
             let other = other.map(|(place, _)| *place);
-            other.and_then(|place| self.0.remove_entry(&place))
+            other.and_then(|place| self.writes.remove_entry(&place))
         }",
         seen_by: Claims("vector-clocks"),
     },
@@ -70,6 +70,20 @@ pub(super) static MUTANTS: &[Mutant] = &[
         from: "!write.replaces.covers(own.dot)",
         to: "false",
         seen_by: Claims("vector-clocks"),
+    },
+    Mutant {
+        name: "a removal takes away additions that it has not seen",
+        file: "replication/multi_leader/content.rs",
+        from: "own.removed.join(&write.after)",
+        to: "own.removed.join(&own.added)",
+        seen_by: Claims("shopping-cart"),
+    },
+    Mutant {
+        name: "a leader runs ahead of followers that still answer",
+        file: "replication/leader_follower/leader.rs",
+        from: "one.reads_until.is_some()",
+        to: "false",
+        seen_by: Promises("followers, versions"),
     },
     Mutant {
         name: "an effect is shown before its cause",
