@@ -22,7 +22,7 @@ use netsplit_core::luck::Seed;
 use netsplit_core::nodes::Simulation;
 use netsplit_core::plan::Plan;
 use netsplit_core::presets;
-use netsplit_core::recording::{Budget, Recording};
+use netsplit_core::recording::{Budget, Level, Recording};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
@@ -163,6 +163,18 @@ fn check_history(bencher: Bencher<'_, '_>) {
         let history = netsplit_core::history::read(black_box(&text)).expect("written by `text`");
         let finding = linearizability::check(&history, &Options::default()).expect("a register");
         assert_eq!(finding.holds, Holds::Yes);
+    });
+}
+
+/// The first two million events of a broker that takes 100,000 events a second for three services.
+#[divan::bench(sample_count = 5)]
+fn broker(bencher: Bencher<'_, '_>) {
+    const EVENTS: u64 = 2_000_000;
+    let document = Document::parse(include_str!("events.json")).expect("a scenario");
+    let plan = Arc::new(experiment::plan(&document).expect("it is fine"));
+    bencher.counter(ItemsCount::new(EVENTS)).bench(|| {
+        let simulation = Simulation::at_level(Arc::clone(&plan), Seed(1), Level::Sample(1_000));
+        assert_eq!(simulation.with_budget(EVENTS).run().events, EVENTS);
     });
 }
 

@@ -8,12 +8,12 @@ use std::hint::black_box;
 use std::sync::Arc;
 
 use kernel::Kernel;
-use netsplit_core::experiment::catalogue;
+use netsplit_core::experiment;
 use netsplit_core::luck::Seed;
 use netsplit_core::nodes::Simulation;
 use netsplit_core::plan::Plan;
 use netsplit_core::presets;
-use netsplit_core::recording::Recording;
+use netsplit_core::recording::{Level, Recording};
 use netsplit_core::scenario::Document;
 use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
@@ -47,9 +47,22 @@ fn engine_labs(criterion: &mut Criterion) {
     }
 }
 
+#[wasm_bindgen_bench]
+fn engine_broker(criterion: &mut Criterion) {
+    const EVENTS: u64 = 500_000;
+    let document = Document::parse(include_str!("../../core/benches/events.json"));
+    let plan = experiment::plan(&document.expect("a scenario"));
+    let plan = Arc::new(plan.expect("it is fine"));
+    criterion.bench_function("broker, 500,000 events", |bencher| {
+        bencher.iter(|| {
+            let simulation = Simulation::at_level(Arc::clone(&plan), Seed(1), Level::Sample(1_000));
+            assert_eq!(simulation.with_budget(EVENTS).run().events, EVENTS);
+        });
+    });
+}
+
 fn engine(criterion: &mut Criterion, name: &str, document: &Document) {
-    let scenario = document.scenario().expect("it is fine");
-    let plan = Arc::new(Plan::new(&scenario, &catalogue()).expect("it is fine"));
+    let plan = Arc::new(experiment::plan(document).expect("it is fine"));
     let events = record(&plan).events;
     criterion.bench_function(&format!("{name}, {events} events"), |bencher| {
         bencher.iter(|| record(black_box(&plan)));

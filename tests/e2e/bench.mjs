@@ -1,4 +1,4 @@
-// Measures the page in the browser: `node bench.mjs`, a Markdown table on standard output.
+// Measures the page in the browser: `node bench.mjs [lab ...]`, a Markdown table on standard output.
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -120,7 +120,7 @@ function watchWorker() {
 async function countEvents() {
   const { run } = await import(new URL("./netsplit.js", document.baseURI));
   const seed = Number(new URLSearchParams(location.search).get("seed") ?? 1);
-  return globalThis.runs.map(({ scenario, ms }) => ({ events: run(scenario, { seed }).events, ms }));
+  return Promise.all(globalThis.runs.map(async ({ scenario, ms }) => ({ events: (await run(scenario, { seed })).events, ms })));
 }
 
 /** One row of a lab: the times of two drags, around the lab's own value and over all values, and how fast its worker went. */
@@ -155,7 +155,8 @@ async function main() {
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
   const columns = ["lab", "slider to picture near the lab's own value, p50", "p95", "over all values, p50", "p95", "events of a run, p50", "worker"];
   console.log(`\n| ${columns.join(" | ")} |\n|${"---|".repeat(columns.length)}`);
-  for (const lab of await labs(await world.open())) console.log(await measureLab(world, lab));
+  const named = process.argv.slice(2);
+  for (const lab of named.length ? named : await labs(await world.open())) console.log(await measureLab(world, lab));
   await world.close();
   await browser.close();
   site.close();
