@@ -102,12 +102,22 @@ fn routes(routes: &[RouteSummary]) -> String {
     if routes.is_empty() {
         return String::new();
     }
-    let outcomes = Outcome::ALL.map(Outcome::word);
-    let heading = [&["", "attempts"][..], &outcomes].concat();
+    // A column for each of all outcomes would not fit into a terminal.
+    let occurs = |outcome: &Outcome| {
+        routes
+            .iter()
+            .any(|route| route.outcomes[*outcome as usize] > 0)
+    };
+    let outcomes: Vec<_> = Outcome::ALL.into_iter().filter(occurs).collect();
+    let words = outcomes.iter().map(|outcome| outcome.word());
+    let heading: Vec<_> = ["", "attempts"].into_iter().chain(words).collect();
     let mut table = Table::new(1..heading.len());
     table.row(&heading);
     for route in routes.iter().filter(|route| route.messages.is_none()) {
-        let counts = std::iter::once(&route.attempts).chain(&route.outcomes);
+        let ended = outcomes
+            .iter()
+            .map(|outcome| &route.outcomes[*outcome as usize]);
+        let counts = std::iter::once(&route.attempts).chain(ended);
         let counts: Vec<_> = counts
             .map(|count| Unit::Count.print(*count as f64))
             .collect();
