@@ -41,6 +41,7 @@ const LATE: &[&str] = &[
     "netsplit_core::editor",
     "netsplit_core::experiment::chance",
     "netsplit_core::experiment::inevitable",
+    "netsplit_core::experiment::request_goal",
     "netsplit_core::experiment::search",
     "netsplit_core::experiment::seeds",
     "netsplit_core::experiment::trial",

@@ -54,6 +54,7 @@ was inevitable by then. What was drawn before that moment stays as it was, even 
 Examples:
   netsplit inevitable quorum --seed 4
   netsplit inevitable mine.json --for linearizable
+  netsplit inevitable mine.json --for 'request 42 <= 80ms'
   netsplit inevitable '?lab=start&seed=7' --lucks 100 --json
 
 Exit codes: 0 if the question has an answer, 2 if the input is refused, such as a run that does not fail.")]
@@ -61,7 +62,7 @@ pub(crate) struct Inevitable {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// The objective or the verdict that is violated; without it, the first that is.
+    /// The objective or the verdict that is violated, or a request that fails or is slow; without it, the first that is violated.
     #[arg(long = "for", value_name = "OBJECTIVE|VERDICT")]
     pub(crate) want: Option<String>,
     /// The most moments that are looked at.

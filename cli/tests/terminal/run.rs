@@ -294,10 +294,10 @@ fn slow_requests_say_where_their_time_went() {
         );
     }
     let all = why(&["--json"]).json();
-    let request = all["slowest"][0]["request"].to_string();
+    let request = all["shown"][0]["request"].to_string();
     let one = why(&["--request", &request, "--json"]).json();
     assert_eq!(
-        one, all["slowest"][0],
+        one, all["shown"][0],
         "a request is followed the same way alone"
     );
     let none = why(&["--request", "4000000000"]);

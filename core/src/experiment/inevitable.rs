@@ -15,7 +15,7 @@ use std::sync::Arc;
 use super::seeds::Estimate;
 use super::trial::{Experiment, OtherLuck, Trial, TrialNumber};
 use super::violated::{judged_by, violated};
-use super::{Chance, judge, plan, record};
+use super::{Chance, RequestGoal, judge, plan, record};
 use crate::panel::LogLine;
 use crate::params::{Issue, Issues};
 use crate::plan::Plan;
@@ -44,7 +44,7 @@ pub struct Extent {
     pub moments: u32,
     /// Runs for each of them, at least one.
     pub lucks: u32,
-    /// The objective or the verdict that is violated; without one, the first that is.
+    /// The objective, the verdict or the [`RequestGoal`] that is violated; without one, the first that is.
     pub want: Option<String>,
 }
 
@@ -80,6 +80,11 @@ impl Inquest {
     /// Everything that is wrong with the scenario, and if the run does not violate what is asked for, or anything.
     pub fn new(document: &Document, seed: u32, extent: Extent) -> Result<Self, Issues> {
         let plan = Arc::new(plan(document)?);
+        if let Some(goal) = extent.want.as_deref().and_then(RequestGoal::parse) {
+            let goal = goal.map_err(Issue::whole)?;
+            let failure = (goal.text(), way_of(goal, &plan, seed)?);
+            return Ok(Self::known(document, plan, seed, failure, extent));
+        }
         let asked = judged_by(&plan, extent.want.as_deref())?;
         let recording = record(&plan, seed, Level::Totals);
         let Some(want) = violated(&plan, &recording, &asked).into_iter().next() else {
@@ -89,29 +94,37 @@ impl Inquest {
         let evidence = summary.verdict(&want);
         let evidence = evidence.and_then(|verdict| verdict.evidence.as_ref());
         let end = evidence.map_or(plan.window.1, |evidence| Instant::from_secs(evidence.at));
-        Ok(Self::known(document, plan, seed, (want, end), extent))
+        Ok(Self::known(
+            document,
+            plan,
+            seed,
+            (want, [Instant::ZERO, end]),
+            extent,
+        ))
     }
 
-    /// Begins with a failure that is known: the objective or verdict that a run violates, and the moment that shows it, if there is one.
+    /// Begins with a failure that is known: the goal that a run violates, and the seconds between which it came about, if they are known.
     ///
     /// # Errors
     /// Everything that is wrong with the scenario.
     pub fn of(
         document: &Document,
         seed: u32,
-        (want, shown): (String, Option<f64>),
+        (want, shown): (String, Option<[f64; 2]>),
         extent: Extent,
     ) -> Result<Self, Issues> {
         let plan = Arc::new(plan(document)?);
-        let end = shown.map_or(plan.window.1, Instant::from_secs);
-        Ok(Self::known(document, plan, seed, (want, end), extent))
+        let stretch = shown.map_or([Instant::ZERO, plan.window.1], |ends| {
+            ends.map(Instant::from_secs)
+        });
+        Ok(Self::known(document, plan, seed, (want, stretch), extent))
     }
 
     fn known(
         document: &Document,
         plan: Arc<Plan>,
         seed: u32,
-        (want, end): (String, Instant),
+        (want, [start, end]): (String, [Instant; 2]),
         extent: Extent,
     ) -> Self {
         let extent = Extent {
@@ -121,11 +134,13 @@ impl Inquest {
         let first = FIRST.min(extent.moments);
         let moment = |place: u32| {
             let share = f64::from(place) / f64::from(first.max(2) - 1);
-            whole(Instant::from_secs(end.as_secs() * share))
+            whole(start + Span::from_secs((end - start).as_secs() * share))
         };
         let open = (0..first).map(|place| Turn::open(moment(place), extent.lucks));
+        let mut open: Vec<_> = open.collect();
+        open.dedup();
         Self {
-            open: open.collect(),
+            open,
             document: document.clone(),
             plan,
             seed,
@@ -168,9 +183,15 @@ impl Inquest {
             format!(
                 "It was decided between {from:.3} s and {to:.3} s: with other luck from the first of these moments {before} of the runs fail, from the second {behind}."
             )
+        } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
+            format!(
+                "It was decided by the time it had set out: {} of the runs fail with other luck from {:.3} s on.",
+                share(first),
+                first.at.as_secs()
+            )
         } else if first.chance().share() >= LIKELY {
             format!(
-                "No moment decided it: with other luck from the start on {} of the runs fail all the same. The reason is in the design and its faults.",
+                "No moment decided it: {} of the runs fail even with other luck from the start. The reason is in the design and its faults.",
                 share(first)
             )
         } else if last.chance().share() - first.chance().share() < RISE {
@@ -179,7 +200,7 @@ impl Inquest {
                 (f64::min(least, share), f64::max(most, share))
             });
             format!(
-                "No moment decided it: from whichever moment luck is other, between {least:.0} and {most:.0} % of the runs fail."
+                "No moment decided it: between {least:.0} and {most:.0} % of the runs fail, whenever their luck changes."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();
@@ -269,6 +290,22 @@ impl Experiment for Inquest {
     }
 }
 
+/// Arrival and end of a request that misses its goal. With other luck before it arrives, its number would be that of another one.
+fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
+    let recording = record(plan, seed, Level::Totals);
+    let (request, count) = (goal.request, recording.operations.len());
+    let unknown = || {
+        Issue::whole(format!(
+            "found request {request}, allowed is a number below {count}"
+        ))
+    };
+    let own = goal.find(&recording).ok_or_else(unknown)?;
+    let way = [own.arrived, own.completed.min(recording.end)];
+    goal.is_missed(&recording)
+        .then_some(way)
+        .ok_or_else(|| holds(Some(&goal.text()), seed))
+}
+
 /// A moment as a whole number of milliseconds.
 fn whole(at: Instant) -> Instant {
     Instant(at.0.div_ceil(STEP.0) * STEP.0)
@@ -327,10 +364,14 @@ mod tests {
     }
 
     fn asked(document: &Document, seed: u32) -> Result<Inquest, Issues> {
+        asked_for(document, seed, None)
+    }
+
+    fn asked_for(document: &Document, seed: u32, want: Option<&str>) -> Result<Inquest, Issues> {
         let extent = Extent {
             moments: 14,
             lucks: 20,
-            want: None,
+            want: want.map(str::to_owned),
         };
         let mut inquest = Inquest::new(document, seed, extent)?;
         while let Some((number, trial)) = inquest.next_trial() {
@@ -365,6 +406,25 @@ mod tests {
             inquest.says()
         );
         assert_eq!(inquest.turns().len(), FIRST as usize);
+    }
+
+    #[test]
+    fn a_request_is_looked_at_from_its_arrival_on() {
+        let mut runs = (1..20).map(|seed| asked_for(&coin("30%"), seed, Some("request 0")));
+        let inquest = runs.find_map(Result::ok).unwrap();
+        assert_eq!(inquest.turns()[0].at.as_secs(), 1.0);
+        let (one, other) = inquest.jump().unwrap();
+        assert_eq!([one.at.as_secs(), other.at.as_secs()], [1.002, 1.003]);
+        for (want, words) in [
+            ("request 0 <= 2ms", "by the time it had set out: 100 %"),
+            ("request 0 <= 3ms", "holds on seed 1"),
+            ("request 7", "allowed is a number below 1"),
+            ("request 0 <= soon", "allowed is \"request 42\""),
+        ] {
+            let answer = asked_for(&coin("0%"), 1, Some(want));
+            let says = answer.map_or_else(|issues| issues.to_string(), |inquest| inquest.says());
+            assert!(says.contains(words), "{want}: {says}");
+        }
     }
 
     #[test]

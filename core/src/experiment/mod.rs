@@ -8,6 +8,7 @@ mod lint;
 #[cfg(test)]
 pub(crate) mod measured;
 mod mishaps;
+mod request_goal;
 pub mod search;
 pub mod seeds;
 pub mod sweep;
@@ -23,6 +24,7 @@ pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_clai
 pub use judge::{judge, objective};
 pub use lint::lint;
 pub use mishaps::mishaps;
+pub use request_goal::RequestGoal;
 pub use trial::{Experiment, OtherLuck, Trial, TrialNumber};
 pub use tries::validate_tries;
 pub use why::{Inquiry, waterfall, why};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{catalogue, objective};
+use super::{RequestGoal, catalogue, objective};
 use crate::observer::Facts;
 use crate::observers;
 use crate::params::{Issue, listed};
@@ -40,7 +40,7 @@ pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>,
     Ok(vec![asked.to_owned()])
 }
 
-/// Those of some objectives and verdicts that a run violates. One that was cut short cannot tell.
+/// Those of some objectives, verdicts and goals for requests that a run violates. One that was cut short cannot tell.
 pub(super) fn violated(plan: &Arc<Plan>, recording: &Recording, wants: &[String]) -> Vec<String> {
     if recording.truncated.is_some() {
         return Vec::new();
@@ -66,5 +66,12 @@ pub(super) fn violated(plan: &Arc<Plan>, recording: &Recording, wants: &[String]
         objective(want, goal, &metrics, &verdicts).holds == Holds::No
     };
     let violated = goals.iter().filter(|one| is_violated(one));
-    violated.map(|(want, _)| (*want).clone()).collect()
+    let missed = wants.iter().filter(
+        |want| matches!(RequestGoal::parse(want), Some(Ok(goal)) if goal.is_missed(recording)),
+    );
+    violated
+        .map(|(want, _)| *want)
+        .chain(missed)
+        .cloned()
+        .collect()
 }

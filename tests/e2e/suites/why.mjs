@@ -60,6 +60,14 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
   },
 
+  "a slow request leads to the moment that decided it": async (world) => {
+    const page = await asked(world);
+    await button(page, "When was that decided?").click();
+    const card = page.locator(".study");
+    assert.match(await card.getByLabel("In a terminal", { exact: true }).inputValue(), /--for 'request \d+ <= /);
+    await card.locator("[data-value]").first().waitFor();
+  },
+
   "another run has another answer": async (world) => {
     const page = await asked(world);
     const before = await answer(page).innerText();

@@ -1,5 +1,6 @@
 //! Designs on many seeds, beside the run that is shown: what was asked, and of which scenarios.
 
+use netsplit_core::experiment::RequestGoal;
 use netsplit_core::link::Link;
 use netsplit_core::scenario::{ControlState, Document, Editor, apply, controls};
 
@@ -65,8 +66,8 @@ pub struct Study {
     pub link: Link,
     /// Objectives and verdicts that the run violates.
     pub violated: Vec<String>,
-    /// The moment that shows the failure that is asked about, in seconds, if there is one.
-    pub shown: Option<f64>,
+    /// The seconds between which the failure that is asked about came about, if they are known.
+    pub shown: Option<[f64; 2]>,
     /// Links to A and to the scenario, without the address of the site.
     pub links: Vec<String>,
 }
@@ -99,10 +100,15 @@ impl State {
         }
     }
 
-    /// The moment of the evidence that something is violated.
-    fn shown(&self, want: &str) -> Option<f64> {
+    /// The way of a request, or the run up to the evidence that something is violated.
+    fn shown(&self, want: &str) -> Option<[f64; 2]> {
+        if let Some(Ok(goal)) = RequestGoal::parse(want) {
+            let (_, why) = self.why.as_ref()?;
+            let own = why.shown.iter().find(|one| one.request == goal.request)?;
+            return Some([own.from, own.to]);
+        }
         let verdict = self.summary.as_ref()?.verdict(want)?;
-        Some(verdict.evidence.as_ref()?.at)
+        Some([0.0, verdict.evidence.as_ref()?.at])
     }
 
     /// An objective or a verdict that the run violates: the one that is open, or the first.

@@ -1,5 +1,7 @@
 //! Why slow requests are slow: their time beside that of usual ones, and each of the slowest as a waterfall.
 
+use netsplit_core::experiment::RequestGoal;
+use netsplit_core::time::Span;
 use netsplit_core::unit::Unit;
 use netsplit_core::views::{self, WantedRequests, Waterfall};
 use netsplit_picture::why;
@@ -9,7 +11,7 @@ use yew::prelude::*;
 use super::size::use_size;
 use super::{Dispatch, moment};
 use crate::shared::Shared;
-use crate::state::Action;
+use crate::state::{Action, Topic};
 use crate::{browser, scene};
 
 /// Properties of the view.
@@ -51,7 +53,7 @@ pub fn Why(props: &WhyProps) -> Html {
                 { scene::draw(&why::bars(why, width), Vec::new()) }
                 { requests(why, &chosen, props.wanted, &props.dispatch) }
                 if let Some(request) = why.shown.get(*chosen).or(why.shown.first()) {
-                    <p class="hint">{ &request.says }</p>
+                    <p class="hint">{ &request.says }{ " " }{ inquest(why, request, &props.dispatch) }</p>
                     { scene::draw(&why::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
                         <p class="hint">{ format!("{} more rows are left out.", request.more) }</p>
@@ -102,4 +104,20 @@ fn requests(
         </div>
         </>
     }
+}
+
+/// The way to the moment that made a request fail, or slow: nearer to the time that it took than to the usual one.
+fn inquest(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
+    let took = own.to - own.from;
+    if !own.failed && took < 2.0 * why.usual.mean {
+        return Html::default();
+    }
+    let micros = (took.midpoint(why.usual.mean) * 1e6) as u64;
+    let within = (!own.failed).then_some(Span(micros * 1_000));
+    let (request, dispatch) = (own.request, dispatch.clone());
+    let onclick = move |_: MouseEvent| {
+        let topic = Topic::Inevitable(RequestGoal { request, within }.text());
+        dispatch.dispatch(Action::Study(Some(topic)));
+    };
+    html! { <button type="button" class="link" {onclick}>{ "When was that decided?" }</button> }
 }

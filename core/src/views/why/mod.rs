@@ -129,6 +129,8 @@ pub struct Waterfall {
     pub from: f64,
     /// End, in seconds; of one that did not end, that of the run.
     pub to: f64,
+    /// True unless it has succeeded.
+    pub failed: bool,
     /// Description in a sentence.
     pub says: String,
     /// The rows, each below what it was done for.

@@ -8,6 +8,7 @@ use crate::recording::Step;
 use crate::time::Instant;
 use crate::topology::Topology;
 use crate::views::Viewer;
+use crate::vocabulary::Outcome;
 
 /// Most rows: a request may call thousands.
 const ROWS: usize = 80;
@@ -31,10 +32,12 @@ impl Viewer {
         let more = rows.len().saturating_sub(ROWS) as u32;
         rows.truncate(ROWS);
         let (from, to) = followed.span(request);
+        let outcome = self.recording.operations[request as usize].outcome;
         Some(Waterfall {
             request,
             from: from.as_secs(),
             to: to.as_secs(),
+            failed: !outcome.is_some_and(Outcome::is_success),
             says: self.bar(None, request).says,
             rows,
             more,

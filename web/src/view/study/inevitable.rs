@@ -67,9 +67,10 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
     let dispatch = props.dispatch.clone();
     let another =
         Callback::from(move |want| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want)))));
+    let request = Some(&want).filter(|want| !study.violated.contains(want));
     html! {
         <div ref={place}>
-            { choice("Violated", &want, study.violated.iter().map(|want| (want.clone(), want.clone())).collect(), &another) }
+            { choice("Violated", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
             <p class="hint">
                 { "Up to some moment the run is made again as it was, and from then on with other luck. Where it fails whatever \
                    the luck, the failure was inevitable." }

@@ -1,0 +1,50 @@
+//! A goal for one request: `request 42` succeeds, and `request 42 <= 80ms` does so within that time.
+
+use crate::params::shorten;
+use crate::recording::{ClientRequest, Recording};
+use crate::time::Span;
+use crate::vocabulary::Outcome;
+
+/// A goal for one request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RequestGoal {
+    /// Number of the request.
+    pub request: u32,
+    /// The longest time that it may take, if there is one.
+    pub within: Option<Span>,
+}
+
+impl RequestGoal {
+    /// Reads a goal: `None` if it is about something else, and a sentence if it is no goal.
+    pub fn parse(text: &str) -> Option<Result<Self, String>> {
+        let goal = Self::read(text.trim().strip_prefix("request ")?);
+        let found = shorten(text);
+        Some(goal.ok_or_else(|| {
+            format!("found \"{found}\", allowed is \"request 42\" or \"request 42 <= 80ms\"")
+        }))
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        let mut parts = text.splitn(2, "<=").map(str::trim);
+        let request = parts.next()?.parse().ok()?;
+        let within = parts.next().map(str::parse).transpose().ok()?;
+        Some(Self { request, within })
+    }
+
+    /// The goal as it is read.
+    pub fn text(self) -> String {
+        let within = self.within.map(|within| format!(" <= {within}"));
+        format!("request {}{}", self.request, within.unwrap_or_default())
+    }
+
+    pub(super) fn find(self, recording: &Recording) -> Option<&ClientRequest> {
+        recording.operations.get(self.request as usize)
+    }
+
+    pub(super) fn is_missed(self, recording: &Recording) -> bool {
+        self.find(recording).is_some_and(|own| {
+            let is_late = |within| own.completed - own.arrived > within;
+            !own.outcome.is_some_and(Outcome::is_success) || self.within.is_some_and(is_late)
+        })
+    }
+}
