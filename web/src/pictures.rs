@@ -119,11 +119,18 @@ impl Picture {
     }
 }
 
+/// An address that holds a drawing itself.
+pub fn as_address(text: &str) -> String {
+    format!(
+        "data:image/svg+xml,{}",
+        String::from(encode_uri_component(text))
+    )
+}
+
 /// A canvas with a drawing on it; `None` if the browser cannot paint it.
 pub async fn painted(text: &str, (width, height): (f64, f64)) -> Option<HtmlCanvasElement> {
     let image = HtmlImageElement::new().ok()?;
-    let text = String::from(encode_uri_component(text));
-    image.set_src(&format!("data:image/svg+xml,{text}"));
+    image.set_src(&as_address(text));
     image.decode().await.ok()?;
     let canvas = browser::document().create_element("canvas").ok()?;
     let canvas: HtmlCanvasElement = canvas.unchecked_into();

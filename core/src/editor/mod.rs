@@ -47,6 +47,8 @@ pub enum Edit {
     Duplicate(String),
     /// Removes a node or a call.
     Remove(String),
+    /// Leaves the places of all nodes to the layout.
+    Tidy,
     /// Spreads a node over one more zone, or takes it out of one.
     Zone {
         /// The node.
@@ -79,6 +81,7 @@ pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
         Edit::Control(path) => (design.control(path)?, None),
         Edit::Duplicate(name) => design.duplicate(name)?,
         Edit::Remove(part) => (design.remove(part)?, None),
+        Edit::Tidy => (design.tidy(), None),
         Edit::Zone { node, zone } => (design.zone(node, zone)?, None),
     };
     Ok(Edited {
@@ -112,6 +115,13 @@ impl Design {
             palette: Rc::new(palette()),
             dropped: Vec::new(),
         })
+    }
+
+    fn tidy(mut self) -> Self {
+        for (_, node) in self.value["nodes"].as_object_mut().into_iter().flatten() {
+            node.as_object_mut().map(|node| node.remove("place"));
+        }
+        self
     }
 
     /// Kind of a node.

@@ -240,3 +240,14 @@ fn every_kind_of_node_moves_to_another_zone() {
         );
     }
 }
+
+#[test]
+fn a_tidy_design_has_no_places_and_the_same_calls() {
+    let placed = presets::named("sharding").unwrap().document();
+    let tidy = super::edit(&placed, &Edit::Tidy).unwrap().document;
+    assert_eq!(
+        [&placed, &tidy].map(|one| one.text().contains("\"place\"")),
+        [true, false]
+    );
+    assert_eq!(calls(&tidy), calls(&placed));
+}

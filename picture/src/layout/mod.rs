@@ -155,10 +155,11 @@ impl Wire {
 }
 
 impl Layout {
-    /// The layout of a topology. Boxes stand closer where the picture would be made small to fit on a screen.
+    /// The layout of a topology. Boxes stand closer where the picture would be made small to fit on a screen; one that is far wider is
+    /// scrolled anyway.
     pub fn of(topology: &Topology, direction: Direction) -> Self {
         let wide = Self::spaced(topology, direction, Spacing::Wide);
-        if direction == Direction::Across && wide.width > SCREEN {
+        if direction == Direction::Across && (SCREEN..2.0 * SCREEN).contains(&wide.width) {
             Self::spaced(topology, direction, Spacing::Close)
         } else {
             wide

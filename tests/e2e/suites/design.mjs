@@ -119,6 +119,16 @@ export const tests = {
     assert.doesNotMatch(await node(page, "app").textContent(), /home\/a/);
   },
 
+  "a tidy layout forgets the places of the author": async (world) => {
+    const page = await world.open("?lab=sharding");
+    await whole(page);
+    await button(page, /^edit$/i).click();
+    const before = await metrics(page);
+    await afterRun(page, () => add(page, "Tidy layout").click());
+    assert.equal(await add(page, "Tidy layout").count(), 0);
+    assert.deepEqual(await metrics(page), before, "the run is the same");
+  },
+
   "what cannot be is said": async (world) => {
     const page = await world.open();
     await whole(page);

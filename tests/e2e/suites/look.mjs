@@ -1,7 +1,7 @@
 // Viewports and themes.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, button, diagram } from "../page.mjs";
+import { BUTTON, LAB, button, diagram, tab, timeline, whole } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
 const background = (page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
@@ -28,6 +28,20 @@ export const tests = {
     assert.ok(await diagram(page).isVisible(), "the diagram is to be seen");
     const box = await diagram(page).boundingBox();
     assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "the diagram fits");
+  },
+
+  "nothing jumps with the cursor or the tab": async (world) => {
+    const page = await world.open(`?lab=${LAB}`, { viewport: { width: 1440, height: 900 } });
+    await whole(page);
+    const places = () => page.$$eval("#app :is(.tiles, .diagram, .panel, .time)", (all) => all.map((one) => one.offsetTop));
+    const before = await places();
+    const moves = ["End", "Home"].map((key) => () => timeline(page).press(key));
+    const tabs = ["Latencies", "Operations", "Space-time", "Log"].map((name) => () => tab(page, name).click());
+    for (const act of [...moves, ...tabs]) {
+      await act();
+      await page.waitForTimeout(300);
+      assert.deepEqual(await places(), before);
+    }
   },
 
   "the theme follows the system": followsSystem,

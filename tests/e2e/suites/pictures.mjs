@@ -67,15 +67,27 @@ export const tests = {
     await share(page);
     await dialog(page).getByLabel("Shows").selectOption({ label: "Diagram" });
     await dialog(page).getByRole("group", { name: "Controls for readers" }).getByLabel("App servers").uncheck();
+    await dialog(page).getByRole("group", { name: "Tiles" }).getByLabel("Goodput").uncheck();
     const text = await dialog(page).getByLabel("Frame", { exact: true }).inputValue();
     assert.match(text, /view=diagram/);
     assert.match(text, /controls=/);
     await dialog(page).getByRole("button", { name: "Preview" }).click();
     const frame = page.frameLocator("iframe[title=Preview]");
     await frame.locator('html[data-state="ready"] [data-diagram]').waitFor();
+    assert.equal(await frame.locator("[data-metric]").count(), 5, "one tile is left out");
     assert.equal(await frame.locator(".panel").count(), 0, "there are no charts");
     assert.equal(await frame.locator(`[data-control=${CONTROL.name}]`).count(), 0);
     assert.deepEqual(await violations(page), []);
+  },
+
+  "an embed of a changed lab brings its own picture": async (world) => {
+    const page = await world.open(`?lab=${LAB}&${CONTROL.name}=${CONTROL.high}`);
+    await whole(page);
+    await share(page);
+    const text = await dialog(page).getByLabel("Element", { exact: true }).inputValue();
+    const [, source] = text.match(/<img src="(data:[^"]+)"/);
+    assert.ok(decodeURIComponent(source).includes(`app/${CONTROL.high}`), "it has the servers of this state");
+    await page.evaluate((src) => Object.assign(new Image(), { src }).decode(), source);
   },
 
   "words of the field explain themselves": async (world) => {

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::share::Copy;
+use super::copy::Copy;
 use super::size::use_size;
 use super::state_timelines::StateTimelines;
 use super::turn::use_turn;

@@ -53,6 +53,9 @@ pub fn Editor(props: &EditorProps) -> Html {
             <div class="row">
                 <h2>{ "Change the design" }</h2>
                 <span class="gap" />
+                if has_places(&props.document) {
+                    <button type="button" class="tiny" onclick={props.send(Edit::Tidy)}>{ "Tidy layout" }</button>
+                }
                 <button type="button" class="tiny" aria-expanded={text.to_string()} onclick={flip}>{ "As text" }</button>
                 { icon_button(Icon::Close, "Close the editor", false, close) }
             </div>
@@ -67,6 +70,13 @@ pub fn Editor(props: &EditorProps) -> Html {
             <Wire dispatch={props.dispatch.clone()} />
         </section>
     }
+}
+
+/// True if the author has placed a node. The others are laid out anew with each change.
+fn has_places(document: &Document) -> bool {
+    let nodes = document.get("nodes").and_then(|nodes| nodes.as_object());
+    let mut nodes = nodes.into_iter().flatten();
+    nodes.any(|(_, node)| !node["place"].is_null())
 }
 
 /// Parts that most designs have: the others stand behind a button.

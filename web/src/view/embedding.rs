@@ -2,12 +2,16 @@
 
 use std::rc::Rc;
 
+use netsplit_picture::diagram::{self, Marks};
+use netsplit_picture::layout::{Direction, Layout};
+use netsplit_picture::svg;
 use yew::prelude::*;
 
 use super::chosen;
 use super::share::Snippet;
-use crate::address;
+use super::tiles::FEW;
 use crate::state::State;
+use crate::{address, pictures};
 
 /// Properties of the builder.
 #[derive(Properties, PartialEq)]
@@ -44,6 +48,8 @@ struct Manner {
     plays: bool,
     /// Names of the controls that are left out.
     without: Vec<String>,
+    /// Ids of the metrics whose tiles are left out.
+    hidden: Vec<String>,
 }
 
 /// The builder.
@@ -55,6 +61,7 @@ pub fn Embedding(props: &EmbeddingProps) -> Html {
         height: HEIGHTS[1],
         plays: false,
         without: Vec::new(),
+        hidden: Vec::new(),
     });
     let seen = use_state_eq(|| false);
     let open = {
@@ -67,12 +74,13 @@ pub fn Embedding(props: &EmbeddingProps) -> Html {
         address::link(&props.state, props.moment, &view)
     };
     let (plain, framed) = (link(&[]), link(&[("embed", "1".to_owned())]));
-    let [frame, element] = texts(&props.state, &manner, &plain, &framed);
+    let [frame, element] = texts(&props.state, &manner, props.moment, &plain, &framed);
     html! {
         <>
             <h3>{ "In your own page" }</h3>
             { choices(&manner) }
             { controls(&props.state, &manner) }
+            { ticks("Tiles", &tiles(&props.state), &manner, |manner| &mut manner.hidden) }
             <Snippet name="Frame" text={frame} />
             <Snippet name="Element" text={element} />
             <div class="buttons"><button type="button" aria-expanded={seen.to_string()} onclick={open}>{ "Preview" }</button></div>
@@ -100,6 +108,11 @@ fn view(manner: &Manner, state: &State) -> Vec<(&'static str, String)> {
         let names = names.filter(|name| !manner.without.contains(name));
         let names: Vec<_> = names.map(String::as_str).collect();
         view.push(("controls", names.join(",")));
+    }
+    if !manner.hidden.is_empty() {
+        let ids = tiles(state).into_iter().map(|(id, _)| id.to_owned());
+        let ids: Vec<_> = ids.filter(|id| !manner.hidden.contains(id)).collect();
+        view.push(("tiles", ids.join(",")));
     }
     view
 }
@@ -147,31 +160,49 @@ fn choices(manner: &UseStateHandle<Manner>) -> Html {
 
 /// The controls that readers get.
 fn controls(state: &State, manner: &UseStateHandle<Manner>) -> Html {
-    let one = |name: &String, label: &String| {
-        let own = name.clone();
+    let all = state.controls.iter().map(|own| (&*own.name, &*own.label));
+    let all: Vec<_> = all.collect();
+    ticks("Controls for readers", &all, manner, |manner| {
+        &mut manner.without
+    })
+}
+
+/// Ids and names of the metrics that have a tile.
+fn tiles(state: &State) -> Vec<(&str, &str)> {
+    let metrics = state.summary.iter().flat_map(|summary| &summary.metrics);
+    metrics
+        .take(FEW)
+        .map(|own| (&*own.id, &*own.name))
+        .collect()
+}
+
+/// A box for each name and label; `left_out` gives the names of those that are not ticked.
+fn ticks(
+    legend: &'static str,
+    all: &[(&str, &str)],
+    manner: &UseStateHandle<Manner>,
+    left_out: fn(&mut Manner) -> &mut Vec<String>,
+) -> Html {
+    let mut now = (**manner).clone();
+    let now = left_out(&mut now);
+    let one = |&(name, label): &(&str, &str)| {
+        let own = name.to_owned();
+        let checked = !now.contains(&own);
         let flip = changed(manner, move |manner, _: Event| {
-            let before = manner.without.len();
-            manner.without.retain(|one| *one != own);
-            if manner.without.len() == before {
-                manner.without.push(own.clone());
-            }
+            left_out(manner).retain(|one| *one != own);
+            left_out(manner).extend(checked.then(|| own.clone()));
         });
-        let checked = !manner.without.contains(name);
-        html! { <label key={name.clone()} class="check"><input type="checkbox" {checked} onchange={flip} />{ label }</label> }
+        html! { <label key={name} class="check"><input type="checkbox" {checked} onchange={flip} />{ label }</label> }
     };
-    let all = state.controls.iter();
     html! {
-        if !state.controls.is_empty() {
-            <fieldset class="tools">
-                <legend>{ "Controls for readers" }</legend>
-                { for all.map(|control| one(&control.name, &control.label)) }
-            </fieldset>
+        if !all.is_empty() {
+            <fieldset class="tools"><legend>{ legend }</legend>{ for all.iter().map(one) }</fieldset>
         }
     }
 }
 
 /// The texts for a frame and for an element of our own.
-fn texts(state: &State, manner: &Manner, plain: &str, framed: &str) -> [String; 2] {
+fn texts(state: &State, manner: &Manner, moment: bool, plain: &str, framed: &str) -> [String; 2] {
     let (title, home, height) = (
         escaped(&state.scenario.title),
         address::base(),
@@ -188,19 +219,29 @@ fn texts(state: &State, manner: &Manner, plain: &str, framed: &str) -> [String; 
          <netsplit-lab link=\"{}\" title=\"{title}\" height=\"{height}\"><a href=\"{}\">{}</a></netsplit-lab>",
         escaped(&format!("?{query}")),
         escaped(plain),
-        inside(state, &home, &title),
+        inside(state, moment, &title),
     );
     [frame, element]
 }
 
-/// The picture of a lab, or its title: a scenario of one's own has no picture on the site.
-fn inside(state: &State, home: &str, title: &str) -> String {
-    state.lab.as_ref().map_or_else(
-        || title.to_owned(),
-        |lab| {
-            format!("<img src=\"{home}labs/{lab}.svg\" alt=\"{title}\" style=\"max-width:100%\">")
-        },
-    )
+/// The picture that stands in for the frame, or the title. The site has that of each lab as it opens; any other is part of the text.
+fn inside(state: &State, moment: bool, title: &str) -> String {
+    let is_other = state.is_changed() || moment && state.moves > 0;
+    let lab = state.lab.as_ref().filter(|_| !is_other);
+    let of_site = lab.map(|lab| format!("{}labs/{lab}.svg", address::base()));
+    match of_site.or_else(|| drawn(state)) {
+        Some(source) => format!("<img src=\"{source}\" alt=\"{title}\" style=\"max-width:100%\">"),
+        None => title.to_owned(),
+    }
+}
+
+/// The diagram at the cursor, as an address.
+fn drawn(state: &State) -> Option<String> {
+    let topology = &state.summary.as_ref()?.topology;
+    let layout = Layout::of(topology, Direction::Across);
+    let scene = diagram::draw(topology, &layout, state.frame.as_ref()?, &Marks::default());
+    let text = svg::standalone(&scene, pictures::colours(state.theme));
+    Some(pictures::as_address(&text))
 }
 
 fn escaped(text: &str) -> String {

@@ -5,6 +5,7 @@ pub mod banner;
 pub mod beside;
 pub mod charts;
 pub mod controls;
+mod copy;
 pub mod diagram;
 pub mod editor;
 pub mod embedding;

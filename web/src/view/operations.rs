@@ -6,7 +6,7 @@ use netsplit_picture::stretch::StretchOptions;
 use yew::prelude::*;
 
 use super::Dispatch;
-use super::share::Copy;
+use super::copy::Copy;
 use super::size::use_size;
 use super::stretch::{Stretch, ViewProps, tools};
 use crate::address;

@@ -30,7 +30,7 @@ pub struct TilesProps {
 }
 
 /// Tiles that are seen at first; the others are drawn when they are asked for.
-const FEW: usize = 6;
+pub(super) const FEW: usize = 6;
 
 /// Height of a sparkline in pixels.
 const COURSE: f64 = 22.0;

@@ -169,7 +169,7 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
         assert_eq!(leaders_at(&run, 11.0).len(), 1, "seed {seed}");
         let label = &run.summary.faults[0].label;
         assert!(
-            label.starts_with(&format!("db/{} (leader), db/", old + 1)),
+            label.starts_with(&format!("Database {} (leader), Database ", old + 1)),
             "{label}"
         );
     }
@@ -272,7 +272,7 @@ fn the_log_tells_who_is_elected_and_who_steps_down() {
     let split = told(4.2);
     let has = |lines: &[String], words: &str| lines.iter().any(|line| line.contains(words));
     for words in [
-        "(leader), db/",
+        "(leader), Database ",
         "stands for election in term 2",
         "is elected: leads term 2",
         "vote request",
