@@ -75,7 +75,8 @@ macro_rules! declare {
                 vec![$( &self.$field ),*]
             }
 
-            /// Reads the declared fields of an opened object.
+            /// Reads the declared fields of an opened object. Not inlined, so that the page loads it only when it needs it.
+            #[inline(never)]
             pub(crate) fn read_fields(
                 object: &mut $crate::params::Object<'_>,
                 issues: &mut $crate::params::Issues,

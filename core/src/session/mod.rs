@@ -176,7 +176,8 @@ impl Session {
         });
     }
 
-    /// Answers a request about a run, unless that run is no longer kept.
+    /// Answers a request about a run, unless that run is no longer kept. Not inlined, so that the page loads it later.
+    #[inline(never)]
     fn look(&mut self, run: u32, answer: impl FnOnce(&mut Past) -> Response) {
         if let Some(past) = self.past.iter_mut().rfind(|past| past.run == run) {
             self.ready.push(answer(past));

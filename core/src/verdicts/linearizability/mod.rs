@@ -178,6 +178,8 @@ fn by_key(history: &History) -> Vec<Vec<&Operation>> {
     keys
 }
 
+/// Not inlined, so that the page loads it later.
+#[inline(never)]
 fn violated(history: &History, options: &Options, operations: &[&Operation], set: &Set) -> Finding {
     let shown: Vec<&Operation> = set
         .operations
