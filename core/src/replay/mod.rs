@@ -164,7 +164,9 @@ impl Replay {
     fn links(&self, conditions: &Conditions) -> Vec<RouteLinks> {
         let shape = &self.plan.shape;
         let mut all = vec![RouteLinks::default(); shape.routes.len()];
-        for (link, condition) in shape.topology.links.iter().zip(&conditions.links) {
+        let links = shape.topology.links.iter().zip(&conditions.links);
+        // A replica needs no network to reach itself.
+        for (link, condition) in links.filter(|(link, _)| link.from != link.to) {
             all[link.route as usize].take(condition);
         }
         all

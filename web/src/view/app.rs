@@ -340,7 +340,7 @@ fn inspector(state: &Handle) -> Html {
         .zip(state.frame.clone())
         .zip(state.selection.clone())
     else {
-        return html! { <p class="hint">{ "Select a part of the picture to see it from within, and to break it." }</p> };
+        return html! { <p class="hint">{ "Click a node or call to inspect or break it." }</p> };
     };
     let state_tables = state
         .state_tables

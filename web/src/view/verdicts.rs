@@ -33,9 +33,9 @@ struct Badge<'a> {
 }
 
 impl Badge<'_> {
-    /// True if nobody asked for it, and it is as it should be, and as it was.
+    /// True if it is as it should be, and as it was.
     fn is_quiet(&self) -> bool {
-        self.holds == Holds::Yes && self.before.is_none() && !self.key.starts_with(WANTED)
+        self.holds == Holds::Yes && self.before.is_none()
     }
 
     /// Notes the outcome of the pinned run, if it is another.
@@ -47,7 +47,19 @@ impl Badge<'_> {
     }
 }
 
-/// Objectives and verdicts; those that hold without being wanted stand behind a number until it is clicked.
+/// Badges that have room in one line, beside the number of the others.
+const LINE: usize = 3;
+
+/// Keys of the badges that stand behind a number: those that hold, but for the first objectives if there is room.
+fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
+    let quiet = badges.iter().filter(|badge| badge.is_quiet());
+    let mut keys: Vec<_> = quiet.map(|badge| badge.key.as_str()).collect();
+    let room = LINE.saturating_sub(badges.len() - keys.len());
+    let wanted = keys.iter().take_while(|key| key.starts_with(WANTED));
+    keys.split_off(wanted.count().min(room))
+}
+
+/// Objectives and verdicts in one line, so that nothing below moves when one of them changes.
 #[component]
 pub fn Verdicts(props: &VerdictsProps) -> Html {
     let all = use_state(|| false);
@@ -56,12 +68,22 @@ pub fn Verdicts(props: &VerdictsProps) -> Html {
     let pinned = pinned.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
     let badges = badges(&props.summary).into_iter();
     let badges: Vec<_> = badges.map(|badge| badge.compare(&pinned)).collect();
-    let quiet = badges.iter().filter(|badge| badge.is_quiet()).count();
+    let folded = folded(&badges);
+    let quiet = folded.len();
     let is_seen = |badge: &&Badge<'_>| {
-        quiet < 2 || *all || !badge.is_quiet() || open == Some(badge.key.as_str())
+        quiet < 2
+            || *all
+            || !folded.contains(&badge.key.as_str())
+            || open == Some(badge.key.as_str())
     };
     let held = if quiet == badges.len() {
         format!("All {quiet} hold")
+    } else if badges
+        .iter()
+        .filter(is_seen)
+        .all(|badge| badge.holds != Holds::Yes)
+    {
+        format!("{quiet} hold")
     } else {
         format!("{quiet} more hold")
     };

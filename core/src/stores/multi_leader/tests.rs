@@ -4,8 +4,10 @@ use serde_json::{Value, json};
 
 use crate::experiment::measured::{holds, value, verdict};
 use crate::experiment::{self, Run};
+use crate::replay::Replay;
 use crate::scenario::Document;
 use crate::summary::Holds;
+use crate::time::Instant;
 
 /// Writes and reads of a few keys, at replicas that are 20 ms apart.
 fn store(replication: &Value, faults: &Value) -> Run {
@@ -160,5 +162,21 @@ fn one_replica_has_nothing_to_merge() {
     for data in ["counter", "set"] {
         let run = store(&json!({ "data": data, "replicas": 2 }), &alone);
         assert!(holds(&run, "updates-kept"), "{data}");
+    }
+}
+
+#[test]
+fn two_replicas_that_are_cut_apart_have_no_link_left() {
+    let cut = json!([{ "fault": "cut", "at": "5s", "from": ["db/1"], "to": ["db/2"] }]);
+    let run = store(&json!({ "replicas": 2 }), &cut);
+    let frame = Replay::new(run.plan, run.recording).frame(Instant::from_secs(6.0));
+    let routes = run.summary.topology.routes.iter().zip(&frame.routes);
+    for (route, state) in routes {
+        assert_eq!(
+            state.cut,
+            f64::from(route.from == route.to),
+            "{}",
+            route.name
+        );
     }
 }
