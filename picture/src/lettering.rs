@@ -81,24 +81,6 @@ impl Face {
         }
         Cow::Borrowed("")
     }
-
-    /// The text in at most so many lines, each as far as it fits into a width.
-    pub fn lines(self, text: &str, width: f64, most: usize) -> Vec<String> {
-        let mut lines = Vec::new();
-        let mut line = String::new();
-        for word in text.split(' ') {
-            let longer = format!("{line} {word}");
-            let is_full = !line.is_empty() && self.width(&longer) > width;
-            if is_full && lines.len() + 1 < most {
-                lines.push(std::mem::replace(&mut line, word.to_owned()));
-            } else {
-                longer.trim_start().clone_into(&mut line);
-            }
-        }
-        lines.push(line);
-        let fitting = |line: &String| self.fit(line, width).into_owned();
-        lines.iter().map(fitting).collect()
-    }
 }
 
 fn ended(kept: &[char]) -> String {

@@ -83,6 +83,15 @@ choices! {
         /// The same with a phase in between, in which all hear that everybody has promised: if the coordinator is gone, they settle it among
         /// themselves (three-phase commit).
         ThreePhase = "three-phase",
+        /// Two-phase commit in which a participant in doubt also asks the others, who may have heard the decision (cooperative termination).
+        Cooperative = "cooperative",
+    }
+}
+
+impl Protocol {
+    /// True if participants talk to each other.
+    pub fn has_peers(self) -> bool {
+        matches!(self, Self::ThreePhase | Self::Cooperative)
     }
 }
 

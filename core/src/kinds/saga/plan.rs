@@ -59,7 +59,7 @@ impl NodeKind for Orchestrator {
     fn detail(&self, processes: &str) -> String {
         match self.protocol {
             Protocol::Saga => format!("orchestrator, {} steps", self.steps.len()),
-            Protocol::TwoPhase | Protocol::ThreePhase => {
+            Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
                 format!("{processes}coordinator, {} parts", self.steps.len())
             }
         }
@@ -101,7 +101,7 @@ impl NodeKind for Orchestrator {
             handlers: NodeSettings::handled_by(&program),
             machine: Some(match self.protocol {
                 Protocol::Saga => Arc::new(OrchestratorSettings::new(resolver, self)),
-                Protocol::TwoPhase | Protocol::ThreePhase => {
+                Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
                     Arc::new(CoordinatorSettings::new(resolver, self))
                 }
             }),
@@ -146,8 +146,8 @@ impl NodeKind for Participant {
 
     /// Those that it may have to settle a transaction with. One route joins two of them, from the one whose name comes first.
     fn callees(&self, site: Site<'_>) -> Vec<String> {
-        let settles = orchestrators(site.scenario, site.name)
-            .filter(|(_, own)| own.protocol == Protocol::ThreePhase);
+        let settles =
+            orchestrators(site.scenario, site.name).filter(|(_, own)| own.protocol.has_peers());
         let peers = settles.flat_map(|(_, own)| own.steps.iter().map(SagaStep::participant));
         peers
             .filter(|peer| *peer > site.name)

@@ -71,6 +71,7 @@ impl CoordinatorSettings {
             phases: match node.protocol {
                 Protocol::Saga | Protocol::TwoPhase => Phases::Two,
                 Protocol::ThreePhase => Phases::Three,
+                Protocol::Cooperative => Phases::Cooperative,
             },
             parts: parts
                 .filter_map(|step| order_plan(resolver, step))
@@ -135,7 +136,7 @@ impl ParticipantSettings {
         let shape = resolver.shape;
         let peers = coordinators
             .iter()
-            .filter(|(_, own)| own.protocol == Protocol::ThreePhase);
+            .filter(|(_, own)| own.protocol.has_peers());
         let peers = peers.filter_map(|(name, own)| {
             let participants = own.steps.iter().map(SagaStep::participant);
             let ways = participants.map(|other| way(shape, resolver.node, other));
@@ -166,7 +167,7 @@ impl MachineSettings for CoordinatorSettings {
     /// part; for each further copy two entries, with a sync and an answer.
     fn expected_events(&self) -> f64 {
         let (all, each) = match self.phases {
-            Phases::Two => (3.0, 7.0),
+            Phases::Two | Phases::Cooperative => (3.0, 7.0),
             Phases::Three => (4.0, 10.0),
         };
         all + each * self.parts.len() as f64 + 6.0 * f64::from(self.copies - 1)

@@ -38,6 +38,7 @@ fn a_transfer_takes_two_round_trips_and_four_messages_for_each() {
     let run = transfers("2/s", &[]).unwrap();
     check(&run, "quiet");
     assert_eq!(value(&run, "transaction_messages"), 8.0);
+    assert_eq!(value(&run, "transaction_round_trips"), 2.0);
     assert_eq!(value(&run, "availability"), 1.0);
     // To the coordinator and back; prepare, work, disk and promise; the coordinator's disk.
     let expected = 0.001 * f64::from(2 + 1 + (1 + 3 + 2 + 1) + 2);
@@ -49,16 +50,21 @@ fn a_transfer_takes_two_round_trips_and_four_messages_for_each() {
 
 #[test]
 fn it_is_whole_whenever_anybody_crashes() {
-    for refuse in ["0%", "100%"] {
+    let ways = ["two-phase", "cooperative"].map(|protocol| [(protocol, "0%"), (protocol, "100%")]);
+    for (protocol, refuse) in ways.concat() {
         for target in ["transfer", "a", "b"] {
             // The only transaction in reach begins at 1 s and takes less than 20 ms.
             for at in 998..1022 {
                 let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "lasts": "120ms", "target": target }]);
-                let changes = [("nodes.b.refuse", json!(refuse)), ("faults", crash)];
+                let changes = [
+                    ("nodes.transfer.protocol", json!(protocol)),
+                    ("nodes.b.refuse", json!(refuse)),
+                    ("faults", crash),
+                ];
                 let run = transfers("1/s", &changes).unwrap();
                 check(
                     &run,
-                    &format!("{target} crashes at {at} ms, B refuses {refuse}"),
+                    &format!("{protocol}: {target} crashes at {at} ms, B refuses {refuse}"),
                 );
             }
         }
@@ -250,5 +256,28 @@ fn transfers_between_shards_are_whole_through_deadlocks_and_crashes() {
         check(&run, target);
         assert!((0.4..0.6).contains(&value(&run, "cross_shard")));
         assert!(value(&run, "transactions_aborted") > 0.0);
+    }
+}
+
+#[test]
+fn asking_each_other_helps_only_if_somebody_has_heard_the_decision() {
+    for (protocol, cut_off, is_settled) in [
+        ("two-phase", json!(["b"]), false),
+        ("cooperative", json!(["b"]), true),
+        ("cooperative", json!(["a", "b"]), false),
+    ] {
+        // Both promises have arrived, and the decision is on its way to the disk.
+        let cut = json!([{ "fault": "cut", "at": "1010ms", "from": ["transfer"], "to": cut_off }]);
+        let changes = [
+            ("nodes.transfer.protocol", json!(protocol)),
+            ("faults", cut),
+        ];
+        let run = transfers("1/s", &changes).unwrap();
+        assert_eq!(
+            holds(&run, "nobody-in-doubt"),
+            is_settled,
+            "{protocol}, {cut_off}"
+        );
+        assert!(holds(&run, "atomic"));
     }
 }

@@ -17,6 +17,9 @@
 //! Only a commit is written down by the coordinator. What its log does not know was aborted (presumed abort): so an abort costs
 //! no disk, and a coordinator that has crashed before it decided gives the right answer to whoever asks.
 //!
+//! With cooperative termination it asks the other participants too. That helps if one of them has heard the decision; if all are in doubt,
+//! all wait (Bernstein, Hadzilacos and Goodman 1987, "Concurrency Control and Recovery in Database Systems", section 7.4).
+//!
 //! Three-phase commit puts a phase in between, so that nobody is ever in doubt while another one may have committed:
 //!
 //! ```text
@@ -96,8 +99,19 @@ impl Patience {
 pub enum Phases {
     /// Promise, and decision: who has promised waits for the coordinator.
     Two,
+    /// The same two, and a participant in doubt also asks the others.
+    Cooperative,
     /// Before the decision everybody hears that all have promised: participants can settle it without the coordinator.
     Three,
+}
+
+/// The participants of a transaction, where they may turn to each other.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Peers {
+    /// Number of parts.
+    pub parts: u32,
+    /// True if they may decide without the coordinator; otherwise they only tell what they have heard.
+    pub decide: bool,
 }
 
 /// One participant's part of a transaction.
@@ -120,8 +134,8 @@ pub enum Order<C> {
         key: Key,
         /// The command.
         command: C,
-        /// Number of parts of the transaction, if participants may settle it without the coordinator.
-        parts: Option<u32>,
+        /// The participants, if they may turn to each other.
+        peers: Option<Peers>,
     },
     /// Do what you have promised.
     Commit(Key),

@@ -1,7 +1,7 @@
 //! One transaction, as its coordinator sees it: its phase, and who has not answered in it.
 
 use super::coordinator::{CoordinatorOutput, CoordinatorRecord};
-use super::{Decision, Key, Order, Patience, Phases};
+use super::{Decision, Key, Order, Patience, Peers, Phases};
 use crate::machine;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -72,7 +72,10 @@ impl<C: Clone, T> Transaction<C, T> {
                 Phase::Voting => Order::Prepare {
                     key,
                     command,
-                    parts: (self.phases == Phases::Three).then_some(self.parts.len() as u32),
+                    peers: (self.phases != Phases::Two).then_some(Peers {
+                        parts: self.parts.len() as u32,
+                        decide: self.phases == Phases::Three,
+                    }),
                 },
                 Phase::PreCommitting => Order::PreCommit(key),
                 Phase::Asking => Order::Inquire(key),
@@ -120,7 +123,7 @@ impl<C: Clone, T> Transaction<C, T> {
             return;
         }
         match self.phases {
-            Phases::Two => self.commit(key.transaction, patience, out),
+            Phases::Two | Phases::Cooperative => self.commit(key.transaction, patience, out),
             Phases::Three => self.enter(Phase::PreCommitting, key.transaction, patience, out),
         }
     }

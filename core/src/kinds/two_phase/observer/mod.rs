@@ -34,7 +34,7 @@ pub(in crate::kinds) const TRANSACTIONS: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 6] = [
+const METRICS: [MetricDefinition; 7] = [
     MetricDefinition {
         id: "cross_shard",
         name: "Across shards",
@@ -113,7 +113,19 @@ const METRICS: [MetricDefinition; 6] = [
         line: None,
         text: "Mean number of messages between the coordinator and all participants, over the transactions that everybody has carried out.",
         applies: has_transactions,
-        measure: messages,
+        measure: |facts| messages(facts, |_| 1),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "transaction_round_trips",
+        name: "Round trips for a transaction",
+        unit: Unit::Times,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Mean number of pairs of messages for one part of a transaction, over the transactions that everybody has carried out.",
+        applies: has_transactions,
+        measure: |facts| messages(facts, |own| 2 * own.parts.len() as u64),
         note: no_note,
     },
 ];
@@ -179,7 +191,8 @@ fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
     share(across.count() as u64, measured.count() as u64)
 }
 
-fn messages(facts: &Facts<'_>) -> Option<f64> {
+/// Messages of the transactions that have ended, by what each of them counts as.
+fn messages(facts: &Facts<'_>, counts: fn(&CoordinatorSettings) -> u64) -> Option<f64> {
     let ended = facts
         .recording
         .observations
@@ -188,10 +201,15 @@ fn messages(facts: &Facts<'_>) -> Option<f64> {
             Observed::Commitment {
                 change: CommitmentChange::Ended { messages },
                 ..
-            } => Some(u64::from(messages)),
+            } => Some((
+                u64::from(messages),
+                counts(coordinator(facts.plan, seen.process)?),
+            )),
             _ => None,
         });
-    let (sum, count) = ended.fold((0, 0), |(sum, count), messages| (sum + messages, count + 1));
+    let (sum, count) = ended.fold((0, 0), |(sum, count), (messages, own)| {
+        (sum + messages, count + own)
+    });
     share(sum, count)
 }
 

@@ -14,7 +14,7 @@ mod termination;
 
 pub use termination::{PeerMessage, PeerWord};
 
-use super::{Answer, Decision, Key, Order, Patience};
+use super::{Answer, Decision, Key, Order, Patience, Peers};
 use crate::machine;
 use crate::transactions::saga::Command;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -29,8 +29,8 @@ pub struct Branch {
     pub coordinator: u32,
     /// The command.
     pub command: Command,
-    /// Number of parts of the transaction, if its participants may settle it without the coordinator.
-    pub parts: Option<u32>,
+    /// The participants of the transaction, if they may turn to each other.
+    pub peers: Option<Peers>,
 }
 
 impl Branch {
@@ -182,13 +182,13 @@ impl Participant {
                 Order::Prepare {
                     key,
                     command,
-                    parts,
+                    peers,
                 } => {
                     let branch = Branch {
                         key,
                         coordinator: from,
                         command,
-                        parts,
+                        peers,
                     };
                     self.prepare(branch, willing, out);
                 }
@@ -377,7 +377,7 @@ impl Participant {
                         self.locks.remove(&account);
                     }
                 }
-                if turn == Turn::Aborted && branch.parts.is_some() {
+                if turn == Turn::Aborted && branch.peers.is_some() {
                     self.forgotten.insert(key);
                 }
                 if turn == Turn::Committed && self.done.insert(key, branch).is_none() {

@@ -68,7 +68,7 @@ pub(super) enum Stance {
 impl Stance {
     /// The stance on a part that has just been promised.
     pub(super) fn of(branch: &Branch) -> Self {
-        if branch.parts.is_some() {
+        if branch.peers.is_some_and(|peers| peers.decide) {
             Self::TakeOver
         } else {
             Self::Ask(0)
@@ -247,10 +247,10 @@ impl Participant {
     }
 }
 
-/// The other parts of a transaction, if its participants may settle it.
+/// The other parts of a transaction, if its participants may turn to each other.
 fn others(branch: &Branch) -> impl Iterator<Item = u32> + use<> {
     let own = branch.key.part;
-    (0..branch.parts.unwrap_or_default()).filter(move |part| *part != own)
+    (0..branch.peers.map_or(0, |peers| peers.parts)).filter(move |part| *part != own)
 }
 
 fn tell_peers(branch: &Branch, word: PeerWord, out: &mut Vec<ParticipantOutput>) {

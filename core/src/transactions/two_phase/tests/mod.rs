@@ -91,7 +91,7 @@ fn prepare(part: u32) -> Order<Command> {
     Order::Prepare {
         key: key(part),
         command,
-        parts: None,
+        peers: None,
     }
 }
 
@@ -204,11 +204,11 @@ fn of_transaction(transaction: u64, command: Command) -> (Key, Order<Command>) {
         transaction,
         ..key(0)
     };
-    let parts = None;
+    let peers = None;
     let prepare = Order::Prepare {
         key,
         command,
-        parts,
+        peers,
     };
     (key, prepare)
 }
@@ -257,7 +257,7 @@ fn both_parts_of_one_transaction_may_need_the_same_account() {
         let prepare = Order::Prepare {
             key: key(part),
             command: debit(0, 45),
-            parts: None,
+            peers: None,
         };
         assert_eq!(order(&mut participant, prepare), []);
     }
@@ -270,7 +270,7 @@ fn both_parts_of_one_transaction_may_need_the_same_account() {
     let more = Order::Prepare {
         key: key(2),
         command: debit(0, 1),
-        parts: None,
+        peers: None,
     };
     assert_eq!(
         order(&mut participant, more),
