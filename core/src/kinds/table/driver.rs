@@ -9,6 +9,7 @@ use crate::driver::{
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::packet::{Packet, Request};
+use crate::time::Span;
 use crate::vocabulary::{Observed, Outcome, ReportName};
 
 /// Rows, and the events that were written with them.
@@ -20,6 +21,8 @@ pub(super) struct TableDriver {
     disk: Disk<Record, (TaskId, u32, Request)>,
     /// Transactions so far, of all lives.
     transactions: u32,
+    /// Events that were published since the disk was last told.
+    unnoted: u32,
 }
 
 /// A record on the disk.
@@ -27,7 +30,7 @@ pub(super) struct TableDriver {
 enum Record {
     /// A transaction: a row, and with an outbox the event of it.
     Committed { transaction: u32, request: Request },
-    /// An event has left the outbox.
+    /// The events up to this one are published.
     Relayed(u32),
 }
 
@@ -39,6 +42,7 @@ impl TableDriver {
             relay: Relay::default(),
             disk: Disk::default(),
             transactions: 0,
+            unnoted: 0,
         }
     }
 
@@ -49,7 +53,17 @@ impl TableDriver {
                 program: 0,
                 request,
             };
-            self.relay.add(transaction, event, poll, run);
+            let pause = self.settings.checkpoint.map_or(poll, |_| Span::ZERO);
+            self.relay.add(transaction, event, pause, run);
+        }
+    }
+
+    fn note_relayed(&mut self, event: u32, run: &mut dyn Runtime) {
+        self.unnoted += 1;
+        if self.unnoted >= self.settings.checkpoint.unwrap_or(1) {
+            self.unnoted = 0;
+            self.disk.append(Record::Relayed(event));
+            begin_sync(&mut self.disk, run);
         }
     }
 
@@ -75,7 +89,7 @@ impl Driver for TableDriver {
                     waiting.insert(*transaction, *request);
                 }
                 Record::Relayed(event) => {
-                    waiting.remove(event);
+                    waiting = waiting.split_off(&(event + 1));
                 }
             }
         }
@@ -105,8 +119,7 @@ impl Driver for TableDriver {
     fn finished(&mut self, _: u16, _: &Request, outcome: Outcome, _: u32, run: &mut dyn Runtime) {
         let poll = self.settings.poll.unwrap_or_default();
         if let Some(event) = self.relay.finished(outcome, poll, run) {
-            self.disk.append(Record::Relayed(event));
-            begin_sync(&mut self.disk, run);
+            self.note_relayed(event, run);
         }
         self.report(run);
     }
@@ -139,6 +152,7 @@ impl Driver for TableDriver {
         self.disk.crash();
         self.rows.clear();
         self.relay.crash();
+        self.unnoted = 0;
         self.report(run);
     }
 

@@ -38,5 +38,15 @@ declare! {
         to: String, @fixed;
         /// Pause before the relay looks for new events, or tries again.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
+        /// The relay follows the log of the database instead of looking at a table (change data capture); it looks if left out.
+        capture: Option<Capture> = None, @fixed;
+    }
+}
+
+declare! {
+    /// The relay hears of each transaction as soon as it is durable, and deletes nothing: it notes its place in the log now and then.
+    pub struct Capture {
+        /// Events between two such notes. After a crash, those since the last one are published again.
+        checkpoint: u32 = 100, in 1.0..=1_000_000.0;
     }
 }

@@ -18,6 +18,8 @@ use crate::time::Span;
 pub(super) struct Settings {
     /// Pause of the relay of its outbox; `None` if it has no outbox.
     pub(super) poll: Option<Span>,
+    /// Events between two notes of its place, if the relay follows the log.
+    pub(super) checkpoint: Option<u32>,
 }
 
 impl NodeKind for Table {
@@ -38,7 +40,9 @@ impl NodeKind for Table {
     }
 
     fn detail(&self, _: &str) -> String {
-        let how = if self.outbox.is_some() {
+        let how = if self.checkpoint().is_some() {
+            "changes captured"
+        } else if self.outbox.is_some() {
             "with an outbox"
         } else {
             "without an outbox"
@@ -84,10 +88,17 @@ impl NodeKind for Table {
             handlers,
             machine: Some(Arc::new(Settings {
                 poll: self.outbox.as_ref().map(|outbox| outbox.poll),
+                checkpoint: self.checkpoint(),
             })),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
         })
+    }
+}
+
+impl Table {
+    fn checkpoint(&self) -> Option<u32> {
+        Some(self.outbox.as_ref()?.capture.as_ref()?.checkpoint)
     }
 }
 

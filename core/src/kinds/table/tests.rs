@@ -78,3 +78,18 @@ fn an_outbox_without_a_topic_is_refused() {
         "{says}"
     );
 }
+
+#[test]
+fn a_relay_that_follows_the_log_repeats_what_came_after_its_checkpoint() {
+    let mut outbox = publish();
+    outbox["capture"] = json!({ "checkpoint": 500 });
+    // About 800 rows come before the crash.
+    for (target, repeated) in [("events", 0.0..2.0), ("db", 200.0..400.0)] {
+        let run = system(&json!([{ "call": "db" }]), &outbox, &crash(target));
+        assert!(holds(&run, "rows-and-events"), "{target}");
+        assert!(
+            repeated.contains(&value(&run, "events_repeated")),
+            "{target}"
+        );
+    }
+}
