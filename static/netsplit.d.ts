@@ -1147,6 +1147,17 @@ export type Scenario = {
     replication?: {
       /** Moment at which a write is confirmed: once the disk has it, or as soon as memory has it. Default: `"fsync"`. */
       durability?: "fsync" | "memory";
+      /** Keys by which it knows a write that comes again; it carries out every attempt if left out. */
+      idempotency?: {
+        /** The first answer is kept with the key, and given again. Otherwise a later attempt ends with a conflict. Default: `true`. */
+        answers?: boolean;
+        /** Keys are on disk, in one record with their writes. Otherwise they are in memory, and a crash forgets them. Default: `true`. */
+        durable?: boolean;
+        /** Time for which a key is kept after its answer. From 1ms to 31536000s. Default: `"86400s"`. */
+        lasts?: string;
+        /** Treatment of an attempt that comes while another one with its key is being committed. Default: `"wait"`. */
+        overlap?: "wait" | "refuse" | "ignore";
+      } | null;
       mode: "single";
     } | {
       /** The most entries in one message. From 1 to 10000. Default: `64`. */
@@ -1465,6 +1476,11 @@ export type Scenario = {
     label?: string | null;
     /** An event for each row, in the same transaction; none if left out. */
     outbox?: {
+      /** The relay follows the log of the database instead of looking at a table (change data capture); it looks if left out. */
+      capture?: {
+        /** Events between two such notes. After a crash, those since the last one are published again. From 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
       /** Pause before the relay looks for new events, or tries again. From 100us to 3600s. Default: `"100ms"`. */
       poll?: string;
       /** The topic. */
@@ -1686,7 +1702,7 @@ export type Scenario = {
     /** Price of the process a month. From $0 to $1000000. Default: `"$50"`. */
     price?: string;
     /** How all of them happen or none: compensated where one fails, or promised by all before any is done. Default: `"saga"`. */
-    protocol?: "saga" | "two-phase" | "three-phase";
+    protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
     /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
     queue?: number | null;
     /** Order of the queue, and whom it drops. */

@@ -44,7 +44,7 @@ const SESSION: Promise = Keeps(&["read-your-writes", "monotonic-reads"]);
 const CRDT: Promise = Keeps(&["updates-kept"]);
 
 /// Modes of a store, in the order of the columns: name, replication, and attempts of a caller.
-const MODES: [(&str, &str, u32); 25] = [
+const MODES: [(&str, &str, u32); 26] = [
     ("fsync", r#"{ "mode": "single", "durability": "fsync" }"#, 1),
     (
         "fsync, retried",
@@ -162,6 +162,11 @@ const MODES: [(&str, &str, u32); 25] = [
         r#"{ "mode": "multi-leader", "replicas": 3, "data": "set", "conflicts": "crdt", "exchange": "100ms" }"#,
         1,
     ),
+    (
+        "fsync, keys",
+        r#"{ "mode": "single", "idempotency": {} }"#,
+        3,
+    ),
 ];
 
 /// Promises by kind of fault (row) and mode (column).
@@ -176,14 +181,14 @@ const MODES: [(&str, &str, u32); 25] = [
 /// replicas that are told what a user has seen, unless clocks make a write older than what it replaces.
 #[rustfmt::skip]
 const TABLE: [(Faults, [Promise; MODES.len()]); 7] = [
-    //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets
-    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
-    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL,       Unsaid,   CRDT,     CRDT]),
-    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
-    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
-    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
-    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
-    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT]),
+    //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets  keys
+    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
+    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL,       Unsaid,   CRDT,     CRDT, Linearizable]),
+    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
+    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
+    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
+    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
+    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
 ];
 
 /// Kinds of faults.

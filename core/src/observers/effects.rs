@@ -34,7 +34,7 @@ pub(super) const EFFECTS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Writes of the whole run that a service carried out although another attempt at the same had done it before. Services that call others are not counted, nor stores, which know a repetition.",
+            text: "Writes of the whole run that a service or a store carried out although another attempt at the same had done it before. Services that call others are not counted.",
             applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
             measure: |facts| Some(duplicates(facts) as f64),
             note: no_note,

@@ -16,7 +16,7 @@
 use std::collections::BTreeMap;
 
 /// A write in the log.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Record {
     /// The key.
     pub key: u32,

@@ -116,7 +116,8 @@ impl Architecture {
     fn replication(&mut self) -> Value {
         let replicas = self.dice.between(0, 5);
         if replicas < 2 {
-            return json!({ "mode": "single", "durability": self.dice.pick(&["fsync", "memory"]) });
+            let keys = (replicas == 0).then(|| json!({ "lasts": "200ms" }));
+            return json!({ "mode": "single", "durability": self.dice.pick(&["fsync", "memory"]), "idempotency": keys });
         }
         match self.dice.between(0, 5) {
             0 => return self.quorum(replicas),

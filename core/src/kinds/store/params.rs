@@ -10,7 +10,7 @@ declare! {
     /// Keeps keys and values, replicated as it says.
     pub struct Store {
         /// How the data is replicated.
-        replication: Replication = Replication::Single(Single { durability: Durability::Fsync }), @fixed;
+        replication: Replication = Replication::Single(Single { durability: Durability::Fsync, idempotency: None }), @fixed;
         /// Requests that one process works on at once.
         concurrency: u32 = 32, in 1.0..=100_000.0;
         /// Requests that may wait for a slot in one process; without limit if left out.

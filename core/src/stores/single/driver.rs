@@ -1,6 +1,7 @@
 //! The process of a store of mode `single`, see [`crate::replication::Single`].
 
 use super::SingleSettings;
+use super::keys::Keys;
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
@@ -13,7 +14,8 @@ use crate::vocabulary::{Outcome, ReportName, Verb};
 pub(super) struct SingleDriver {
     machine: Single,
     disk: Disk<Record, Waiting>,
-    settings: SingleSettings,
+    durable: bool,
+    keys: Option<Keys>,
 }
 
 /// A reply that waits for the disk.
@@ -21,32 +23,41 @@ pub(super) struct SingleDriver {
 struct Waiting {
     task: TaskId,
     reply: SingleReply,
+    /// The write that it answers, if it answers one.
+    write: Option<Record>,
 }
 
 impl Waiting {
-    fn leave(self, run: &mut dyn Runtime) {
+    fn leave(self, keys: Option<&mut Keys>, run: &mut dyn Runtime) {
         let (outcome, value) = match self.reply {
             SingleReply::Value(value) => (Outcome::Success, value.unwrap_or(0)),
             SingleReply::Written => (Outcome::Success, 0),
             SingleReply::Differs => (Outcome::Conflict, 0),
         };
         run.reply(self.task, outcome, value);
+        if let Some((keys, record)) = keys.zip(self.write) {
+            keys.finish(record, outcome, run);
+        }
     }
 }
 
 impl SingleDriver {
-    pub(super) fn new(settings: SingleSettings) -> Self {
+    pub(super) fn new(settings: &SingleSettings) -> Self {
         Self {
-            settings,
+            durable: settings.durable,
+            keys: settings.idempotency.clone().map(Keys::new),
             ..Self::default()
         }
     }
 
     /// Lets the machine act, and does what it says.
     fn step(&mut self, input: Input<TaskId>, run: &mut dyn Runtime) {
+        let write = match input {
+            Input::Write { record, .. } | Input::CompareAndSet { record, .. } => Some(record),
+            Input::Read { .. } | Input::Synced { .. } => None,
+        };
         let mut outputs = Vec::with_capacity(3);
-        self.machine
-            .step(self.settings.durable, input, &mut outputs);
+        self.machine.step(self.durable, input, &mut outputs);
         let mut waits = false;
         for output in outputs {
             match output {
@@ -56,6 +67,7 @@ impl SingleDriver {
                     let reply = Waiting {
                         task: request,
                         reply: answer,
+                        write,
                     };
                     self.answer(reply, waits, run);
                 }
@@ -72,7 +84,7 @@ impl SingleDriver {
             Some(reply)
         };
         if let Some(reply) = now {
-            reply.leave(run);
+            reply.leave(self.keys.as_mut(), run);
         }
     }
 
@@ -96,6 +108,10 @@ impl Driver for SingleDriver {
             key,
             value: request.written(),
         };
+        let keys = self.keys.as_mut().filter(|_| request.verb.mutates());
+        if keys.is_some_and(|keys| !keys.admits(task, record, run)) {
+            return;
+        }
         let input = match request.verb {
             Verb::Read => Input::Read { request: task, key },
             Verb::Write | Verb::Event => Input::Write {
@@ -120,12 +136,15 @@ impl Driver for SingleDriver {
         let records = self.disk.end_sync();
         self.step(Input::Synced { records }, run);
         while let Some(ready) = self.disk.next_ready() {
-            ready.leave(run);
+            ready.leave(self.keys.as_mut(), run);
         }
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
+        if let Some(keys) = &mut self.keys {
+            keys.crash(self.disk.durable());
+        }
         self.machine = Single::default();
         self.report(run);
     }
@@ -143,8 +162,8 @@ impl Driver for SingleDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref() {
-            self.settings = *settings;
+        if let Some(settings) = settings.as_any().downcast_ref::<SingleSettings>() {
+            self.durable = settings.durable;
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Mode `single`: one process, no copy.
 
 mod driver;
+mod keys;
 pub mod params;
 
 use std::any::Any;
@@ -12,18 +13,24 @@ use crate::driver::{Driver, MachineSettings};
 use crate::plan::{Promise, Weakness};
 use crate::stores::StoreMode;
 use driver::SingleDriver;
-use params::{Durability, Single};
+use params::{Durability, Idempotency, Single};
 
 /// The live values of the mode.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct SingleSettings {
     /// True if a write is confirmed only when the disk has it.
     pub durable: bool,
+    /// Its idempotency keys, if it has any.
+    pub idempotency: Option<Idempotency>,
 }
 
 impl StoreMode for Single {
     fn replicas(&self) -> u32 {
         1
+    }
+
+    fn remembers_requests(&self) -> bool {
+        self.idempotency.is_some()
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
@@ -38,13 +45,14 @@ impl StoreMode for Single {
     fn machine(&self) -> Arc<dyn MachineSettings> {
         Arc::new(SingleSettings {
             durable: self.durability == Durability::Fsync,
+            idempotency: self.idempotency.clone(),
         })
     }
 }
 
 impl MachineSettings for SingleSettings {
     fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(SingleDriver::new(*self))
+        Box::new(SingleDriver::new(self))
     }
 
     /// One sync at the end of the work.

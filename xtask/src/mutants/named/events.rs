@@ -82,6 +82,13 @@ pub(super) static MUTANTS: &[Mutant] = &[
         seen_by: Claims("two-phase-commit"),
     },
     Mutant {
+        name: "an idempotency key expires early, and is taken for a new one",
+        file: "transactions/idempotency.rs",
+        from: "*until <= now",
+        to: "true",
+        seen_by: Claims("idempotency-keys"),
+    },
+    Mutant {
         name: "a partition stays with who is gone",
         file: "events/subscription.rs",
         from: "self.open.get(&last).is_some_and(|event| event.is_away)",
