@@ -48,8 +48,8 @@ impl Budget {
             Self::Time => "simulating the rest would take too long".to_owned(),
         };
         format!(
-            "The run was cut short at {}, because {why}: all that is shown is about the time before.",
-            recording.end
+            "The run was cut short at {:.3} s, because {why}: all that is shown is about the time before.",
+            recording.end.as_secs()
         )
     }
 }

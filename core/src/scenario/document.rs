@@ -138,7 +138,7 @@ impl Document {
         Ok(())
     }
 
-    /// The path with names in place of numbers, where items of lists have names: one way to say each path.
+    /// The path with names in place of numbers, where faults have names: one way to say each path.
     pub(crate) fn by_names(&self, path: &str) -> String {
         let mut here = Some(&self.value);
         let mut named = Vec::new();
@@ -146,7 +146,10 @@ impl Document {
             here = here.and_then(|value| step(value, part));
             let name = here.and_then(item_name);
             let is_number = part.bytes().all(|c| c.is_ascii_digit());
-            named.push(name.filter(|_| is_number).unwrap_or(part));
+            named.push(
+                name.filter(|_| is_number && named == ["faults"])
+                    .unwrap_or(part),
+            );
         }
         named.join(".")
     }

@@ -85,7 +85,7 @@ fn text(shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
     let live = line(
         class,
         Face::Detail,
-        40.0 + LINE * details.len() as f64,
+        40.0 + LINE * node.details.len() as f64,
         words,
     );
     iter::once(label).chain(details).chain([live]).collect()

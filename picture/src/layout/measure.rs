@@ -72,12 +72,15 @@ fn node_label(node: &NodeShape) -> String {
 
 /// The words under the label: where boxes stand close, in two lines if one is wider than there is room.
 fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
-    let words = text.split(' ').map(|word| Face::Detail.width(word));
-    let (width, lines) = match spacing {
-        Spacing::Wide => (WIDEST_DETAIL, 1),
-        Spacing::Close => (words.fold(room, f64::max).min(WIDEST_DETAIL), 2),
-    };
-    Face::Detail.lines(text, width, lines)
+    let width = |line: &&str| Face::Detail.width(line);
+    let is_split = spacing == Spacing::Close && width(&text) > room;
+    let gaps = text.match_indices(' ').filter(|_| is_split);
+    let halves = gaps.map(|(gap, _)| vec![&text[..gap], &text[gap + 1..]]);
+    let narrowest = halves.min_by_key(|lines| lines.iter().map(|line| width(line) as u32).max());
+    let lines = narrowest.unwrap_or_else(|| vec![text]).into_iter();
+    lines
+        .map(|line| Face::Detail.fit(line, WIDEST_DETAIL).into_owned())
+        .collect()
 }
 
 /// Width that a node needs without its details, and what stands beside them.

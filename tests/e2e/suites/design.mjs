@@ -174,6 +174,6 @@ export const tests = {
     await control.getByText("Places to wait").waitFor();
     await type("step", "nothing");
     await page.keyboard.press("Enter");
-    await own.locator(".refusal").waitFor();
+    await page.getByRole("alert").getByText(`controls.${place}.step: found`).waitFor();
   },
 };

@@ -124,7 +124,7 @@ export const tests = {
       it.workload.users = { loop: "closed", to: "app", users: 5, think: "0s" };
     };
     await afterRun(page, () => open(page, scenario(endless)));
-    await page.getByText(/^The run was cut short at 0s, because it may take 64 MB of memory/).waitFor();
+    await page.getByText(/^The run was cut short at 0.000 s, because it may take 64 MB of memory/).waitFor();
     assert.equal(await state(page), "ready");
   },
 

@@ -194,7 +194,7 @@ export const tests = {
     const rows = page.locator(".log tbody tr");
     await rows.first().waitFor();
     const all = await rows.count();
-    const choose = (list, words) => page.locator(".sought label", { hasText: list }).locator("select").selectOption(words);
+    const choose = (list, words) => page.locator(".sought label", { hasText: new RegExp(`^${list} `) }).locator("select").selectOption(words);
     await choose("show", "what went wrong or changed");
     await page.waitForFunction((all) => document.querySelectorAll(".log tbody tr").length < all, all);
     await choose("show", "messages");

@@ -44,7 +44,7 @@ export const tests = {
     const page = await asked(world);
     const shown = (words) => page.getByRole("heading", { name: words }).waitFor();
     const bar = page.locator("[data-column]").nth(1);
-    const words = await bar.getByRole("button").or(bar).first().getAttribute("aria-label");
+    const words = await bar.locator("title").textContent();
     await bar.focus();
     await page.keyboard.press("Enter");
     await shown(`Requests that took ${words.split(" took ")[1]}`);
@@ -64,7 +64,7 @@ export const tests = {
     const page = await asked(world);
     await button(page, "When was that decided?").click();
     const card = page.locator(".study");
-    assert.match(await card.getByLabel("In a terminal", { exact: true }).inputValue(), /--for 'request \d+ <= /);
+    assert.match(await card.getByLabel("In a terminal", { exact: true }).inputValue(), /--for 'request \d+'$/);
     await card.locator("[data-value]").first().waitFor();
   },
 

@@ -149,7 +149,7 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
             }
             if has_panel {
                 <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                    chart={state.chart.clone()} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests} {dispatch} />
+                    chart={state.chart.clone().filter(|_| step == Step::Shown)} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests} {dispatch} />
             }
         </main>
     }

@@ -1,5 +1,6 @@
 //! Lines over time, and the distribution of latencies.
 
+use gloo_timers::callback::Timeout;
 use netsplit_core::summary::{Chart, Histogram, Metric, Summary};
 use netsplit_core::views::WantedRequests;
 use netsplit_picture::chart::{self, ChartOptions};
@@ -120,9 +121,10 @@ fn OverTime(props: &OverTimeProps) -> Html {
     let manner = use_state(Manner::default);
     let turn = use_turn(&place, props.clone());
     use_effect_with((place.clone(), props.wanted), |(place, wanted)| {
-        if let Some(chart) = place.cast::<Element>().filter(|_| *wanted) {
-            browser::bring_into_sight(&chart);
-        }
+        let chart = place.cast::<Element>().filter(|_| *wanted);
+        // The page can be scrolled only once its first painting is gone.
+        let later = chart.map(|chart| Timeout::new(0, move || browser::bring_into_sight(&chart)));
+        move || drop(later)
     });
     let Some(chart) = props.summary.charts.get(props.index) else {
         return Html::default();

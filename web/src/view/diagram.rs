@@ -36,7 +36,7 @@ pub struct DiagramProps {
 const LARGEST: f64 = 1.15;
 
 /// A picture that would be smaller than this is shown in part, to be scrolled, at [`READABLE`].
-const SMALLEST: f64 = 0.5;
+const SMALLEST: f64 = 0.65;
 
 /// Scale of a picture that is shown in part: its smallest letters can still be read.
 const READABLE: f64 = 0.85;

@@ -48,7 +48,7 @@ impl Badge<'_> {
 }
 
 /// Badges that have room in one line, beside the number of the others.
-const LINE: usize = 3;
+const LINE: usize = 2;
 
 /// Keys of the badges that stand behind a number: those that hold, but for the first objectives if there is room.
 fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
