@@ -165,8 +165,8 @@ export const tests = {
     await control.waitFor();
     assert.match(await control.textContent(), /queue/i);
     // Its words and its range are the author's.
-    const place = await page.locator(".controls [data-control]").evaluateAll((all) => all.findIndex((one) => one.dataset.control === "queue"));
-    const own = page.locator(".controls details").nth(place);
+    const place = await page.locator(".controls > div > [data-control]").evaluateAll((all) => all.findIndex((one) => one.dataset.control === "queue"));
+    const own = page.locator(".controls > div > details").nth(place);
     await own.getByText("Range and words").click();
     const type = (name, text) => typed(page, `controls.${place}.${name}`).fill(text);
     await type("label", "Places to wait");

@@ -62,6 +62,8 @@ impl Keys {
     }
 
     /// The process is gone; its disk has this log.
+    // Not inlined, so that the page loads it later.
+    #[inline(never)]
     pub(super) fn crash(&mut self, log: &[Record]) {
         let log: BTreeSet<_> = log.iter().collect();
         self.confirmed.retain(|record| log.contains(record));
