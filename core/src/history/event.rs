@@ -148,6 +148,14 @@ impl<'o> Fields<'o> {
             self.set(Field::ReadValue, Some(form.clone()))?;
         }
         match Field::of(name) {
+            // Of an operation that has crashed Jepsen tells both the exception and an error, which is the shorter one.
+            Some(Field::Error) => {
+                let slot = &mut self.found[Field::Error as usize];
+                if !slot.as_ref().is_some_and(is_error) || name == "error" && is_error(&form) {
+                    *slot = Some(form);
+                }
+                Ok(())
+            }
             Some(field) => self.set(field, Some(form)),
             None => Ok(()),
         }
@@ -196,7 +204,9 @@ impl<'o> Fields<'o> {
             form => process(line, Field::Process, form)?,
         };
         let kind = kind(line, &self.required(Field::Type)?)?;
-        let form = self.required(Field::Function)?;
+        // Elle needs no function: all of its operations are transactions.
+        let form = self.take(Field::Function);
+        let form = form.unwrap_or_else(|| Form::Keyword("txn".to_owned()));
         let function = form
             .name()
             .ok_or_else(|| wrong(line, "f", &form, "a name"))?

@@ -23,7 +23,7 @@ const MISMATCHES: [&str; 10] = [
     ":error #object[\"Mismatch\" 0x5d \"\"]",
 ];
 
-const OTHERS: [&str; 8] = [
+const OTHERS: [&str; 9] = [
     ":error :connection-refused",
     ":error [:temporarily-unavailable \"precondition unknown\"]",
     ":error \"not a leader\"",
@@ -31,6 +31,7 @@ const OTHERS: [&str; 8] = [
     ":error 11",
     ":error :version-mismatch",
     ":exception {:via []}",
+    ":exception {:via []}, :error \"indeterminate: timed out\"",
     ":error true",
 ];
 

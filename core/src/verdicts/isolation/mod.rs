@@ -36,14 +36,14 @@ pub struct History {
     pub updates: Vec<Update>,
 }
 
-/// A transaction that read a version and wrote the next.
+/// A transaction that wrote after a version, if perhaps not the next one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Update {
     /// The item.
     pub item: u32,
-    /// The transaction that had written the version that was read; `None` is the start.
+    /// The transaction that had written that version; `None` is the start.
     pub before: Option<u32>,
-    /// The transaction that wrote the next.
+    /// The transaction that wrote after it.
     pub by: u32,
 }
 
@@ -183,9 +183,11 @@ pub fn check(history: &History) -> Report {
 
 /// Finds out whether the transactions were as isolated as a level promises.
 pub fn check_at(history: &History, level: Level) -> Report {
-    let edges = dependencies(history);
+    let mut edges = dependencies(history);
     let all = Graph::new(history.transactions.len(), &edges, |_| true);
     let on_circles = all.on_circles();
+    // Every circle is among these, which are few or none.
+    edges.retain(|edge| on_circles.contains_edge(edge));
     let entangled =
         (0..history.transactions.len() as u32).filter(|node| on_circles.contains(*node));
     let weaker = [

@@ -4,17 +4,17 @@
 //! T1: append x 1      T2: append x 2, read y -> []      T3: read x -> [1 2]      so T1 wrote x before T2
 //! ```
 //!
-//! Appends that nobody read have no place, except that a single one must have come last. Source: Alvaro and Kingsbury 2020, "Elle",
+//! Appends that nobody read have come after those, in some order. Source: Alvaro and Kingsbury 2020, "Elle",
 //! section 4.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::transactions::{Form, Keys, Writes, begun, judged, parts, writes};
+use super::transactions::{Form, Keys, UNORDERED, Writes, begun, judged, parts, writes};
 use super::{Fault, Judgement, Step, Tree, unfit};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::params::Issue;
-use crate::verdicts::isolation::{History, Level, Read};
+use crate::verdicts::isolation::{History, Level, Read, Update};
 
 /// Appends to lists.
 const APPENDS: Form = Form {
@@ -77,9 +77,13 @@ pub(super) fn check(steps: &[Step], level: Level) -> Result<Judgement, Issue> {
         }
     }
     for (key, (_, list)) in longest {
+        let (writers, unread) = order(&appends, key, list, steps);
+        let (item, before) = (key, writers.last().copied());
+        let later = unread.into_iter().take(UNORDERED);
         history
-            .versions
-            .insert(key, order(&appends, key, list, steps));
+            .updates
+            .extend(later.map(|by| Update { item, before, by }));
+        history.versions.insert(key, writers);
     }
     Ok(judged(steps, &keys, &history, evidence, level))
 }
@@ -109,8 +113,13 @@ fn read(appends: &Writes<'_>, item: u32, list: &[Tree]) -> Result<Read, String> 
     })
 }
 
-/// The transactions that wrote a key, in their order.
-fn order(appends: &Writes<'_>, key: u32, list: &[Tree], steps: &[Step]) -> Vec<u32> {
+/// The transactions that wrote a key: those that were read, in their order, and the others.
+fn order(
+    appends: &Writes<'_>,
+    key: u32,
+    list: &[Tree],
+    steps: &[Step],
+) -> (Vec<u32>, BTreeSet<u32>) {
     let elements = list
         .iter()
         .filter_map(|element| Some((key, element.leaf()?)));
@@ -127,8 +136,5 @@ fn order(appends: &Writes<'_>, key: u32, list: &[Tree], steps: &[Step]) -> Vec<u
         .map(|(_, append)| append.by)
         .filter(|by| !read.contains(by) && steps[*by as usize].end == End::Done)
         .collect();
-    if unread.len() == 1 {
-        writers.extend(unread);
-    }
-    writers
+    (writers, unread)
 }

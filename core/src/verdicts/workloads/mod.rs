@@ -65,7 +65,7 @@ impl Workload {
             "transfer" => Some(Self::Bank),
             "enqueue" | "dequeue" | "drain" => Some(Self::Queue),
             "add" => Some(Self::of_additions(steps)),
-            "txn" => transactions::workload(step),
+            "txn" | "write" => transactions::workload(step),
             _ => None,
         })
     }

@@ -5,12 +5,12 @@
 //!                     T3: read x -> 1, write x 3        so did T3: one of the two updates is lost
 //! ```
 //!
-//! Writes that nobody read before have no place in the order, so less is found than with lists. Source: Alvaro and Kingsbury 2020, "Elle",
-//! section 5.
+//! Of a write without such a read it is only known that it came after the start, so less is found than with lists. That is enough for a long
+//! fork, where two readers see two writes in opposite orders. Source: Alvaro and Kingsbury 2020, "Elle", section 5.
 
 use std::collections::BTreeMap;
 
-use super::transactions::{Form, Keys, begun, judged, parts, writes};
+use super::transactions::{Form, Keys, UNORDERED, begun, judged, parts, writes};
 use super::{Fault, Judgement, Step, Tree, unfit};
 use crate::history::Value;
 use crate::history::workload::End;
@@ -31,6 +31,7 @@ pub(super) fn check(steps: &[Step], level: Level) -> Result<Judgement, Issue> {
         transactions: begun(steps),
         ..History::default()
     };
+    let mut blind: BTreeMap<u32, usize> = BTreeMap::new();
     let mut evidence = Vec::new();
     for (step, number) in steps
         .iter()
@@ -42,16 +43,17 @@ pub(super) fn check(steps: &[Step], level: Level) -> Result<Judgement, Issue> {
         for (word, key, value) in parts(step)? {
             let item = keys.number(key);
             if word == "w" {
-                if !own.contains_key(&item)
-                    && let Some(writer) = seen.get(&item)
-                {
-                    history.updates.push(Update {
-                        item,
-                        before: *writer,
-                        by: number,
+                if own.insert(item, value).is_none() {
+                    let before = seen.get(&item).copied().or_else(|| {
+                        let count = blind.entry(item).or_default();
+                        *count += 1;
+                        (*count <= UNORDERED).then_some(None)
                     });
+                    let by = number;
+                    history
+                        .updates
+                        .extend(before.map(|before| Update { item, before, by }));
                 }
-                own.insert(item, value);
                 continue;
             }
             if let Some(mine) = own.get(&item) {

@@ -118,6 +118,33 @@ fn an_aborted_append_must_not_be_read() {
 }
 
 #[test]
+fn appends_that_nobody_read_come_after_all_reads() {
+    let skewed = [
+        "[[:r x []] [:append y 1]]",
+        "[[:r y []] [:append x 1]]",
+        "[[:append x 2] [:append y 2]]",
+    ];
+    assert_eq!(level(Workload::ListAppend, &skewed), Some(Level::Snapshot));
+    assert_eq!(
+        level(Workload::ListAppend, &skewed[1..]),
+        Some(Level::Serializable)
+    );
+}
+
+#[test]
+fn a_long_fork_is_no_snapshot() {
+    let seen = |last| {
+        level(
+            Workload::RwRegister,
+            &["[[:w x 1]]", "[[:w y 1]]", "[[:r x 1] [:r y nil]]", last],
+        )
+    };
+    assert_eq!(seen("[[:r x nil] [:r y 1]]"), Some(Level::ReadCommitted));
+    assert_eq!(seen("[[:r x 1] [:r y 1]]"), Some(Level::Serializable));
+    assert_eq!(seen("[[:r x nil] [:w x 2]]"), Some(Level::Serializable));
+}
+
+#[test]
 fn registers_tell_less_but_the_same() {
     let registers = |told| level(Workload::RwRegister, told);
     assert_eq!(

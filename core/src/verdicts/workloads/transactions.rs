@@ -9,13 +9,18 @@ use crate::params::{Issue, capital};
 use crate::sort;
 use crate::verdicts::isolation::{self, Dependency, Edge, Finding, History, Level, Transaction};
 
+/// Writes of a key that are placed although their order is not known, at most: each follows all readers of the version before them, so without
+/// a limit the dependencies would grow with the square of the history.
+pub(super) const UNORDERED: usize = 8;
+
 /// A small operation of a transaction, `[:r 3 [1 2]]`: its word, its key, its value.
 pub(super) type Part<'a> = (&'a str, &'a Value, &'a Tree);
 
 /// The small operations of a transaction: as it was told if it happened, else as it asked.
 pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
     const ALLOWED: &str = "a list of small operations such as [:r 3 nil]";
-    if step.function != "txn" {
+    // Jepsen's test of long forks calls them by what they do.
+    if !["txn", "read", "write"].contains(&step.function.as_str()) {
         return Err(unknown(step, "txn"));
     }
     let told = if step.end == End::Done {
