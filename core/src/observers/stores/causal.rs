@@ -206,9 +206,9 @@ fn judge(operations: &[ClientRequest]) -> Judgement {
     };
     let own = &operations[first.read as usize];
     let says = format!(
-        "{} times; first at {}: a user reads key {} in request {} and does not get the write of request {}, nor a later one, although it had happened before something that the user had seen.",
+        "{} times; first at {:.3} s: a user reads key {} in request {} and does not get the write of request {}, nor a later one, although it had happened before something that the user had seen.",
         gaps.len(),
-        own.arrived,
+        own.arrived.as_secs(),
         own.key,
         first.read,
         first.missed

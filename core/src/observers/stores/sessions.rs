@@ -171,9 +171,9 @@ impl Sessions {
             Verb::Write | Verb::CompareAndSet | Verb::Event => "had written it",
         };
         let says = format!(
-            "{} times; first at {}: a user reads key {} in request {}, which {what} in request {}, and gets an older value.",
+            "{} times; first at {:.3} s: a user reads key {} in request {}, which {what} in request {}, and gets an older value.",
             broken.len(),
-            first.at,
+            first.at.as_secs(),
             first.key,
             first.read,
             first.before
