@@ -63,8 +63,9 @@ impl ParticipantDriver {
             | Output::Reply { .. } => None,
         });
         self.total += entry.map_or(0, |entry| entry.change);
+        // Whatever moves money is news: the verdicts must not take it on trust that a repeated order moves none.
         let mut news = entry
-            .filter(|entry| before != Some(entry.effect))
+            .filter(|entry| before != Some(entry.effect) || entry.change != 0)
             .map(|entry| Observed::Saga {
                 saga: key.saga,
                 change: SagaChange::Step {
