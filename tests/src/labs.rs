@@ -9,7 +9,7 @@ use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
 use netsplit_core::recording::Recording;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Summary;
+use netsplit_core::summary::{Holds, Summary};
 use serde_json::Value;
 
 /// The plan of a document.
@@ -69,4 +69,13 @@ pub fn figures(summary: &Summary) -> Vec<(String, String)> {
         .iter()
         .map(|node| (format!("node {}", node.node), format!("{node:?}")));
     metrics.chain(verdicts).chain(nodes).collect()
+}
+
+/// The objectives that a run does not meet, each with a sentence.
+pub fn broken(run: &Run) -> Vec<(String, String)> {
+    let objectives = run.summary.objectives.iter();
+    let broken = objectives.filter(|objective| objective.holds != Holds::Yes);
+    broken
+        .map(|objective| (objective.want.clone(), objective.says.clone()))
+        .collect()
 }

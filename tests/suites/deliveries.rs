@@ -3,9 +3,7 @@
 //! A promise is kept on every seed; `NETSPLIT_SEEDS=100` tries more of them. What the table says is broken some seed shows. Orders go from a shop
 //! to payment, whose processes share out the partitions, and payment tells shipping of each. Every other seed has a broker on three processes.
 
-use netsplit_core::experiment::Run;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -226,15 +224,6 @@ fn scenario(way: Way, faults: Faults, seed: u32) -> Document {
     }))
 }
 
-/// The promises that a run breaks, each with a sentence.
-fn broken(run: &Run) -> Vec<(String, String)> {
-    let objectives = run.summary.objectives.iter();
-    let broken = objectives.filter(|objective| objective.holds != Holds::Yes);
-    broken
-        .map(|objective| (objective.want.clone(), objective.says.clone()))
-        .collect()
-}
-
 /// Problems of one column of the table under one kind of fault.
 fn wrong(way: Way, faults: Faults, promises: &[(&str, Promise)]) -> Vec<String> {
     let mut shown: Vec<String> = Vec::new();
@@ -247,7 +236,7 @@ fn wrong(way: Way, faults: Faults, promises: &[(&str, Promise)]) -> Vec<String> 
         if seed > seeds && !is_open {
             break;
         }
-        for (want, says) in broken(&labs::run(&scenario(way, faults, seed), seed)) {
+        for (want, says) in labs::broken(&labs::run(&scenario(way, faults, seed), seed)) {
             let (_, promise) = promises
                 .iter()
                 .find(|(known, _)| *known == want)
@@ -280,4 +269,22 @@ fn every_way_of_delivery_keeps_what_it_promises() {
         }
     }
     assert!(all.is_empty(), "{}", all.join("\n"));
+}
+
+#[test]
+fn a_partition_goes_on_without_an_owner_that_never_answers() {
+    let pause = json!({ "fault": "pause", "target": "payment/1", "at": "1s", "lasts": "3s" });
+    for seed in 1..=netsplit_tests::seeds(SEEDS) {
+        let mut document = scenario(Way::AtLeastOnce, Faults::None, seed);
+        // Only the end of the session can free what the owner holds: no call times out.
+        for (path, value) in [
+            ("calls.events->payment.timeout", json!("60s")),
+            ("faults", json!([pause])),
+            ("objectives", json!([{ "want": "event_p99 <= 2s" }])),
+        ] {
+            document.set(path, value).expect("it is there");
+        }
+        let broken = labs::broken(&labs::run(&document, seed));
+        assert!(broken.is_empty(), "seed {seed}: {broken:?}");
+    }
 }

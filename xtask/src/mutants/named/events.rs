@@ -1,7 +1,7 @@
 //! Mistakes with events, sagas and commit protocols.
 
 use super::Mutant;
-use super::Seen::{Architectures, Claims, Deliveries, Figures};
+use super::Seen::{Claims, Commits, Deliveries, Figures};
 
 pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
@@ -65,21 +65,21 @@ pub(super) static MUTANTS: &[Mutant] = &[
         file: "kinds/two_phase/participant.rs",
         from: "self.disk.durable()",
         to: "&[]",
-        seen_by: Architectures,
+        seen_by: Commits,
     },
     Mutant {
         name: "an order that is repeated is carried out again",
         file: "transactions/saga/participant.rs",
         from: "entry(effect, 0)",
         to: "entry(effect, change)",
-        seen_by: Claims("saga-orchestration"),
+        seen_by: Commits,
     },
     Mutant {
         name: "a coordinator commits when the first has voted",
         file: "transactions/two_phase/transaction.rs",
         from: "self.missing.is_empty()",
         to: "true",
-        seen_by: Claims("two-phase-commit"),
+        seen_by: Commits,
     },
     Mutant {
         name: "an idempotency key expires early, and is taken for a new one",

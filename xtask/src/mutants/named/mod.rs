@@ -56,8 +56,8 @@ enum Seen {
     Promises(&'static str),
     /// The table of promises of events by their way of delivery.
     Deliveries,
-    /// Conservation in random architectures.
-    Architectures,
+    /// Sagas and commit protocols under faults.
+    Commits,
     /// The claims of this lab.
     Claims(&'static str),
     /// The published figures of this topic.
@@ -186,7 +186,7 @@ impl Seen {
         match self {
             Self::Promises(mode) => ("promises::".to_string(), Some(("NETSPLIT_MODE", mode))),
             Self::Deliveries => ("deliveries::".to_string(), None),
-            Self::Architectures => ("conservation::requests".to_string(), None),
+            Self::Commits => ("commits::".to_string(), None),
             Self::Claims(lab) => ("claims::".to_string(), Some(("NETSPLIT_LAB", lab))),
             Self::Figures(topic) => (format!("validation::{topic}"), None),
         }

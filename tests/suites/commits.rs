@@ -1,0 +1,90 @@
+//! Sagas and commit protocols under each kind of fault, while both services refuse some transfers.
+//!
+//! Every fault ends, so each transfer must end too, whole or not at all. `NETSPLIT_SEEDS=100` tries more seeds.
+
+use netsplit_core::scenario::Document;
+use netsplit_tests::dice::Dice;
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+/// Number of seeds that must all keep the promises, on a change.
+const SEEDS: u32 = 6;
+
+/// What a fault leaves in doubt is decided: the last one ends more than 4 s before the run does. Some may be in doubt at the very end,
+/// since two transactions can each lock what the other needs, until their coordinator gives up.
+const DECIDED: &str = "in_doubt <= 4s";
+
+/// The protocols, each with its promises. Three-phase commit makes none where messages are lost.
+const PROTOCOLS: [(&str, &[&str]); 3] = [
+    (
+        "saga",
+        &["all-or-compensated", "money-conserved", "nothing-stuck"],
+    ),
+    ("two-phase", &["atomic", DECIDED]),
+    ("cooperative", &["atomic", DECIDED]),
+];
+
+fn faults() -> [Value; 4] {
+    [
+        json!({ "fault": "crash", "target": "transfer" }),
+        json!({ "fault": "crash", "target": "b" }),
+        json!({ "fault": "cut", "from": ["b"] }),
+        json!({ "fault": "loss", "from": ["b"], "to": ["transfer"], "share": "30%" }),
+    ]
+}
+
+/// Transfers from one service to another, and a fault at three random moments.
+fn scenario(protocol: &str, promises: &[&str], fault: &Value, seed: u32) -> Document {
+    let mut dice = Dice::new(u64::from(seed));
+    let faults = [500, 1300, 2100].map(|start| {
+        let mut fault = fault.clone();
+        fault["at"] = json!(format!("{}ms", start + dice.between(0, 300)));
+        fault["lasts"] = json!(format!("{}ms", dice.between(100, 450)));
+        fault
+    });
+    let service = json!({ "kind": "participant", "accounts": 50, "balance": 100_000, "refuse": "15%", "work": "exp(3ms)", "fsync": "exp(2ms)" });
+    let objectives: Vec<_> = promises
+        .iter()
+        .map(|want| json!({ "want": want }))
+        .collect();
+    labs::document(json!({
+        "v": 1,
+        "duration": "7s",
+        "warm_up": "0s",
+        "cool_down": "1s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "transfer": {
+                "kind": "orchestrator",
+                "protocol": protocol,
+                "steps": [{ "debit": "a" }, { "credit": "b" }],
+                "attempts": 4,
+                "timeout": "100ms",
+                "longest": "400ms"
+            },
+            "a": service,
+            "b": service
+        },
+        "calls": { "users->transfer": { "timeout": "1s" } },
+        "network": { "latency": "exp(5ms)" },
+        "workload": { "users": { "loop": "open", "to": "transfer", "rate": "60/s", "mix": { "reads": "0%", "keys": 50 } } },
+        "faults": faults,
+        "objectives": objectives,
+    }))
+}
+
+#[test]
+fn every_transfer_ends_whole_or_not_at_all() {
+    for (protocol, promises) in PROTOCOLS {
+        for fault in faults() {
+            for seed in 1..=netsplit_tests::seeds(SEEDS) {
+                let run = labs::run(&scenario(protocol, promises, &fault, seed), seed);
+                let broken = labs::broken(&run);
+                assert!(
+                    broken.is_empty(),
+                    "{protocol} under {fault}, seed {seed}: {broken:?}"
+                );
+            }
+        }
+    }
+}
