@@ -53,7 +53,7 @@ impl Moment<'_> {
 
     /// Name of a process.
     pub fn name(&self, process: u32) -> &str {
-        &self.plan.shape.topology.processes[process as usize].label
+        self.plan.process_label(process)
     }
 }
 

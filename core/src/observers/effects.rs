@@ -63,7 +63,7 @@ fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool
     let Observed::Ejected { callee, lasts } = observation.what else {
         return None;
     };
-    let name = &facts.plan.shape.topology.processes[callee as usize].label;
+    let name = facts.plan.process_label(callee);
     Some((format!("leaves out {name} for {lasts}"), true))
 }
 

@@ -55,7 +55,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         let says = "No write that was confirmed is missing.";
         return Judgement::by(says.to_owned(), None);
     };
-    let name = &facts.plan.shape.topology.processes[first.process as usize].label;
+    let name = facts.plan.process_label(first.process);
     let says = format!(
         "The write of {} to key {} was confirmed, and is gone from {:.3} s on: {name} does not have it.",
         first.value,

@@ -149,11 +149,7 @@ impl ResolvedTarget {
             .flat_map(|target| &target.leaders);
         let mut label = fault.label.clone();
         for (target, found) in targets.zip(&self.found) {
-            let name = |process: &u32| {
-                plan.shape.topology.processes[*process as usize]
-                    .label
-                    .clone()
-            };
+            let name = |process: &u32| plan.process_label(*process).to_owned();
             let names: Vec<_> = found.iter().map(name).collect();
             let names = match names.split_first() {
                 Some((leader, [])) => format!("{leader} (leader)"),

@@ -95,6 +95,11 @@ impl Plan {
         })
     }
 
+    /// Name of a process for people, by its index: `Database 2`.
+    pub fn process_label(&self, process: u32) -> &str {
+        &self.shape.topology.processes[process as usize].label
+    }
+
     /// The nodes whose processes run what has values of that type, with these values at the start of the run.
     pub fn nodes_with<M: 'static>(&self) -> impl Iterator<Item = (&NodeShape, &M)> {
         let nodes = self.shape.topology.nodes.iter();

@@ -145,6 +145,11 @@ impl ClientRequest {
         (self.completed != Instant::NEVER).then(|| self.completed - self.arrived)
     }
 
+    /// How long it took, or had taken when the run ended.
+    pub fn latency_until(&self, end: Instant) -> Span {
+        self.completed.min(end) - self.arrived
+    }
+
     /// Whether it ended with an answer to go on with, if only a fallback's, or a no for a good reason.
     pub fn is_success(&self) -> bool {
         let is_answer = |outcome: Outcome| outcome.is_success() || outcome == Outcome::Declined;

@@ -130,7 +130,7 @@ impl Replay {
         let (says, bad) = tells.find_map(|tell| tell(facts, observation))?;
         Some(LogLine {
             at: observation.at.as_secs(),
-            place: self.process_name(observation.process).to_owned(),
+            place: self.plan.process_label(observation.process).to_owned(),
             says,
             bad,
             request: None,
@@ -199,7 +199,7 @@ impl Replay {
                 true,
             ),
             What::Status { process, status } => (
-                self.process_name(process).to_owned(),
+                self.plan.process_label(process).to_owned(),
                 format!("is {}", status.word()),
                 status != Status::Up,
             ),
@@ -235,10 +235,6 @@ impl Replay {
             Some(resolved_targets) => resolved_targets.label(&self.plan),
             None => self.plan.faults[fault as usize].label.clone(),
         }
-    }
-
-    fn process_name(&self, process: u32) -> &str {
-        &self.plan.shape.topology.processes[process as usize].label
     }
 
     fn client_of(&self, request: u32) -> String {

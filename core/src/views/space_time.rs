@@ -288,10 +288,6 @@ impl Viewer {
         format!("{kind}{about}, {way}, sent at {sent:.6} s, {fate}")
     }
 
-    fn process_name(&self, process: u32) -> &str {
-        &self.plan.shape.topology.processes[process as usize].label
-    }
-
     fn happening(&self, number: u32, event: &Event, tie: Tie) -> Happening {
         let (says, tone) = self.event_says(event);
         Happening {
@@ -377,7 +373,7 @@ impl Viewer {
             | Happened::Completed(..)
             | Happened::Status(_)
             | Happened::Observed(_) => {
-                let (process, at) = (self.process_name(event.process), event.at.as_secs());
+                let (process, at) = (self.plan.process_label(event.process), event.at.as_secs());
                 format!("{process} at {at:.6} s: {}", self.event_says(event).0)
             }
         };

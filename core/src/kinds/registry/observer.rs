@@ -236,9 +236,7 @@ fn row(facts: &Facts<'_>, lists: &Lists, process: u32) -> StateTimelineRow {
         span(before, next.0)
     });
     StateTimelineRow {
-        label: facts.plan.shape.topology.processes[process as usize]
-            .label
-            .clone(),
+        label: facts.plan.process_label(process).to_owned(),
         spans: spans.collect(),
     }
 }
@@ -262,6 +260,6 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Misdirected { callee } = seen.what else {
         return None;
     };
-    let name = &facts.plan.shape.topology.processes[callee as usize].label;
+    let name = facts.plan.process_label(callee);
     Some((format!("calls {name}, which is down and on its list"), true))
 }

@@ -28,8 +28,7 @@ pub(super) struct Spread {
 
 impl Derived for Latencies {
     fn of(facts: &Facts<'_>) -> Self {
-        let waited =
-            |request: &ClientRequest| request.completed.min(facts.recording.end) - request.arrived;
+        let waited = |request: &ClientRequest| request.latency_until(facts.recording.end);
         let mut latencies: Vec<_> = facts.measured().iter().map(waited).collect();
         let mut successes = of_successes(facts.measured());
         let histogram = histogram(&latencies);

@@ -85,7 +85,7 @@ fn judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
         let names: Vec<_> = broken
             .processes
             .iter()
-            .map(|process| &*plan.shape.topology.processes[*process as usize].label)
+            .map(|process| plan.process_label(*process))
             .collect();
         Evidence {
             at: broken.at.as_secs(),

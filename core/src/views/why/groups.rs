@@ -3,7 +3,7 @@
 use super::WantedRequests;
 use crate::observer::Facts;
 use crate::plan::Plan;
-use crate::recording::{ClientRequest, Recording};
+use crate::recording::Recording;
 use crate::time::{Instant, Span};
 
 /// Most requests of a group that are followed; of more, one at regular intervals.
@@ -31,7 +31,7 @@ impl Groups {
         let (from, to) = Facts::new(plan, recording).window();
         let operations = &recording.operations;
         let before = |moment| operations.partition_point(|one| one.arrived < moment) as u32;
-        let latency = |number: &u32| latency(&operations[*number as usize], recording.end);
+        let latency = |number: &u32| operations[*number as usize].latency_until(recording.end);
         let mut requests: Vec<u32> = (before(from)..before(to)).collect();
         requests.sort_unstable_by_key(|number| (latency(number), *number));
         let count = requests.len();
@@ -68,18 +68,13 @@ impl Groups {
     }
 }
 
-/// Time that a request took, up to the end of the run.
-fn latency(request: &ClientRequest, end: Instant) -> Span {
-    request.completed.min(end) - request.arrived
-}
-
 /// The slowest requests that were on their way at a moment, the slowest first.
 fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
     let operations = recording.operations.iter().zip(0..);
     let mut here: Vec<(Span, u32)> = operations
         .take_while(|(one, _)| one.arrived <= at)
         .filter(|(one, _)| one.completed >= at)
-        .map(|(one, number)| (latency(one, recording.end), number))
+        .map(|(one, number)| (one.latency_until(recording.end), number))
         .collect();
     here.sort_unstable_by(|one, other| other.cmp(one));
     here.truncate(SHOWN);

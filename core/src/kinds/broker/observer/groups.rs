@@ -277,11 +277,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 }
 
 fn shown(plan: &Plan, span: &Owned) -> StateTimelineSpan {
-    let name = |process: u32| {
-        plan.shape.topology.processes[process as usize]
-            .label
-            .clone()
-    };
+    let name = |process: u32| plan.process_label(process).to_owned();
     let (says, tone) = match (span.state.owner, span.state.is_down) {
         (None, _) => ("no owner".to_owned(), Tone::Bad),
         (Some(owner), true) => (format!("{}, which is down", name(owner)), Tone::Bad),

@@ -167,7 +167,7 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
     let mut both = clusters.filter_map(|((node, _), course)| Some((node, course.two_leaders?)));
     let evidence = both.next().map(|(node, both)| {
         let processes = both.leaders.map(|leader| node.first + leader);
-        let name = |process: u32| &facts.plan.shape.topology.processes[process as usize].label;
+        let name = |process: u32| facts.plan.process_label(process);
         let [first, second] = processes.map(name);
         Evidence {
             at: both.at.as_secs(),
@@ -217,9 +217,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let of = |(place, (node, _)): (usize, (&crate::topology::NodeShape, _))| {
         let course = &facts.get::<Courses>().0[place];
         let rows = node.processes().map(|process| StateTimelineRow {
-            label: facts.plan.shape.topology.processes[process as usize]
-                .label
-                .clone(),
+            label: facts.plan.process_label(process).to_owned(),
             spans: Vec::new(),
         });
         let mut rows: Vec<_> = rows.collect();
@@ -262,7 +260,7 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Thinks { of, opinion } = seen.what else {
         return None;
     };
-    let name = &facts.plan.shape.topology.processes[of as usize].label;
+    let name = facts.plan.process_label(of);
     match opinion {
         // The log has crashes and returns already.
         _ if of == seen.process => None,

@@ -191,7 +191,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         let says = "Every projection shows all events of the measured window.".to_owned();
         return Judgement::by(says, None);
     };
-    let name = &facts.plan.shape.topology.processes[own.process as usize].label;
+    let name = facts.plan.process_label(own.process);
     let (shown, wanted) = (own.at(end), wanted(own));
     let says = format!("{name} shows {shown} of {wanted} events at the end of the run.");
     let first = views.appended[own.store][shown as usize];

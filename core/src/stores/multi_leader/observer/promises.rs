@@ -36,7 +36,7 @@ fn missing(facts: &Facts<'_>, store: &Writes, to: Instant) -> Option<Evidence> {
     let mut made = store.durable().take_while(|(_, own)| own.at < to);
     let (own, lacking) = made.find_map(|(write, own)| Some((own, store.lacking(write)?)))?;
     let process = store.first + lacking;
-    let name = &facts.plan.shape.topology.processes[process as usize].label;
+    let name = facts.plan.process_label(process);
     Some(Evidence {
         at: facts.recording.end.as_secs(),
         requests: request(own).into_iter().collect(),
@@ -78,8 +78,7 @@ pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
 fn disorder(facts: &Facts<'_>, store: &Writes, found: &Disorder) -> Evidence {
     let [shown, missing] = [found.shown, found.missing].map(|one| &store.made[one as usize]);
     let processes = [found.replica, shown.dot.replica].map(|replica| store.first + replica);
-    let [here, there] =
-        processes.map(|process| &facts.plan.shape.topology.processes[process as usize].label);
+    let [here, there] = processes.map(|process| facts.plan.process_label(process));
     Evidence {
         at: found.at.as_secs(),
         requests: [missing, shown].into_iter().filter_map(request).collect(),

@@ -157,7 +157,7 @@ fn saw(one: &Made, other: &Made) -> bool {
 fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) -> Evidence {
     let made = |write: u32| &store.made[write as usize];
     let (key, process) = (made(applied.write).key, store.first + applied.replica);
-    let here = &facts.plan.shape.topology.processes[process as usize].label;
+    let here = facts.plan.process_label(process);
     let (write, says) = match wrong {
         Wrong::Count(right) => {
             let count = applied.content;

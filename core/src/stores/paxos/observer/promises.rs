@@ -37,7 +37,7 @@ fn holds(store: &Decrees) -> String {
 }
 
 fn evidence_of(plan: &Plan, store: &Decrees, breach: &Breach) -> Evidence {
-    let name = &plan.shape.topology.processes[breach.processes[0] as usize].label;
+    let name = plan.process_label(breach.processes[0]);
     let (decree, value) = (breach.decree, value_says(breach.value));
     let how = match &breach.how {
         How::Changed { first } => format!(

@@ -39,7 +39,7 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
 /// A ballot of a store whose first process is that.
 pub(super) fn ballot_says(plan: &Plan, first: u32, ballot: BallotId) -> String {
     let proposer = first + ballot.proposer();
-    let name = &plan.shape.topology.processes[proposer as usize].label;
+    let name = plan.process_label(proposer);
     format!("ballot {} of {name}", ballot.round())
 }
 

@@ -163,7 +163,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let copies = facts.get::<AllCopies>();
     let first = copies.0.iter().find_map(|store| store.missing(to).next());
     let found = first.map(|(replica, key, (.., value), at)| {
-        let name = &facts.plan.shape.topology.processes[replica as usize].label;
+        let name = facts.plan.process_label(replica);
         Evidence {
             at: facts.recording.end.as_secs(),
             requests: value.checked_sub(written_by(0)).into_iter().collect(),
