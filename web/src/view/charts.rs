@@ -5,7 +5,6 @@ use netsplit_core::summary::{Chart, Histogram, Metric, Summary};
 use netsplit_core::views::WantedRequests;
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_picture::time_axis::TimeAxis;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -356,8 +355,7 @@ pub fn Latencies(props: &LatenciesProps) -> Html {
 
 /// The requests of the column that an event happened on.
 fn column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
-    let target = event.target()?.dyn_into::<Element>().ok()?;
-    let column = target.closest("[data-column]").ok()??;
+    let column = pointer::part(event, "[data-column]")?;
     let index: usize = column.get_attribute("data-column")?.parse().ok()?;
     let from = *latencies.bounds.get(index)?;
     let to = *latencies.bounds.get(index + 1)?;

@@ -2,10 +2,10 @@
 //! found from what the pointer is on.
 
 use wasm_bindgen::JsCast;
-use web_sys::{Element, MouseEvent, PointerEvent};
+use web_sys::{Element, Event, MouseEvent, PointerEvent};
 
 /// The part that an event happened on, by its selector.
-fn part(event: &MouseEvent, selector: &str) -> Option<Element> {
+pub(super) fn part(event: &Event, selector: &str) -> Option<Element> {
     let target = event.target()?.dyn_into::<Element>().ok()?;
     target.closest(selector).ok()?
 }
