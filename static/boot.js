@@ -80,13 +80,23 @@
     active.postMessage([...files.map((file) => address(file).href), ...loaded]);
   };
 
+  /** The page's own part of the program. */
+  const program = async () => {
+    const script = await import(address(pageJs));
+    await script.default({ module_or_path: address(pageWasm) });
+    return script;
+  };
+
+  /** The part that its worker needs besides; the page only compiles it. */
+  const engine = async () => WebAssembly.compile(await (await fetch(address(pageWasm.replace("_bg", "_engine")))).arrayBuffer());
+
   const start = async () => {
     await painted();
     // A worker of an opaque origin is the program's own affair.
     if (!opaque) hire();
     try {
-      const { default: load, openPage } = await import(address(pageJs));
-      await load({ module_or_path: address(pageWasm) });
+      const [{ openPage, parts }, compiled] = await Promise.all([program(), engine()]);
+      parts().push(compiled);
       openPage(worker, late);
       // Where the browser keeps nothing, the page works all the same.
       setTimeout(() => keep().catch(() => {}), 3000);

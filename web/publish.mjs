@@ -17,7 +17,7 @@ for (const name of ["netsplit.js", "products.js", "guidance-worker.js", "check/w
   writeFileSync(script, readFileSync(script, "utf8").replaceAll("PROGRAM", program.replace("_bg.wasm", "")));
 }
 
-// The labs, run natively, and the program in two parts.
+// The labs, run natively, and the program in its parts.
 const isRelease = TRUNK_PROFILE === "release";
 const linked = path.join(CARGO_TARGET_DIR, "wasm32-unknown-unknown", isRelease ? "page" : "debug", "netsplit-web.wasm");
 const target = path.resolve(CARGO_TARGET_DIR);
@@ -30,4 +30,4 @@ execFileSync(path.join(target, "debug", "netsplit-site"), [site, linked], native
 const features = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
 const options = ["-Oz", "--skip-pass=reorder-functions", ...features.map((feature) => `--enable-${feature}`)];
 const optimise = (name) => promisify(execFile)("wasm-opt", [name, "-o", name, ...options], { cwd: site });
-if (isRelease) await Promise.all([program, program.replace("_bg", "_rest")].map(optimise));
+if (isRelease) await Promise.all(["_bg", "_engine", "_rest"].map((part) => optimise(program.replace("_bg", part))));

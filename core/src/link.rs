@@ -5,6 +5,7 @@
 
 mod baseline;
 mod packed;
+mod stem;
 mod view;
 
 use serde_json::Value;
@@ -16,6 +17,7 @@ use crate::scenario::{ControlState, Document, apply, controls, differences};
 use crate::time::Span;
 
 pub use packed::{pack, unpack};
+pub use stem::Stem;
 pub use view::{LONGEST_NAME, VIEW_NAMES};
 
 /// Contents of a link, as far as they could be read.
@@ -248,35 +250,7 @@ impl Link {
 
     /// The link as `?...` or `?...#s1=...`, with the moment and the view.
     pub fn address(&self) -> String {
-        let mut query = form_urlencoded::Serializer::new(String::new());
-        let changes = self
-            .lab
-            .as_ref()
-            .and_then(|lab| Some((lab, self.settings()?)));
-        if let Some((lab, settings)) = &changes {
-            query.append_pair("lab", lab);
-            query.extend_pairs(settings);
-        }
-        if self.seed != DEFAULT_SEED {
-            query.append_pair("seed", &self.seed.to_string());
-        }
-        if let Some(at) = self.at {
-            query.append_pair("t", &Span::from_secs(at).to_string());
-        }
-        query.append_pair("e", ENGINE);
-        query.extend_pairs(&self.view);
-        // These characters need no escape in a query, and links should be readable.
-        let query = query
-            .finish()
-            .replace("%2F", "/")
-            .replace("%3A", ":")
-            .replace("%2C", ",");
-        let fragment = if changes.is_some() {
-            String::new()
-        } else {
-            format!("#s1={}", pack(self.document.value()))
-        };
-        format!("?{query}{fragment}")
+        self.stem().address(self.seed, self.at, &[])
     }
 
     /// Differences from the original, if only controls, parameters and interventions differ.

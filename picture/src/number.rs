@@ -2,10 +2,27 @@
 
 /// A coordinate as text: at most two decimals, never `NaN`, never `-0`.
 pub fn print(value: f64) -> String {
+    let mut text = String::new();
+    append(&mut text, value);
+    text
+}
+
+/// Adds a coordinate to a text, as [`print()`] writes it. Digit by digit: formatting floats was an eighth of the page's drawing.
+pub(crate) fn append(text: &mut String, value: f64) {
     let bounded = if value.is_finite() { value } else { 0.0 };
-    let rounded = (bounded.clamp(-1e7, 1e7) * 100.0).round() / 100.0;
-    // Adding zero turns -0 into 0.
-    format!("{}", rounded + 0.0)
+    let hundredths = (bounded.clamp(-1e7, 1e7) * 100.0).round() as i32;
+    if hundredths < 0 {
+        text.push('-');
+    }
+    let mut rest = hundredths.unsigned_abs();
+    let mut unit = 10_u32.pow(rest.max(100).ilog10());
+    while unit >= 100 || rest > 0 {
+        if unit == 10 {
+            text.push('.');
+        }
+        text.push(char::from(b'0' + (rest / unit) as u8));
+        (rest, unit) = (rest % unit, unit / 10);
+    }
 }
 
 /// A share from 0 to 1 in words: `41 %`, `0.3 %`; only exact shares read as 0 % or 100 %.
@@ -54,6 +71,14 @@ mod tests {
         assert_eq!(print(f64::INFINITY), "0");
         assert_eq!(print(12.5), "12.5");
         assert_eq!(print(1e300), "10000000");
+    }
+
+    #[test]
+    fn coordinates_are_written_as_floats_are() {
+        for hundredths in -20_000..200_000 {
+            let value = f64::from(hundredths) / 100.0;
+            assert_eq!(print(value), value.to_string());
+        }
     }
 
     #[test]

@@ -1,59 +1,57 @@
-//! Divides the finished program: what opening the first lab needs, and the rest, which is loaded after it.
+//! Divides the finished program into parts that are loaded one after the other.
 //!
-//! Both parts are one program: they share memory, tables and globals. A function of the rest that the first part may call has a
-//! place in the table of functions. A stub stands there until the rest is here: it loads the rest, which puts its own functions into
-//! these places, and calls again. So the division decides when code arrives, and never what it does.
+//! All parts are one program: they share memory, tables and globals, and each imports what it calls of those before it. A function
+//! of a later part has a place in the table of functions. A stub stands there until its part is here: it loads the next part, which
+//! puts its own functions into their places, and calls again. So the division decides when code arrives, and never what it does.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use walrus::ir;
 use walrus::{
-    ConstExpr, DataKind, ElementId, ElementItems, ElementKind, ExportItem, Function,
-    FunctionBuilder, FunctionId, FunctionKind, GlobalKind, ImportKind, ImportedFunction,
-    LocalFunction, Module, ModuleConfig, TableId, TypeId,
+    ConstExpr, DataKind, ElementItems, ElementKind, Function, FunctionBuilder, FunctionId,
+    FunctionKind, GlobalKind, ImportKind, ImportedFunction, LocalFunction, Module, ModuleConfig,
+    TableId, TypeId,
 };
 
 use crate::linked::Linked;
 use crate::reach::Reach;
 
-/// Name under which the rest imports the first part.
-const FIRST: &str = "first";
+/// Name under which a part imports those before it.
+const BEFORE: &str = "before";
 
-/// The exported function that loads the rest at once (`web/src/rest.rs`).
+/// The exported function that loads the next part at once (`web/src/rest.rs`).
 const LOAD: &str = "loadRest";
 
-/// A program in two parts.
-pub(crate) struct Parts {
-    /// The part that the page loads when it opens.
-    pub(crate) first: Vec<u8>,
-    /// The part that it loads afterwards.
-    pub(crate) rest: Vec<u8>,
-}
-
-/// Divides a program; `late` tells by its name which function may come later. Functions and data that only such functions refer to
-/// come with them.
+/// Divides a program into `count` parts; `earliest` tells by its name the first part in which a function may be. Functions and data
+/// come with the first part that refers to them.
 ///
 /// # Errors
-/// A sentence, if it is no program that loads its rest.
+/// A sentence, if it is no program that loads its parts.
 pub(crate) fn divide(
     program: &[u8],
     linked: &Linked,
-    late: impl Fn(&str) -> bool,
-) -> Result<Parts, String> {
+    count: usize,
+    earliest: impl Fn(&str) -> usize,
+) -> Result<Vec<Vec<u8>>, String> {
     let mut first = parse(program)?;
-    let reach = Reach::of(&first, linked, late)?;
-    let table = function_table(&first)?;
-    let places = leave_stubs(&mut first, &reach, table)?;
-    let data = take_data(&mut first, &reach.late_data(linked));
-    let mut rest = parse(program)?;
-    keep_rest(&mut rest, &reach, &places, data)?;
-    share(&mut first, &rest);
-    walrus::passes::gc::run(&mut first);
-    Ok(Parts {
-        first: first.emit_wasm(),
-        rest: rest.emit_wasm(),
-    })
+    let reach = |part| Reach::of(&first, linked, |name| earliest(name) > part);
+    let reaches = (0..count - 1).map(reach).collect::<Result<_, _>>()?;
+    let division = Division::of(&first, reaches)?;
+    let (mut parts, mut wanted) = (Vec::new(), Wanted::new());
+    // From the last one on: a part must know what later ones want of it.
+    for part in (1..count).rev() {
+        let data = take_data(&mut first, &division.reaches[part - 1].late_data(linked));
+        let mut module = parse(program)?;
+        division.keep_later(&mut module, part)?;
+        load_data(&mut module, data);
+        parts.push(finish(module, &mut wanted, |id| division.part(id) == part));
+    }
+    division.keep_first(&mut first)?;
+    export_state(&mut first);
+    parts.push(finish(first, &mut wanted, |id| division.part(id) == 0));
+    parts.reverse();
+    Ok(parts)
 }
 
 /// Functions that are alike stand together, in the order of their names, which compresses better.
@@ -78,57 +76,119 @@ fn function_table(module: &Module) -> Result<TableId, String> {
     table.ok_or_else(|| "the program has no table of functions".into())
 }
 
-/// Places in the table of functions, and the number of the function that the rest puts there.
+/// Places in the table of functions, and the number of the function that belongs there.
 type Places = BTreeMap<u32, usize>;
 
-/// Puts stubs where functions of the rest will be, and sends direct calls of these functions through the table.
-fn leave_stubs(module: &mut Module, reach: &Reach, table: TableId) -> Result<Places, String> {
-    let load = module.exports.get_func(LOAD);
-    let load = load.map_err(|_| format!("the program does not export `{LOAD}`"))?;
-    let mut places = places(module, reach, table)?;
-    let called = places.iter().filter(|(_, id)| reach.entries.contains(id));
-    let mut homes: BTreeMap<usize, u32> = called.map(|(place, id)| (*id, *place)).collect();
-    let end = module.tables.get(table).initial as u32;
-    let homeless = reach.entries.iter().filter(|id| !homes.contains_key(id));
-    let added: Places = (end..).zip(homeless.copied()).collect();
-    homes.extend(added.iter().map(|(place, id)| (*id, *place)));
-    let mut stubs = BTreeMap::new();
-    for id in all(module.funcs.iter().map(Function::id)) {
-        let Some(place) = homes.get(&id.index()) else {
-            continue;
-        };
-        let ty = module.funcs.get(id).ty();
-        let stub = pass_on(module, ty, (table, *place), Some(load));
-        stubs.insert(id.index(), module.funcs.add_local(stub));
-        let direct = pass_on(module, ty, (table, *place), None);
-        module.funcs.get_mut(id).kind = FunctionKind::Local(direct);
+/// Numbers of the functions that later parts import.
+type Wanted = BTreeSet<usize>;
+
+/// The part and the place of each function.
+struct Division {
+    /// For each part but the last, all that is there with it.
+    reaches: Vec<Reach>,
+    /// Functions of JavaScript: the first part imports them for all.
+    imported: BTreeSet<usize>,
+    places: Places,
+    /// A place of each function that has one.
+    homes: BTreeMap<usize, u32>,
+    /// Size of the table as it was linked; further places are for functions that were only called directly.
+    end: u32,
+    /// Number of the function that loads the next part.
+    load: usize,
+}
+
+impl Division {
+    fn of(module: &Module, reaches: Vec<Reach>) -> Result<Self, String> {
+        let table = function_table(module)?;
+        let load = module.exports.get_func(LOAD);
+        let load = load.map_err(|_| format!("the program does not export `{LOAD}`"))?;
+        let mut places = places(module, table)?;
+        let mut homes: BTreeMap<_, _> = places.iter().map(|(place, id)| (*id, *place)).collect();
+        let end = module.tables.get(table).initial as u32;
+        let entries = reaches.iter().flat_map(|reach| &reach.entries);
+        let homeless: BTreeSet<_> = entries.filter(|id| !homes.contains_key(id)).collect();
+        for (place, id) in (end..).zip(homeless) {
+            places.insert(place, *id);
+            homes.insert(*id, place);
+        }
+        let is_imported = |function: &&Function| matches!(function.kind, FunctionKind::Import(_));
+        let imported = module.funcs.iter().filter(is_imported);
+        let imported = imported.map(|function| function.id().index()).collect();
+        Ok(Self {
+            reaches,
+            imported,
+            places,
+            homes,
+            end,
+            load: load.index(),
+        })
     }
-    let nobody = nobody(module);
-    for element in module.elements.iter_mut() {
-        if let ElementItems::Functions(ids) = &mut element.items {
-            for id in ids
-                .iter_mut()
-                .filter(|id| !reach.first.contains(&id.index()))
+
+    fn part(&self, id: usize) -> usize {
+        let lacks = |reach: &&Reach| !reach.functions.contains(&id) && !self.imported.contains(&id);
+        self.reaches.iter().take_while(lacks).count()
+    }
+
+    /// Sends a part's calls of later functions through the table. Returns what it puts there: its own functions, and stubs for those
+    /// that it is the first to call.
+    fn link(&self, module: &mut Module, part: usize, table: TableId) -> BTreeMap<u32, FunctionId> {
+        let ids = all(module.funcs.iter().map(Function::id));
+        let mut stubs = BTreeMap::new();
+        for id in self
+            .reaches
+            .get(part)
+            .into_iter()
+            .flat_map(|reach| &reach.entries)
+        {
+            let (ty, home) = (module.funcs.get(ids[*id]).ty(), (table, self.homes[id]));
+            module.funcs.get_mut(ids[*id]).kind =
+                FunctionKind::Local(pass_on(module, ty, home, None));
+            if !self.reaches[..part]
+                .iter()
+                .any(|before| before.entries.contains(id))
             {
-                *id = stubs.get(&id.index()).copied().unwrap_or(nobody);
+                let stub = pass_on(module, ty, home, Some(ids[self.load]));
+                stubs.insert(*id, module.funcs.add_local(stub));
             }
         }
+        let own = |id: usize| (self.part(id) == part).then_some(ids[id]);
+        let put =
+            |(place, id): (&u32, &usize)| Some((*place, own(*id).or(stubs.get(id).copied())?));
+        self.places.iter().filter_map(put).collect()
     }
-    let stubs = added.values().map(|id| stubs[id]).collect();
-    add_places(module, table, end, stubs);
-    places.extend(added);
-    Ok(places)
+
+    /// Leaves of a program its first part.
+    fn keep_first(&self, module: &mut Module) -> Result<(), String> {
+        let table = function_table(module)?;
+        let put = self.link(module, 0, table);
+        for id in all(module.tables.get_mut(table).elem_segments.drain()) {
+            module.elements.delete(id);
+        }
+        fill(module, table, put);
+        let more = self.places.range(self.end..).count() as u64;
+        let table = module.tables.get_mut(table);
+        table.initial += more;
+        table.maximum = table.maximum.map(|most| most + more);
+        Ok(())
+    }
+
+    /// Leaves of a program one of its later parts, which imports what is in those before.
+    fn keep_later(&self, module: &mut Module, part: usize) -> Result<(), String> {
+        let table = function_table(module)?;
+        forget_contents(module);
+        import_state(module);
+        let ids = module.funcs.iter().map(Function::id);
+        for id in all(ids.filter(|id| self.part(id.index()) < part)) {
+            import(module, id);
+        }
+        let put = self.link(module, part, table);
+        fill(module, table, put);
+        Ok(())
+    }
 }
 
-/// Stands where only the rest calls.
-fn nobody(module: &mut Module) -> FunctionId {
-    let mut function = FunctionBuilder::new(&mut module.types, &[], &[]);
-    function.func_body().unreachable();
-    function.finish(Vec::new(), &mut module.funcs)
-}
-
-/// The places that functions of the rest have in the table already.
-fn places(module: &Module, reach: &Reach, table: TableId) -> Result<Places, String> {
+/// The table as it was linked.
+fn places(module: &Module, table: TableId) -> Result<Places, String> {
     let mut places = Places::new();
     for element in module.elements.iter() {
         let (ElementKind::Active { table: of, offset }, ElementItems::Functions(ids)) =
@@ -141,9 +201,9 @@ fn places(module: &Module, reach: &Reach, table: TableId) -> Result<Places, Stri
                 "the table of functions is filled from a place that is not constant".into(),
             );
         };
-        let late = ids.iter().zip(offset..);
-        let late = late.filter(|(id, _)| *of == table && !reach.first.contains(&id.index()));
-        places.extend(late.map(|(id, place)| (place, id.index())));
+        if *of == table {
+            places.extend((offset..).zip(ids.iter().map(FunctionId::index)));
+        }
     }
     Ok(places)
 }
@@ -199,57 +259,28 @@ fn pass_on(
     function.local_func(values)
 }
 
-/// Makes the table of functions larger, with these functions at its end.
-fn add_places(module: &mut Module, table: TableId, end: u32, functions: Vec<FunctionId>) {
-    let more = functions.len() as u64;
-    let filled = fill(module, table, end, functions);
-    let table = module.tables.get_mut(table);
-    table.initial += more;
-    table.maximum = table.maximum.map(|most| most + more);
-    table.elem_segments.insert(filled);
+/// Puts functions into their places when the program starts.
+fn fill(module: &mut Module, table: TableId, put: BTreeMap<u32, FunctionId>) {
+    for run in all(put.into_iter()).chunk_by(|(one, _), (next, _)| one + 1 == *next) {
+        let offset = ConstExpr::Value(ir::Value::I32(run[0].0.cast_signed()));
+        let functions = ElementItems::Functions(run.iter().map(|(_, id)| *id).collect());
+        let filled = module
+            .elements
+            .add(ElementKind::Active { table, offset }, functions);
+        module.tables.get_mut(table).elem_segments.insert(filled);
+    }
 }
 
-fn fill(module: &mut Module, table: TableId, from: u32, functions: Vec<FunctionId>) -> ElementId {
-    let offset = ConstExpr::Value(ir::Value::I32(from.cast_signed()));
-    let kind = ElementKind::Active { table, offset };
-    module
-        .elements
-        .add(kind, ElementItems::Functions(functions))
-}
-
-/// Leaves of a program what the first part lacks; everything else is imported from there.
-fn keep_rest(
-    module: &mut Module,
-    reach: &Reach,
-    places: &Places,
-    data: Vec<(u32, Vec<u8>)>,
-) -> Result<(), String> {
-    let table = function_table(module)?;
-    forget_contents(module);
-    import_state(module);
-    for id in all(module.funcs.iter().map(Function::id)) {
-        let function = module.funcs.get(id);
-        if let FunctionKind::Import(import) = &function.kind {
-            let import = module.imports.get_mut(import.import);
-            (import.module, import.name) = (FIRST.into(), shared('f', id.index()));
-        } else if reach.first.contains(&id.index()) {
-            let ty = function.ty();
-            let import = module.imports.add(FIRST, &shared('f', id.index()), id);
-            module.funcs.get_mut(id).kind = FunctionKind::Import(ImportedFunction { import, ty });
-        }
+/// Takes a function from the parts before.
+fn import(module: &mut Module, id: FunctionId) {
+    let (function, name) = (module.funcs.get(id), shared('f', id.index()));
+    if let FunctionKind::Import(import) = &function.kind {
+        let import = module.imports.get_mut(import.import);
+        (import.module, import.name) = (BEFORE.into(), name);
+    } else {
+        let (ty, import) = (function.ty(), module.imports.add(BEFORE, &name, id));
+        module.funcs.get_mut(id).kind = FunctionKind::Import(ImportedFunction { import, ty });
     }
-    let ids = all(module.funcs.iter().map(Function::id));
-    let places: Vec<_> = places
-        .iter()
-        .map(|(place, id)| (*place, ids[*id]))
-        .collect();
-    for run in places.chunk_by(|(one, _), (next, _)| one + 1 == *next) {
-        let functions = run.iter().map(|(_, id)| *id).collect();
-        fill(module, table, run[0].0, functions);
-    }
-    load_data(module, data);
-    walrus::passes::gc::run(module);
-    Ok(())
 }
 
 /// Puts data into memory when the program starts.
@@ -291,36 +322,51 @@ fn forget_contents(module: &mut Module) {
 fn import_state(module: &mut Module) {
     for memory in module.memories.iter_mut() {
         let id = memory.id();
-        memory.import = Some(module.imports.add(FIRST, &shared('m', id.index()), id));
+        memory.import = Some(module.imports.add(BEFORE, &shared('m', id.index()), id));
     }
     for table in module.tables.iter_mut() {
         let id = table.id();
         // It has grown by the places that were added.
         table.maximum = None;
-        table.import = Some(module.imports.add(FIRST, &shared('t', id.index()), id));
+        table.import = Some(module.imports.add(BEFORE, &shared('t', id.index()), id));
     }
     for id in all(module.globals.iter().map(walrus::Global::id)) {
-        let import = module.imports.add(FIRST, &shared('g', id.index()), id);
+        let import = module.imports.add(BEFORE, &shared('g', id.index()), id);
         module.globals.get_mut(id).kind = GlobalKind::Import(import);
     }
 }
 
-/// Exports from the first part what the rest imports.
-fn share(first: &mut Module, rest: &Module) {
-    let functions = all(first.funcs.iter().map(Function::id));
-    let memories = all(first.memories.iter().map(walrus::Memory::id));
-    let tables = all(first.tables.iter().map(walrus::Table::id));
-    let globals = all(first.globals.iter().map(walrus::Global::id));
-    for import in rest.imports.iter() {
-        let item: ExportItem = match import.kind {
-            ImportKind::Function(id) => functions[id.index()].into(),
-            ImportKind::Memory(id) => memories[id.index()].into(),
-            ImportKind::Table(id) => tables[id.index()].into(),
-            ImportKind::Global(id) => globals[id.index()].into(),
-            ImportKind::Tag(_) => continue,
-        };
-        first.exports.add(&import.name, item);
+/// Offers memory, tables and globals to later parts.
+fn export_state(first: &mut Module) {
+    let exports = &mut first.exports;
+    for id in first.memories.iter().map(walrus::Memory::id) {
+        exports.add(&shared('m', id.index()), id);
     }
+    for id in first.tables.iter().map(walrus::Table::id) {
+        exports.add(&shared('t', id.index()), id);
+    }
+    for id in first.globals.iter().map(walrus::Global::id) {
+        exports.add(&shared('g', id.index()), id);
+    }
+}
+
+/// Writes a part: it exports those of its own functions that are wanted, and what it imports is wanted from then on.
+fn finish(mut module: Module, wanted: &mut Wanted, is_own: impl Fn(usize) -> bool) -> Vec<u8> {
+    let ids = all(module.funcs.iter().map(Function::id));
+    for id in wanted.iter().filter(|id| is_own(**id)) {
+        module.exports.add(&shared('f', *id), ids[*id]);
+    }
+    walrus::passes::gc::run(&mut module);
+    wanted.extend(
+        module
+            .imports
+            .iter()
+            .filter_map(|import| match import.kind {
+                ImportKind::Function(id) => Some(id.index()),
+                _ => None,
+            }),
+    );
+    module.emit_wasm()
 }
 
 /// Name of something that the parts share; JavaScript has no such names.
@@ -345,7 +391,7 @@ mod tests {
     /// A program whose exported function calls one that comes late; each has a text of its own.
     fn program() -> (Vec<u8>, Linked) {
         let mut module = Module::default();
-        let table = module
+        module
             .tables
             .add_local(false, 0, None, walrus::RefType::FUNCREF);
         module.memories.add_local(false, false, 1, None, None);
@@ -359,7 +405,6 @@ mod tests {
         let open = function(&mut module, "open", |body| {
             body.call(late);
         });
-        fill(&mut module, table, 0, Vec::new());
         load_data(&mut module, vec![(TEXTS[0].start, b"text".repeat(20))]);
         module.exports.add(LOAD, load);
         module.exports.add("open", open);
@@ -391,16 +436,27 @@ mod tests {
         function.finish(Vec::new(), &mut module.funcs)
     }
 
-    fn divided() -> [Module; 2] {
+    /// The program in several parts, with the late function in one of them.
+    fn divided<const COUNT: usize>(late: usize) -> [Module; COUNT] {
         let (program, linked) = program();
-        let parts = divide(&program, &linked, |name| name == "late");
+        let parts = divide(&program, &linked, COUNT, |name| {
+            if name == "late" { late } else { 0 }
+        });
         let parts = parts.expect("a program that can be divided");
-        [parts.first, parts.rest].map(|part| parse(&part).expect("a program"))
+        std::array::from_fn(|part| parse(&parts[part]).expect("a program"))
+    }
+
+    #[test]
+    fn a_function_is_in_one_part_only() {
+        for late in 0..3 {
+            let has = |part: Module| part.funcs.iter_local().any(|(_, body)| body.size() > SMALL);
+            assert_eq!(divided(late).map(has), [0, 1, 2].map(|part| part == late));
+        }
     }
 
     #[test]
     fn the_rest_has_what_comes_late_and_takes_its_place() {
-        let [first, rest] = divided();
+        let [first, rest] = divided(1);
         let sizes = |module: &Module| module.funcs.iter_local().map(|(_, body)| body.size()).max();
         assert!(sizes(&first) < Some(SMALL));
         assert!(sizes(&rest) > Some(SMALL));
@@ -417,7 +473,7 @@ mod tests {
 
     #[test]
     fn each_part_has_the_data_that_it_refers_to() {
-        let [first, rest] = divided();
+        let [first, rest] = divided(1);
         let data = |module: &Module| -> Vec<Vec<u8>> {
             module.data.iter().map(|data| data.value.clone()).collect()
         };
@@ -428,7 +484,7 @@ mod tests {
     #[test]
     fn a_program_that_cannot_be_divided_is_refused() {
         let none = Module::default().emit_wasm();
-        let refused = |program: &[u8]| divide(program, &Linked::default(), |_| true).err();
+        let refused = |program: &[u8]| divide(program, &Linked::default(), 2, |_| 1).err();
         let sentence = refused(&none);
         assert_eq!(
             sentence.as_deref(),

@@ -1,10 +1,23 @@
-//! The program of the page, in two parts: what the first lab needs, and what comes after it.
+//! The program of the page, in three parts: what the page needs for the first lab, what its worker needs besides, and the rest.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::linked::Linked;
 use crate::parts;
+
+/// Ends of the names of the parts' files, in the order in which they are loaded (`web/src/rest.rs`).
+const PARTS: [&str; 3] = ["_bg.wasm", "_engine.wasm", "_rest.wasm"];
+
+/// Names, in part, of functions that the page does without: the ways into the worker and into scenarios.
+const ENGINE: &[&str] = &[
+    "netsplit_core::scenario::Scenario",
+    "netsplit_core::scenario::document",
+    "netsplit_core::session::request::Reading>::answer",
+    "netsplit_web::worker",
+    "serde_json",
+    "startWorker",
+];
 
 /// Names, as they begin or in part, of functions that the first lab does without. What only they call comes with them.
 const LATE: &[&str] = &[
@@ -15,7 +28,6 @@ const LATE: &[&str] = &[
     "BTreeMap<netsplit_core::vocabulary::RequestKind, netsplit_core::plan::program::Program>>::bulk_build",
     "BTreeMap<u32, u32> as core::iter",
     "BalancingContext<(netsplit_core::packet::CallId",
-    "BalancingContext<alloc::string::String, netsplit_web::state::Refusal",
     "BalancingContext<alloc::string::String, serde_json::value::Value",
     "BalancingContext<netsplit_core::driver::TaskId",
     "BalancingContext<u32",
@@ -263,10 +275,11 @@ pub(crate) fn divide(site: &Path, linked: &Path) -> Result<(), String> {
         .map_err(|cause| cause.to_string())
         .and_then(|linked| Linked::read(&linked))
         .map_err(|cause| format!("{}: {cause}", linked.display()))?;
-    let parts = parts::divide(&whole, &linked, is_late).map_err(said)?;
-    let name = program.to_string_lossy().replace("_bg.wasm", "_rest.wasm");
-    fs::write(&program, parts.first).map_err(|cause| said(cause.to_string()))?;
-    fs::write(&name, parts.rest).map_err(|cause| format!("{name}: {cause}"))
+    let parts = parts::divide(&whole, &linked, PARTS.len(), earliest).map_err(said)?;
+    PARTS.iter().zip(parts).try_for_each(|(end, part)| {
+        let name = program.to_string_lossy().replace(PARTS[0], end);
+        fs::write(&name, part).map_err(|cause| format!("{name}: {cause}"))
+    })
 }
 
 fn find(site: &Path) -> Result<PathBuf, String> {
@@ -279,11 +292,15 @@ fn find(site: &Path) -> Result<PathBuf, String> {
     program.ok_or_else(|| format!("{}: there is no program", site.display()))
 }
 
-/// True if the first lab does without a function.
-fn is_late(function: &str) -> bool {
+/// The first part in which a function may be.
+fn earliest(function: &str) -> usize {
     let name = without_hashes(function);
     let among = |names: &[&str]| names.iter().any(|part| name.contains(part));
-    FOR_SCRIPTS.contains(&function) || among(LATE) && !among(NEEDED)
+    if FOR_SCRIPTS.contains(&function) || among(LATE) && !among(NEEDED) {
+        2
+    } else {
+        usize::from(among(ENGINE))
+    }
 }
 
 /// A name as it is written in the sources: `core::f` of `core[c5930c85a12de822]::f`.
@@ -313,13 +330,13 @@ mod tests {
             "<[u8] as core[c5930c85a12de822]::A<netsplit_core[7d3cc1e8daa08698]::kinds::B>>::f";
         let plain = "<[u8] as core::A<netsplit_core::kinds::B>>::f";
         assert_eq!(without_hashes(name), plain);
-        assert!(is_late(name));
+        assert_eq!(earliest(name), 2);
     }
 
     #[test]
     fn the_nodes_of_the_first_lab_come_first() {
-        assert!(is_late("netsplit_core::kinds::saga::plan::f"));
-        assert!(!is_late("netsplit_core::kinds::client::plan::f"));
-        assert!(!is_late("netsplit_core::nodes::simulation::f"));
+        assert_eq!(earliest("netsplit_core::kinds::saga::plan::f"), 2);
+        assert!(earliest("netsplit_core::kinds::client::plan::f") < 2);
+        assert!(earliest("netsplit_core::nodes::simulation::f") < 2);
     }
 }

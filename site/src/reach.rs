@@ -1,4 +1,4 @@
-//! Parts of a program that its first lab needs, and what these refer to.
+//! Functions and data that are there once some of the parts of a program are loaded.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -14,14 +14,14 @@ pub(crate) const SMALL: u64 = 100;
 /// Bytes up to which a piece of data stays: it would cost more than it saves.
 const SHORT: u32 = 16;
 
-/// Parts of the program that the first lab needs. Functions have numbers, which are the same in each copy of the program.
+/// Contents of the parts up to some part. Functions have numbers, which are the same in each copy of the program.
 #[derive(Default)]
 pub(crate) struct Reach {
-    /// Functions of the first part.
-    pub(crate) first: BTreeSet<usize>,
-    /// Functions of the rest that the first part may call.
+    /// Functions that are there.
+    pub(crate) functions: BTreeSet<usize>,
+    /// Functions of later parts that these may call.
     pub(crate) entries: BTreeSet<usize>,
-    /// Data of the first part, by index.
+    /// Data that is there, by index.
     data: BTreeSet<usize>,
 }
 
@@ -49,7 +49,7 @@ impl Reach {
             };
             if body.size() > SMALL && late(name(function)) {
                 reach.entries.insert(id.index());
-            } else if reach.first.insert(id.index()) {
+            } else if reach.functions.insert(id.index()) {
                 ir::dfs_in_order(&mut Calls(&mut next), body, body.entry_block());
                 let references = linked.functions.get(name(function));
                 for function in references.map_or_else(BTreeSet::new, |to| reach.refer(linked, to))

@@ -47,7 +47,7 @@ async function weight(world) {
   await page.goto(world.address());
   await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
   await page.context().close();
-  const bodies = [...files].filter((file) => file.startsWith(PREFIX)).map((file) => {
+  const bodies = [...files].filter((file) => file.startsWith(PREFIX) && !file.endsWith("_rest.wasm")).map((file) => {
     return readFileSync(path.join(SITE, file.slice(PREFIX.length) || "index.html"));
   });
   const sum = (sizes) => sizes.reduce((total, size) => total + size, 0);
@@ -107,10 +107,9 @@ function watchWorker() {
     }
 
     postMessage(message, ...rest) {
-      if (isRun(message?.ask)) {
-        this.asked = scenario(message.ask);
-        this.since = performance.now();
-      }
+      // The worker begins a run as soon as it has changed the scenario, which is the question before.
+      if (isRun(message?.ask)) this.asked = scenario(message.ask);
+      else this.since = performance.now();
       super.postMessage(message, ...rest);
     }
   };

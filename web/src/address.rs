@@ -71,14 +71,14 @@ pub fn link(state: &State, at: bool, view: &[(&str, String)]) -> String {
         .iter()
         .map(|(name, value)| ((*name).to_owned(), value.clone()));
     let seen = if at { state.seen() } else { Vec::new() };
-    base() + &state.link(at, view.chain(seen).collect()).address()
+    base() + &state.address(at, view.chain(seen).collect())
 }
 
 /// Puts a lab into the history of the browser, so that Back leads to where one was.
-pub fn push(link: &Link) {
+pub fn push(address: &str) {
     let history = window().history();
-    let _ = history
-        .and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(&link.address())));
+    let _ =
+        history.and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
 /// Lets the address bar follow without a new entry; in a frame that forbids it, the link stays as it was.

@@ -1,7 +1,7 @@
 //! The page inside another page: the parts of it that are shown, and the report of its height.
 
 use js_sys::{Object, Reflect};
-use netsplit_core::link::Link;
+use netsplit_core::session::Opened;
 use wasm_bindgen::JsValue;
 
 use crate::browser::window;
@@ -17,7 +17,7 @@ pub struct Embed {
     /// Metrics to show as tiles, by their ids; the usual ones if the link says nothing.
     pub tiles: Option<Vec<String>>,
     /// The try of the story that is done at once, by its place.
-    pub tried: Option<usize>,
+    pub tried: Option<u32>,
     /// Names of the controls to show; all of the lab's if the link says nothing.
     pub controls: Option<Vec<String>>,
     /// The theme that the link wants.
@@ -42,15 +42,10 @@ pub enum Pictures {
 
 impl Embed {
     /// The view that a link asks for.
-    pub fn read(link: &Link) -> Self {
-        let value = |name: &str| link.shown(name);
-        let seconds = |name: &str| {
-            let span = value(name)?.parse::<netsplit_core::time::Span>().ok()?;
-            Some(span.as_secs())
-        };
-        let window = match (seconds("from"), seconds("to")) {
-            (None, None) => None,
-            (from, to) => Some((from.unwrap_or(0.0), to.unwrap_or(f64::INFINITY))),
+    pub fn read(link: &Opened) -> Self {
+        let value = |name: &str| {
+            let found = link.view.iter().find(|(key, _)| key == name);
+            found.map(|(_, value)| value.as_str())
         };
         let list = |names: &str| {
             let names = names.split(',').filter(|name| !name.is_empty());
@@ -64,11 +59,11 @@ impl Embed {
                 _ => Pictures::Both,
             },
             tiles: value("tiles").map(list),
-            tried: value("try").and_then(|number| number.parse::<usize>().ok()?.checked_sub(1)),
+            tried: value("try").and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
             controls: value("controls").map(list),
             theme: value("theme").and_then(Theme::named),
             autoplay: value("autoplay") == Some("1"),
-            window: window.filter(|(from, to)| from < to),
+            window: link.window,
         }
     }
 }
@@ -94,6 +89,7 @@ pub fn tell_height(height: f64) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use netsplit_core::link::Link;
 
     #[test]
     fn a_link_says_what_is_shown() {
@@ -101,7 +97,7 @@ mod tests {
             "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&try=2",
             "",
         );
-        let embed = Embed::read(&link);
+        let embed = Embed::read(&Opened::of(&link).unwrap());
         assert!(embed.on && !embed.autoplay);
         assert_eq!(embed.pictures, Pictures::Charts);
         assert_eq!(embed.theme, Some(Theme::Dark));

@@ -1,13 +1,14 @@
 //! The page's side of the worker: asks, listens, and starts another one when it hangs.
 //!
 //! Of each sort of question at most one is out, and the newest waits behind it: a slider that moves faster than
-//! runs are done skips what nobody would see.
+//! runs are done skips what nobody would see. Where there is no worker, questions about scenarios are answered here, so that
+//! no change is lost.
 
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Interval;
-use netsplit_core::session::{Request, Response};
+use netsplit_core::session::{Reading, Request, Response};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
@@ -24,11 +25,17 @@ const GIVEN_UP: f64 = 10_000.0;
 /// Milliseconds after which a run that is out is abandoned for a newer one.
 const OVERDUE: f64 = 300.0;
 
-/// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files.
-const LANES: usize = 9;
+/// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, links, intentions.
+const LANES: usize = 11;
 
 /// The lane of runs.
 const RUNS: usize = 0;
+
+/// The lane of links; those before it are about a run.
+const LINKS: usize = 9;
+
+/// The lane of intentions.
+const INTENTIONS: usize = 10;
 
 /// Report of the engine to the page.
 #[derive(Debug)]
@@ -72,7 +79,7 @@ struct Lane {
 
 /// A question that is out.
 struct Out {
-    run: u32,
+    request: Request,
     since: f64,
 }
 
@@ -102,11 +109,28 @@ impl Engine {
 
     /// Asks; a newer question of the same sort takes the place of one that still waits.
     pub fn ask(&self, request: Request) {
-        let gone = self.0.borrow().worker.is_none();
-        if gone {
+        let is_gone = || self.0.borrow().worker.is_none();
+        if is_gone() && !matches!(request, Request::Read(_)) {
             self.employ(hire());
         }
-        self.0.borrow_mut().ask(request);
+        if is_gone() {
+            self.stand_in(&request);
+        } else {
+            self.0.borrow_mut().ask(request);
+        }
+    }
+
+    /// From now on reports go to another receiver.
+    pub fn report_to(&self, tell: Callback<Report>) {
+        self.0.borrow_mut().tell = tell;
+    }
+
+    /// Answers in place of a worker that is gone, if that takes no run.
+    fn stand_in(&self, request: &Request) {
+        if let Request::Read(reading) = request {
+            let tell = self.0.borrow().tell.clone();
+            tell.emit(Report::Response(Box::new(reading.answer())));
+        }
     }
 
     fn with(weak: &Weak<RefCell<Line>>, act: impl FnOnce(&Self)) {
@@ -165,7 +189,7 @@ impl Engine {
         if let Some(worker) = line.worker.take() {
             dismiss(&worker);
         }
-        line.lanes = Default::default();
+        let unanswered = std::mem::take(&mut line.lanes);
         line.heard = now();
         // One that never came up would not come up at once either: it waits for the next question.
         let try_again = line.greeted;
@@ -173,6 +197,11 @@ impl Engine {
         self.say_broken(why);
         if try_again {
             self.employ(hire());
+        }
+        for lane in unanswered {
+            if let Some(request) = lane.next.or(lane.out.map(|out| out.request)) {
+                self.stand_in(&request);
+            }
         }
     }
 
@@ -228,7 +257,7 @@ impl Line {
         let overdue = |out: &Out| lane == RUNS && now() - out.since > OVERDUE;
         let free = self.lanes[lane].out.as_ref().is_none_or(overdue);
         if free && self.greeted {
-            self.send(&request);
+            self.send(request);
         } else {
             self.lanes[lane].next = Some(request);
         }
@@ -241,17 +270,17 @@ impl Line {
         }
     }
 
-    fn send(&mut self, request: &Request) {
+    fn send(&mut self, request: Request) {
         if self.lanes.iter().all(|lane| lane.out.is_none()) {
             self.heard = now();
         }
-        let lane = &mut self.lanes[lane_of(request)];
+        self.post(&protocol::ask(&request));
+        let lane = &mut self.lanes[lane_of(&request)];
         lane.next = None;
         lane.out = Some(Out {
-            run: run_of(request),
+            request,
             since: now(),
         });
-        self.post(&protocol::ask(request));
     }
 
     fn send_waiting(&mut self) {
@@ -260,7 +289,7 @@ impl Line {
             if lane.out.is_none()
                 && let Some(request) = lane.next.take()
             {
-                self.send(&request);
+                self.send(request);
             }
         }
     }
@@ -277,15 +306,17 @@ impl Line {
             Response::SpaceTime { run, .. } => (6, *run),
             Response::Why { run, .. } => (7, *run),
             Response::Written { run, .. } => (8, *run),
+            Response::Linked { run, .. } => (LINKS, *run),
+            Response::Amended(_) => (INTENTIONS, 0),
         };
         if lane == RUNS {
             // Questions about the run before are void: nobody will answer them.
-            self.lanes[1..]
+            self.lanes[1..LINKS]
                 .iter_mut()
                 .for_each(|lane| *lane = Lane::default());
         }
         let out = &mut self.lanes[lane].out;
-        if out.as_ref().is_some_and(|out| out.run == run) {
+        if out.as_ref().is_some_and(|out| run_of(&out.request) == run) {
             *out = None;
         }
         self.send_waiting();
@@ -304,6 +335,8 @@ fn lane_of(request: &Request) -> usize {
         Request::SpaceTime { .. } => 6,
         Request::Why { .. } => 7,
         Request::Write { .. } => 8,
+        Request::Read(Reading::Link { .. }) => LINKS,
+        Request::Read(Reading::Amend { .. }) => INTENTIONS,
     }
 }
 
@@ -317,6 +350,8 @@ fn run_of(request: &Request) -> u32 {
         | Request::Operations { run, .. }
         | Request::SpaceTime { run, .. }
         | Request::Why { run, .. }
-        | Request::Write { run, .. } => *run,
+        | Request::Write { run, .. }
+        | Request::Read(Reading::Link { run, .. }) => *run,
+        Request::Read(Reading::Amend { .. }) => 0,
     }
 }

@@ -8,10 +8,14 @@ use netsplit_core::link::Link;
 use netsplit_core::params::Issue;
 use netsplit_core::presets::{self, Listed};
 use netsplit_core::scenario::Document;
+use netsplit_core::session::{self, Amended, Intention, Opened, Reading, Request, Source};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::Response;
+use web_sys::{Response, Worker};
+use yew::Callback;
 
-use crate::state::{Action, Missing};
+use crate::engine::{Engine, Report};
+use crate::shared::Shared;
+use crate::state::{Action, Manner, Missing};
 use crate::view::Dispatch;
 use crate::{address, rest};
 
@@ -25,10 +29,12 @@ pub enum Absence {
 }
 
 /// A link as the page opens it first, and the lab that it would have opened.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq)]
 pub struct Opening {
+    /// The worker that has read it.
+    pub engine: Engine,
     /// The link; of the first lab where another is missing.
-    pub link: Link,
+    pub link: Shared<Opened>,
     /// The lab that could not be fetched.
     pub missing: Option<Missing>,
 }
@@ -38,73 +44,96 @@ thread_local! {
     static VISITS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// The link in the address bar, or the first lab and what is missing.
-pub async fn opening() -> Opening {
+/// Has the worker open the link in the address bar, or else the first lab; `show` gets what came of it.
+pub async fn open_first(worker: Option<Worker>, show: Callback<Opening>) {
     let (query, fragment) = address::parts();
-    match open(&query, &fragment).await {
-        Ok(link) => Opening {
-            link,
-            missing: None,
-        },
-        Err(missing) => Opening {
-            link: Link::open("", ""),
-            missing: Some(missing),
-        },
+    let source = source(query, fragment).await;
+    begin(&Engine::start(worker, Callback::noop()), source, show);
+}
+
+fn begin(engine: &Engine, source: Result<Source, Missing>, show: Callback<Opening>) {
+    let missing = source.as_ref().err().cloned();
+    let source = source.unwrap_or(Source::Link {
+        query: String::new(),
+        fragment: String::new(),
+        lab: None,
+    });
+    let again = engine.clone();
+    engine.report_to(Callback::from(move |report| match amended(report) {
+        Some(Amended::Opened(link)) => show.emit(Opening {
+            link: Shared::new(*link),
+            missing: missing.clone(),
+            engine: again.clone(),
+        }),
+        Some(Amended::Refused(issues)) => {
+            let (query, fragment) = address::parts();
+            begin(
+                &again,
+                Err(Missing::unreadable(&query, &fragment, &issues)),
+                show.clone(),
+            );
+        }
+        // A worker that is gone is noticed again when the first run is asked for.
+        _ => {}
+    }));
+    engine.ask(Request::Read(Reading::Amend {
+        intention: Intention::Open(source),
+        scenario: String::new(),
+        original: String::new(),
+        seed: 0,
+    }));
+}
+
+fn amended(report: Report) -> Option<Amended> {
+    let Report::Response(answer) = report else {
+        return None;
+    };
+    match *answer {
+        session::Response::Amended(amended) => Some(amended),
+        _ => None,
     }
 }
 
-/// Opens a link while the page runs: at once, or when its lab has come. Only a lab that is there goes into the history of
-/// the browser, if `push` says so.
-pub fn visit(query: String, fragment: String, push: bool, dispatch: Dispatch) {
+/// Opens a link while the page runs, when its lab has come. Only a lab that is there goes into the history of the browser.
+pub fn visit(query: String, fragment: String, manner: Manner, dispatch: Dispatch) {
     let visit = VISITS.get() + 1;
     VISITS.set(visit);
     spawn_local(async move {
-        let opened = open(&query, &fragment).await;
-        if VISITS.get() != visit {
-            return;
-        }
-        match opened {
-            Ok(link) => {
-                if push {
-                    address::push(&link);
-                }
-                dispatch.dispatch(Action::Open(Box::new(link)));
-            }
-            Err(missing) => dispatch.dispatch(Action::Missing(missing)),
+        let source = source(query, fragment).await;
+        if VISITS.get() == visit {
+            dispatch.dispatch(
+                source.map_or_else(Action::Missing, |source| Action::Open(source, manner)),
+            );
         }
     });
 }
 
 /// A link with its lab fetched, and the rest of the program: only the first lab does without it.
-async fn open(query: &str, fragment: &str) -> Result<Link, Missing> {
-    let lab = Link::lab_of(query, fragment);
-    let carried = lab.is_none_or(|id| presets::find(&id).is_some());
-    if carried && fragment.is_empty() {
-        return fetched(query, fragment).await;
+async fn source(query: String, fragment: String) -> Result<Source, Missing> {
+    let id = Link::lab_of(&query, &fragment).filter(|id| presets::find(id).is_none());
+    let rest = (id.is_some() || !fragment.is_empty()).then(rest::load);
+    let lab = match id {
+        None => None,
+        Some(id) => match text(&id, &address::base()).await {
+            Ok(text) => Some(Ok(text)),
+            Err(Absence::Unknown(says)) => Some(Err(says)),
+            Err(Absence::Unreachable(says)) => {
+                return Err(Missing {
+                    says,
+                    query,
+                    fragment,
+                });
+            }
+        },
+    };
+    if let Some(rest) = rest {
+        let _ = rest.await;
     }
-    let rest = rest::load();
-    let link = fetched(query, fragment).await;
-    let _ = rest.await;
-    link
-}
-
-async fn fetched(query: &str, fragment: &str) -> Result<Link, Missing> {
-    let found = match Link::lab_of(query, fragment) {
-        None => return Ok(Link::open(query, fragment)),
-        Some(id) => find(&id, &address::base()).await,
-    };
-    let found = match found {
-        Ok(document) => Ok(document),
-        Err(Absence::Unknown(says)) => Err(says),
-        Err(Absence::Unreachable(says)) => {
-            return Err(Missing {
-                says,
-                query: query.to_owned(),
-                fragment: fragment.to_owned(),
-            });
-        }
-    };
-    Ok(Link::open_with(query, fragment, |_| found))
+    Ok(Source::Link {
+        query,
+        fragment,
+        lab,
+    })
 }
 
 /// The scenario of a lab: the program's own, or that of the site whose address is `home`.
@@ -115,25 +144,27 @@ pub async fn find(id: &str, home: &str) -> Result<Document, Absence> {
     if let Some(preset) = presets::find(id) {
         return Ok(preset.document());
     }
-    let unreachable = |cause: String| {
-        Absence::Unreachable(format!(
-            "the lab \"{}\" could not be fetched: {cause}",
-            netsplit_core::params::shorten(id)
-        ))
-    };
-    let text = if is_name(id) {
-        read(&format!("{home}labs/{id}.json"))
+    Document::parse(&text(id, home).await?).map_err(|issues| unreachable(id, &issues.to_string()))
+}
+
+/// The text of a lab of a site.
+async fn text(id: &str, home: &str) -> Result<String, Absence> {
+    let failed = |cause: String| unreachable(id, &cause);
+    if is_name(id)
+        && let Some(text) = read(&format!("{home}labs/{id}.json"))
             .await
-            .map_err(unreachable)?
-    } else {
-        None
-    };
-    let Some(text) = text else {
-        let all = list(home).await.map_err(unreachable)?;
-        let known = all.iter().map(|lab| lab.id.as_str());
-        return Err(Absence::Unknown(presets::unknown(id, known)));
-    };
-    Document::parse(&text).map_err(|issues| unreachable(issues.to_string()))
+            .map_err(failed)?
+    {
+        return Ok(text);
+    }
+    let all = list(home).await.map_err(failed)?;
+    let known = all.iter().map(|lab| lab.id.as_str());
+    Err(Absence::Unknown(presets::unknown(id, known)))
+}
+
+fn unreachable(id: &str, cause: &str) -> Absence {
+    let id = netsplit_core::params::shorten(id);
+    Absence::Unreachable(format!("the lab \"{id}\" could not be fetched: {cause}"))
 }
 
 /// The labs of a site, in the order of the gallery.

@@ -1,6 +1,6 @@
 //! The Netsplit page, its worker, and the interface for other pages: one program with an entry for each.
 //!
-//! The page holds a scenario and a cursor ([`state`]); the worker holds the run ([`worker`]). The page asks, the
+//! The page holds a design and a cursor ([`state`]); the worker reads, changes and runs it ([`worker`]). The page asks, the
 //! worker answers ([`protocol`], [`engine`]), and views draw what came back. No view knows how any part of a system
 //! works: sliders, numbers, verdicts and inspector rows come from what the core declares and reports.
 //! Other pages run scenarios without any of this ([`api`]), measure published figures ([`references`]), and judge histories ([`histories`]).
@@ -46,11 +46,11 @@ pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Functio
     late::load_by(import);
     let place = browser::document().get_element_by_id("app");
     let place = place.unwrap_or_else(browser::root);
-    spawn_local(async move {
-        let opening = labs::opening().await;
-        let props = view::app::AppProps { opening, worker };
-        yew::Renderer::<view::App>::with_root_and_props(place, props).render();
-    });
+    let show = move |opening| {
+        let props = view::app::AppProps { opening };
+        yew::Renderer::<view::App>::with_root_and_props(place.clone(), props).render();
+    };
+    spawn_local(labs::open_first(worker, show.into()));
 }
 
 /// A page that has panicked is dead: it says so instead of standing still.

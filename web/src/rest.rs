@@ -1,27 +1,41 @@
-//! The rest of the program: what the first lab does without, loaded after its first picture.
+//! The later parts of the program: the engine, which a worker needs for the first lab, and the rest, loaded after the first picture.
 //!
 //! `site/src/parts.rs` divides the finished program and says how the parts find each other. A function that is not here yet loads the
-//! rest at once and then does its work, so nobody has to know which functions those are; [`load`] only sees to it that this is rare.
+//! next part at once and then tries again, so nobody has to know which functions those are; [`load`] only sees to it that this is rare.
 
 use std::cell::{Cell, RefCell};
 
 use js_sys::futures::future_to_promise;
-use js_sys::{Object, Promise, Reflect, WebAssembly};
+use js_sys::{Array, Object, Promise, Reflect, WebAssembly};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::XmlHttpRequest;
 
 use crate::{labs, program};
 
+/// The parts, in the order in which they are put in place.
+const PARTS: [&str; 2] = ["engine", "rest"];
+
 thread_local! {
     /// Where the rest is on its way.
     static COMING: RefCell<Option<Promise>> = const { RefCell::new(None) };
-    static HERE: Cell<bool> = const { Cell::new(false) };
+    /// The parts that are compiled, by their places.
+    static COMPILED: Array = Array::new();
+    /// Number of the parts that are in place.
+    static HERE: Cell<u32> = const { Cell::new(0) };
+    /// All that they export.
+    static SHARED: Object = Object::assign(&Object::new(), wasm_bindgen::exports().unchecked_ref());
 }
 
 /// True if the whole program is here.
 pub fn is_here() -> bool {
-    HERE.get()
+    HERE.get() as usize == PARTS.len()
+}
+
+/// The parts that are compiled. Whoever has compiled one adds it to this list; the page hands it on to its workers.
+#[wasm_bindgen(js_name = parts, skip_typescript)]
+pub fn compiled() -> Array {
+    COMPILED.with(Array::clone)
 }
 
 /// Loads the rest beside everything else, once; if that fails, the next call tries again. The promise never fails: see [`is_here`].
@@ -29,8 +43,7 @@ pub fn is_here() -> bool {
 pub fn load() -> Promise {
     let start = || {
         future_to_promise(async {
-            let loaded = compile().await.and_then(|module| put_in_place(&module));
-            if loaded.is_err() {
+            if complete().await.is_err() {
                 COMING.take();
             }
             Ok(JsValue::UNDEFINED)
@@ -39,24 +52,28 @@ pub fn load() -> Promise {
     COMING.with_borrow_mut(|coming| coming.get_or_insert_with(start).clone())
 }
 
-async fn compile() -> Result<JsValue, JsValue> {
-    let answer = labs::fetch(&address()).await?;
-    let bytes = answer.array_buffer()?.await?;
-    let module: Promise = WebAssembly::compile(&bytes);
-    module.await
+async fn complete() -> Result<(), JsValue> {
+    for part in compiled().length()..PARTS.len() as u32 {
+        let answer = labs::fetch(&address(part)).await?;
+        let module: Promise = WebAssembly::compile(&answer.array_buffer()?.await?);
+        compiled().set(part, module.await?);
+    }
+    while !is_here() {
+        put_in_place()?;
+    }
+    Ok(())
 }
 
-/// Loads the rest while the program waits: a function was called that is not here yet.
+/// Loads the next part while the program waits: a function was called that is not here yet.
 ///
 /// # Panics
 /// If it cannot be loaded: nobody could go on without it.
 #[wasm_bindgen(js_name = loadRest, skip_typescript)]
 pub fn load_at_once() {
-    let loaded = read(&address()).and_then(|bytes| {
-        let module = WebAssembly::Module::new(&bytes)?;
-        put_in_place(&module)
-    });
-    assert!(loaded.is_ok(), "a part of the program could not be loaded");
+    assert!(
+        put_in_place().is_ok(),
+        "a part of the program could not be loaded"
+    );
 }
 
 /// The bytes at an address. Only text can be waited for everywhere, so each byte comes as a letter.
@@ -70,16 +87,26 @@ fn read(address: &str) -> Result<JsValue, JsValue> {
     Ok(js_sys::Uint8Array::from(&bytes[..]).into())
 }
 
-/// Gives the rest what it shares with this part; it puts its functions where they are looked for.
-fn put_in_place(module: &JsValue) -> Result<(), JsValue> {
-    let shared = Object::new();
-    Reflect::set(&shared, &"first".into(), &wasm_bindgen::exports())?;
-    WebAssembly::Instance::new(module.unchecked_ref(), &shared)?;
-    HERE.set(true);
+/// Gives the next part what it shares with those before; it puts its functions where they are looked for.
+fn put_in_place() -> Result<(), JsValue> {
+    let (part, compiled) = (HERE.get(), compiled());
+    if part == compiled.length() {
+        compiled.set(
+            part,
+            WebAssembly::Module::new(&read(&address(part))?)?.into(),
+        );
+    }
+    let (imports, shared) = (Object::new(), SHARED.with(Object::clone));
+    Reflect::set(&imports, &"before".into(), &shared)?;
+    let instance = WebAssembly::Instance::new(compiled.get(part).unchecked_ref(), &imports)?;
+    Object::assign(&shared, &instance.exports());
+    HERE.set(part + 1);
     Ok(())
 }
 
-/// The rest has the name of the program.
-fn address() -> String {
-    program::address().replace(".js", "_rest.wasm")
+/// A part has the name of the program.
+fn address(part: u32) -> String {
+    let program = program::address();
+    let name = program.strip_suffix(".js").unwrap_or(&program);
+    format!("{name}_{}.wasm", PARTS[part as usize])
 }

@@ -31,7 +31,8 @@ impl WarmUp {
             | Request::Operations { .. }
             | Request::SpaceTime { .. }
             | Request::Why { .. }
-            | Request::Write { .. } => {}
+            | Request::Write { .. }
+            | Request::Read(_) => {}
         }
     }
 

@@ -3,6 +3,7 @@
 #![cfg(target_arch = "wasm32")]
 
 use netsplit_core::link::Link;
+use netsplit_core::session::Opened;
 use netsplit_web::state::State;
 use netsplit_web::{address, browser};
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
@@ -24,7 +25,7 @@ fn an_address_that_was_written_is_read_again() {
     address::replace(&format!("?{}", before.trim_start_matches('?')));
     link.problems.clone_from(&again.problems);
     assert_eq!(again, link);
-    let state = State::open(again);
+    let state = State::open(&Opened::of(&again).expect("a lab"));
     assert_eq!((state.seed(), state.cursor), (7, 4.5));
 }
 
@@ -35,7 +36,9 @@ async fn the_page_shows_the_title_of_its_lab() {
     let body = browser::document().body().expect("a body");
     body.append_child(&place).expect("the body takes it");
     netsplit_web::open_page(None, None);
-    yew::platform::time::sleep(std::time::Duration::from_millis(50)).await;
+    while !place.has_child_nodes() {
+        yew::platform::time::sleep(std::time::Duration::from_millis(50)).await;
+    }
     let title = place.query_selector("h1").ok().flatten();
     let title = title
         .and_then(|title| title.text_content())

@@ -18,6 +18,9 @@ struct File {
 /// Most bytes of the first page as they travel, whatever the number of labs. A change that makes it heavier raises it.
 const BUDGET: usize = 808_000;
 
+/// Most bytes of the page's own part of the program as they travel.
+const PROGRAM: usize = 330_000;
+
 /// Most bytes of the first painting as they travel: the page of a lab, its style sheets and `boot.js`.
 const PAINT: usize = 45_000;
 
@@ -36,6 +39,9 @@ pub(crate) fn within_budget(site: &Path) -> Outcome {
         first_page(&files, |file| file.gzip),
         BUDGET,
     )?;
+    for program in files.iter().filter(|file| file.name.ends_with("_bg.wasm")) {
+        allowed("the page's own program", program.gzip, PROGRAM)?;
+    }
     for page in files.iter().filter(|file| file.is_lab()) {
         let painted = painted(&files, page);
         allowed(&format!("what {} paints first", page.name), painted, PAINT)?;
@@ -118,9 +124,12 @@ fn measure(site: &Path, path: &Path, page: &str) -> Outcome<File> {
     })
 }
 
-/// True if opening the page loads a file: the page itself, files that it names, and the worker.
+/// True if opening the page loads a file: the page itself, files that it names, and the worker with its engine.
 fn opens_with(name: &str, page: &str) -> bool {
-    name == "index.html" || name == "worker-boot.js" || page.contains(&format!("\"./{name}\""))
+    name == "index.html"
+        || name == "worker-boot.js"
+        || name.ends_with("_engine.wasm")
+        || page.contains(&format!("\"./{name}\""))
 }
 
 fn read(path: &Path) -> Outcome<Vec<u8>> {

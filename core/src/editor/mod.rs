@@ -17,6 +17,7 @@ pub use zones::Zones;
 
 use std::rc::Rc;
 
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::kinds;
@@ -25,7 +26,7 @@ use crate::plan::Site;
 use crate::scenario::Document;
 
 /// A change of a diagram. Nodes have their names in the scenario, calls `caller->callee`.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Edit {
     /// Adds a part of the palette, by its kind: behind a node, or in front of it where only that makes sense; into a call; or on its own.
     Add {

@@ -43,6 +43,17 @@ impl Link {
         self.shown("stretch").and_then(stretch)
     }
 
+    /// The part of the run that is played, in seconds, if the link names an end of it.
+    pub fn window(&self) -> Option<(f64, f64)> {
+        let [from, to] = ["from", "to"].map(|end| self.moment(end).map(Span::as_secs));
+        from.or(to)?;
+        Some((from.unwrap_or(0.0), to.unwrap_or(f64::INFINITY))).filter(|(from, to)| from < to)
+    }
+
+    fn moment(&self, name: &str) -> Option<Span> {
+        self.shown(name)?.parse().ok()
+    }
+
     /// Description of the allowed values, if this one is not allowed.
     fn allowed(&self, name: &str, value: &str) -> Option<String> {
         let one_of = |words: &[&str]| {
@@ -118,8 +129,7 @@ impl Link {
 
     /// Checks that the part of the run that is played ends after it begins.
     fn check_window(&mut self) {
-        let seconds = |name: &str| self.shown(name)?.parse::<Span>().ok();
-        if let (Some(from), Some(to)) = (seconds("from"), seconds("to"))
+        if let (Some(from), Some(to)) = (self.moment("from"), self.moment("to"))
             && from >= to
         {
             let problem = format!("found {to}, allowed is a time after from, {from}");

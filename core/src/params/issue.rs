@@ -2,14 +2,14 @@
 
 use std::fmt;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// Path in a document: `nodes.app.concurrency`.
-#[derive(Clone, PartialEq, Eq, Hash, Default, Debug, Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Default, Debug, Serialize, Deserialize)]
 pub struct Path(String);
 
 /// One problem, and where it is.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Issue {
     /// Dotted path; empty for the document as a whole.
     pub path: String,
@@ -18,7 +18,7 @@ pub struct Issue {
 }
 
 /// All problems of a document.
-#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize)]
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Issues(pub Vec<Issue>);
 
 /// Number of issues that are kept; further ones are only counted, since nobody reads the hundredth.

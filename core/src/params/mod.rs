@@ -22,7 +22,7 @@ pub(crate) use issue::listed;
 pub use issue::{Issue, Issues, Path, capital, shorten};
 pub use unit::{Bytes, Money, Rate, Share};
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// Reads a whole value.
 ///
@@ -38,7 +38,7 @@ pub(crate) fn read<T: Field>(value: &serde_json::Value) -> Result<T, Issues> {
 }
 
 /// Kind of value of a parameter: decides its unit, its editor and its printed form.
-#[derive(Clone, Copy, PartialEq, Debug, Serialize)]
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
     /// A whole number.
@@ -63,14 +63,17 @@ pub enum Kind {
     Names,
     /// Whatever the parameter at another path takes.
     Any,
-    /// One of a few words.
-    Choice(&'static [&'static str]),
-    /// Several of a few words.
-    Several(&'static [&'static str]),
     /// A probability distribution of times.
     Distribution,
     /// A group of further fields.
     Group,
+    // Words are the program's own and cannot be read back. These stand last, so that the others keep their numbers.
+    /// One of a few words.
+    #[serde(skip_deserializing)]
+    Choice(&'static [&'static str]),
+    /// Several of a few words.
+    #[serde(skip_deserializing)]
+    Several(&'static [&'static str]),
 }
 
 /// The declaration of one parameter.

@@ -1,6 +1,6 @@
 //! Controls with their present values: what a slider shows, and how a typed value reaches the document.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::document::get;
@@ -12,7 +12,7 @@ use crate::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Share, is_log
 use crate::time::Span;
 
 /// A control, or any parameter, as it stands now.
-#[derive(Clone, PartialEq, Debug, Serialize)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ControlState {
     /// Name in links; for a plain parameter its path.
     pub name: String,
@@ -33,8 +33,7 @@ pub struct ControlState {
 }
 
 /// Editor of a value.
-#[derive(Clone, PartialEq, Debug, Serialize)]
-#[serde(tag = "editor", rename_all = "snake_case")]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Editor {
     /// A slider beside a number.
     Slider {
@@ -49,7 +48,6 @@ pub enum Editor {
         /// The slider moves in equal ratios rather than equal steps.
         logarithmic: bool,
         /// Distance between two positions, if the author gives one; round numbers otherwise.
-        #[serde(skip_serializing_if = "Option::is_none")]
         step: Option<f64>,
     },
     /// One of a few words.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::Value;
 
 use super::Scenario;
@@ -165,7 +166,7 @@ declare! {
 }
 
 /// Something of the page that a try opens or points at.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Shown {
     /// The tile of a metric.
     Metric(String),
@@ -215,6 +216,19 @@ impl Tab {
     /// The tab of that word.
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|tab| tab.word() == word)
+    }
+}
+
+impl Serialize for Tab {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.word())
+    }
+}
+
+impl<'de> Deserialize<'de> for Tab {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let word = String::deserialize(deserializer)?;
+        Self::named(&word).ok_or_else(|| de::Error::unknown_variant(&word, Self::WORDS))
     }
 }
 

@@ -1,12 +1,20 @@
 //! The conversation between a page and its worker, independent of both.
 
+mod design;
+mod intention;
+mod outline;
 mod request;
+#[cfg(test)]
+mod tests;
 
 use std::cell::OnceCell;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use request::{Request, Response};
+pub use design::{Design, Opened, Source, WantedLink};
+pub use intention::{Amended, Intention};
+pub use outline::{Offer, Outline};
+pub use request::{Reading, Request, Response};
 
 use crate::experiment::{self, Inquiry, Run};
 use crate::luck::Seed;
@@ -39,6 +47,8 @@ const MEMORY: u64 = 96_000_000;
 pub struct Session {
     /// The run in progress.
     running: Option<Running>,
+    /// The run that the page is about to ask for.
+    ahead: Option<Ahead>,
     /// The run that is made again for a question, with its number.
     inquiry: Option<(u32, Box<Inquiry>)>,
     /// Runs that ended, the last one at the end.
@@ -83,6 +93,28 @@ struct Running {
     at: f64,
     plan: Arc<Plan>,
     simulation: Box<Simulation>,
+}
+
+impl Running {
+    /// A run that has no number and no cursor yet.
+    fn begin(document: &Document, seed: u32) -> Result<Self, Issues> {
+        let plan = Arc::new(experiment::plan(document)?);
+        let simulation = Box::new(Simulation::new(Arc::clone(&plan), Seed(u64::from(seed))));
+        Ok(Self {
+            run: 0,
+            seed,
+            at: 0.0,
+            plan,
+            simulation,
+        })
+    }
+}
+
+/// The run of a scenario that was just changed. It goes on while the change travels to the page and the request comes back.
+struct Ahead {
+    scenario: String,
+    running: Running,
+    is_over: bool,
 }
 
 impl Session {
@@ -147,6 +179,7 @@ impl Session {
                     diagram: viewer.space_time(&wanted),
                 });
             }
+            Request::Read(reading) => self.read(&reading),
             Request::Why { run, wanted } => self.inquire(run, wanted),
             Request::Write { run, format } => self.look(run, |past| Response::Written {
                 run,
@@ -156,24 +189,41 @@ impl Session {
         }
     }
 
-    /// Begins a run, or refuses it.
+    /// Answers a question about scenarios, and begins the run that will follow unless another is in progress.
+    fn read(&mut self, reading: &Reading) {
+        let answer = reading.answer();
+        if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
+            (reading, &answer)
+            && let Some((design, other_seed)) = amended.next_run()
+            && design.text() != scenario
+            && self.running.is_none()
+        {
+            let running = Running::begin(&design.document(), other_seed.unwrap_or(*seed));
+            self.ahead = running.ok().map(|running| Ahead {
+                scenario: design.text().to_owned(),
+                running,
+                is_over: false,
+            });
+        }
+        self.ready.push(answer);
+    }
+
+    /// Begins a run, goes on with it if it has begun already, or refuses it.
     fn start(&mut self, run: u32, scenario: &str, seed: u32, at: f64) {
-        let plan = match prepare(scenario) {
-            Ok(plan) => Arc::new(plan),
-            Err(issues) => {
-                self.running = None;
-                return self.ready.push(refusal(run, issues));
+        self.running = None;
+        let begun = match self.ahead.take() {
+            Some(ahead) if ahead.scenario == scenario && ahead.running.seed == seed => {
+                Ok(ahead.running)
             }
+            _ => Document::parse(scenario).and_then(|document| Running::begin(&document, seed)),
         };
-        let simulation = Simulation::new(Arc::clone(&plan), Seed(u64::from(seed)));
-        self.inquiry = None;
-        self.running = Some(Running {
-            run,
-            seed,
-            at,
-            plan,
-            simulation: Box::new(simulation),
-        });
+        match begun {
+            Ok(begun) => {
+                self.inquiry = None;
+                self.running = Some(Running { run, at, ..begun });
+            }
+            Err(issues) => self.ready.push(Response::Refused { run, issues }),
+        }
     }
 
     /// Answers a request about a run, unless that run is no longer kept. Not inlined, so that the page loads it later.
@@ -213,6 +263,10 @@ impl Session {
                 answer: self.ready.remove(0),
                 bulk: Vec::new(),
             });
+        }
+        if let Some(ahead) = self.ahead.as_mut().filter(|ahead| !ahead.is_over) {
+            ahead.is_over = ahead.running.simulation.advance(events) != Progress::Running;
+            return None;
         }
         let Some(mut running) = self.running.take() else {
             return self.inquire_further(events);
@@ -266,11 +320,11 @@ impl Session {
         }
     }
 
-    /// Keeps a run, in place of an older one with the same number, and drops the oldest runs beyond the limits.
     fn kept(&self, run: u32) -> Option<&Past> {
         self.past.iter().rfind(|past| past.run == run)
     }
 
+    /// Keeps a run, in place of an older one with the same number, and drops the oldest runs beyond the limits.
     fn keep(&mut self, past: Past) {
         self.past.retain(|other| other.run != past.run);
         self.past.push_back(past);
@@ -284,137 +338,7 @@ impl Session {
 
     /// True if there is nothing to do until the next question.
     pub fn is_idle(&self) -> bool {
-        self.running.is_none() && self.inquiry.is_none() && self.ready.is_empty()
-    }
-}
-
-fn prepare(scenario: &str) -> Result<Plan, Issues> {
-    experiment::plan(&Document::parse(scenario)?)
-}
-
-fn refusal(run: u32, issues: Issues) -> Response {
-    let issues = issues
-        .0
-        .into_iter()
-        .map(|issue| (issue.path, issue.problem))
-        .collect();
-    Response::Refused { run, issues }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn answer(session: &mut Session) -> Response {
-        loop {
-            if let Some(reply) = session.work(1000) {
-                return reply.answer;
-            }
-        }
-    }
-
-    #[test]
-    fn the_frame_of_a_run_is_that_of_its_moment() {
-        let mut session = Session::new();
-        for at in [0.0, 12.5, 29.9, 1e9] {
-            session.ask(Request::Run {
-                run: 1,
-                scenario: crate::presets::first().document().text(),
-                seed: 1,
-                at,
-            });
-            let Response::Ran { frame: first, .. } = answer(&mut session) else {
-                panic!("the first lab runs");
-            };
-            session.ask(Request::Frames {
-                run: 1,
-                at: vec![at],
-            });
-            let Response::Frames { frames, .. } = answer(&mut session) else {
-                panic!("frames of the last run are given");
-            };
-            assert_eq!(frames, [first]);
-        }
-    }
-
-    fn ask(session: &mut Session, run: u32, rate: &str) {
-        let value = serde_json::json!({
-            "v": 1, "duration": "2s", "cool_down": "0s",
-            "nodes": {
-                "users": { "kind": "client" },
-                "app": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
-            },
-            "workload": { "users": { "loop": "open", "to": "app", "rate": rate } }
-        });
-        session.ask(Request::Run {
-            run,
-            scenario: value.to_string(),
-            seed: 1,
-            at: 1.0,
-        });
-        assert!(matches!(answer(session), Response::Ran { .. }));
-    }
-
-    fn is_kept(session: &mut Session, run: u32) -> bool {
-        session.ask(Request::Frames { run, at: vec![1.0] });
-        !session.is_idle()
-            && matches!(answer(session), Response::Frames { run: of, .. } if of == run)
-    }
-
-    #[test]
-    fn the_last_runs_are_looked_at_by_their_numbers() {
-        let mut session = Session::new();
-        let last = KEPT as u32 + 2;
-        for run in 1..=last {
-            ask(&mut session, run, "5/s");
-        }
-        let kept: Vec<_> = (1..=last)
-            .filter(|run| is_kept(&mut session, *run))
-            .collect();
-        assert_eq!(kept, (3..=last).collect::<Vec<_>>());
-        ask(&mut session, 5, "5/s");
-        assert_eq!(
-            session.past.len(),
-            KEPT,
-            "a run that is made again replaces itself"
-        );
-    }
-
-    fn asked(run: u32) -> Request {
-        let wanted = WantedRequests::Slowest;
-        Request::Why { run, wanted }
-    }
-
-    #[test]
-    fn a_run_is_made_again_to_say_why_it_was_slow() {
-        let mut session = Session::new();
-        ask(&mut session, 1, "500/s");
-        session.ask(asked(1));
-        let Response::Why { run: 1, why } = answer(&mut session) else {
-            panic!("the run is kept");
-        };
-        assert!(why.slow.requests > 0 && why.slow.mean >= why.usual.mean);
-        session.ask(asked(1));
-        ask(&mut session, 2, "5/s");
-        assert!(session.is_idle(), "a newer run takes its place");
-        session.ask(asked(7));
-        assert!(session.is_idle(), "there was no such run");
-    }
-
-    #[test]
-    fn the_runs_that_are_kept_take_bounded_memory() {
-        let mut session = Session::new();
-        for run in 1..=6 {
-            ask(&mut session, run, "100000/s");
-        }
-        let memory = |past: &Past| past.recording.memory();
-        let all: u64 = session.past.iter().map(memory).sum();
-        assert!(all <= MEMORY, "{all}");
-        assert!(
-            (1..6).contains(&session.past.len()),
-            "{}",
-            session.past.len()
-        );
-        assert!(is_kept(&mut session, 6));
+        let waits = self.ahead.as_ref().is_none_or(|ahead| ahead.is_over);
+        waits && self.running.is_none() && self.inquiry.is_none() && self.ready.is_empty()
     }
 }

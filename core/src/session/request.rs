@@ -2,9 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::{Amended, Intention, WantedLink};
 use crate::formats::Format;
 use crate::frame::Frame;
+use crate::link::Stem;
 use crate::panel::{LogLine, Sought, StateTable};
+use crate::params::Issues;
 use crate::summary::Summary;
 use crate::views::{Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why};
 
@@ -87,6 +90,53 @@ pub enum Request {
         /// The format.
         format: Format,
     },
+    /// A question that takes no run.
+    Read(Reading),
+}
+
+/// A question about scenarios. It brings their texts, so anybody can answer it.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum Reading {
+    /// The scenario after an intention.
+    Amend {
+        /// The intention.
+        intention: Intention,
+        /// Text of the scenario.
+        scenario: String,
+        /// Text of the scenario without changes.
+        original: String,
+        /// The seed with which the result will be run.
+        seed: u32,
+    },
+    /// The link to the settings of a run.
+    Link {
+        /// Number of the run.
+        run: u32,
+        /// Its scenarios.
+        wanted: WantedLink,
+    },
+}
+
+impl Reading {
+    /// The answer. Not inlined, so that it is no part of the page's own program.
+    #[inline(never)]
+    pub fn answer(&self) -> Response {
+        match self {
+            Self::Amend {
+                intention,
+                scenario,
+                original,
+                ..
+            } => {
+                let amended = intention.carry_out(scenario, original);
+                Response::Amended(amended.unwrap_or_else(Amended::Refused))
+            }
+            Self::Link { run, wanted } => Response::Linked {
+                run: *run,
+                stem: wanted.stem().ok(),
+            },
+        }
+    }
 }
 
 /// Response of the worker.
@@ -106,8 +156,8 @@ pub enum Response {
     Refused {
         /// Number of the run.
         run: u32,
-        /// Everything that is wrong with it: path and problem.
-        issues: Vec<(String, String)>,
+        /// Everything that is wrong with it.
+        issues: Issues,
     },
     /// Frames, in the order of the question.
     Frames {
@@ -172,5 +222,14 @@ pub enum Response {
         format: Format,
         /// The text, or why there is none.
         text: Result<String, String>,
+    },
+    /// The result of an intention.
+    Amended(Amended),
+    /// The link to the settings of a run.
+    Linked {
+        /// Number of the run.
+        run: u32,
+        /// The link; `None` if the texts were not those of designs.
+        stem: Option<Stem>,
     },
 }

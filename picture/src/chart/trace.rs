@@ -6,7 +6,7 @@ use netsplit_core::summary::Chart;
 
 use super::{ChartOptions, Scale, Style, color};
 use crate::geometry::{Point, Rect};
-use crate::number::print;
+use crate::number::{append, print};
 use crate::scene::Element;
 use crate::time_axis::TimeAxis;
 
@@ -139,11 +139,11 @@ fn runs(values: &[f64], most: usize, point: impl Fn(usize, f64) -> Point) -> Vec
 
 /// At most `most` values, each with its bin: the least and the largest of each bucket; `None` is a gap.
 fn thinned(values: &[f64], most: usize) -> Vec<Option<(usize, f64)>> {
-    let size = if values.len() <= most {
-        1
-    } else {
-        values.len().div_ceil((most / 2).max(1))
-    };
+    if values.len() <= most {
+        let all = values.iter().copied().enumerate();
+        return all.map(|one| one.1.is_finite().then_some(one)).collect();
+    }
+    let size = values.len().div_ceil((most / 2).max(1));
     values
         .chunks(size)
         .enumerate()
@@ -179,8 +179,10 @@ pub(crate) fn outline(runs: &[Vec<Point>]) -> String {
     let mut data = String::new();
     for run in runs {
         for (index, point) in run.iter().enumerate() {
-            let letter = if index == 0 { 'M' } else { 'L' };
-            let _ = write!(data, "{letter}{} {}", print(point.x), print(point.y));
+            data.push(if index == 0 { 'M' } else { 'L' });
+            append(&mut data, point.x);
+            data.push(' ');
+            append(&mut data, point.y);
         }
         if run.len() == 1 {
             data.push_str("h0");

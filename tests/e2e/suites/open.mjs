@@ -1,7 +1,7 @@
 // Opening the page.
 
 import assert from "node:assert/strict";
-import { CONTROL, LAB, afterRun, alert, calls, diagram, metrics, nodes, runs, slider, state } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, alert, button, calls, diagram, metrics, nodes, runs, slider, state } from "../page.mjs";
 
 /** Keeps every worker that the page makes, so that a test can let one die. */
 function keepWorkers() {
@@ -52,6 +52,33 @@ export const tests = {
     release();
     // Whoever needs the rest before it is here asks in another way: `LATE` in site/src/program.rs names too much then.
     assert.deepEqual(new Set(asked), new Set(["fetch"]));
+  },
+
+  "the page opens, changes and links a lab without the engine": async (world) => {
+    const page = await world.fresh();
+    await page.route("**/*_rest.wasm", () => {});
+    // Whatever reads a scenario is in a later part, and a later part is put in place by this.
+    await page.addInitScript(() => {
+      WebAssembly.Instance = function () {
+        throw new Error("the page has called a function that ENGINE or LATE in site/src/program.rs names");
+      };
+    });
+    await page.goto(world.address("?lab=start&seed=3"));
+    await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
+    await afterRun(page, () => slider(page, "rate").press("ArrowRight"));
+    await page.waitForURL(/rate=/);
+    await afterRun(page, () => button(page, BUTTON.undo).click());
+  },
+
+  "a change is not lost with the worker that was to make it": async (world) => {
+    const page = await world.fresh();
+    await page.addInitScript(keepWorkers);
+    await page.goto(world.address(`?lab=${LAB}`));
+    await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
+    await page.evaluate(() => globalThis.made[0].terminate());
+    await slider(page, CONTROL.name).press("ArrowRight");
+    await afterRun(page, () => page.evaluate(() => globalThis.made[0].dispatchEvent(new ErrorEvent("error", { cancelable: true }))));
+    await page.waitForURL(new RegExp(`${CONTROL.name}=`));
   },
 
   "a link says where the timeline stands": async (world) => {

@@ -4,18 +4,15 @@ use std::rc::Rc;
 
 use netsplit_core::editor::Edit as Redesign;
 use netsplit_core::frame::Frame;
-use netsplit_core::link::Link;
 use netsplit_core::panel::Sought;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::{Document, apply, change};
-use netsplit_core::session::Response;
+use netsplit_core::session::{Design, Intention, Opened, Response, Source};
 use netsplit_core::views::WantedRequests;
-use serde_json::Value;
 use yew::Reducible;
 
 use super::history::Edit;
 use super::{
-    Baseline, Dialog, FASTEST, Looking, Missing, Refusal, SLOWEST, Selection, State, Tab, Topic,
+    Baseline, Dialog, FASTEST, Looking, Manner, Missing, SLOWEST, Selection, State, Step, Tab,
+    Topic,
 };
 use crate::shared::Shared;
 use crate::theme::Theme;
@@ -23,8 +20,8 @@ use crate::theme::Theme;
 /// Everything that can happen to the page.
 #[derive(Debug)]
 pub enum Action {
-    /// A link is opened.
-    Open(Box<Link>),
+    /// A link or a file is opened.
+    Open(Source, Manner),
     /// The lab of a link could not be fetched.
     Missing(Missing),
     /// A control, or any parameter by its path, gets another value; `dragging` while the gesture lasts.
@@ -45,13 +42,13 @@ pub enum Action {
     /// The diagram changes.
     Edit(Redesign),
     /// The scenario was typed.
-    Write(Box<Document>),
+    Write(String),
     /// A try of the story is done, by its place.
-    Try(usize),
-    /// Something goes wrong at the cursor: a fault without `at`.
-    Intervene(Value),
+    Try(u32),
+    /// Something goes wrong at the cursor: a fault as JSON, without `at`.
+    Intervene(String),
     /// A fault is taken away, by its index.
-    Remove(usize),
+    Remove(u32),
     /// Another seed.
     Seed(u32),
     /// Back to the original.
@@ -96,8 +93,8 @@ pub enum Action {
     Name(usize, String),
     /// Baseline and present settings change places.
     Swap,
-    /// The first scenario becomes the baseline of the second.
-    Compare(Box<[Document; 2]>),
+    /// The first scenario becomes the baseline of the second; both are JSON.
+    Compare(String, String),
     /// A question to many runs; `None` closes its answer.
     Study(Option<Topic>),
     /// Something could not be done.
@@ -114,25 +111,25 @@ impl Reducible for State {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
         match action {
-            Action::Open(link) => state.replace(*link),
+            Action::Open(source, manner) => state.step(Step::Ask(Intention::Open(source), manner)),
             Action::Missing(missing) => state.miss(missing),
             Action::Set {
                 name,
                 text,
                 dragging,
-            } => state.set(&name, &text, dragging),
-            Action::Change(settings) => state.change(&settings),
-            Action::Settle => state.history.settle(),
+            } => state.set(name, text, dragging),
+            Action::Change(settings) => state.intend(Intention::Change(settings)),
+            Action::Settle => state.step(Step::Settle),
             Action::Editor(open) => state.edit_design(open),
-            Action::Edit(edit) => state.redesign(&edit),
-            Action::Write(document) => state.write(*document),
-            Action::Try(index) => state.try_out(index),
-            Action::Intervene(fault) => state.intervene(fault),
-            Action::Remove(index) => state.remove_fault(index),
-            Action::Seed(seed) => state.reseed(seed),
-            Action::Reset => state.edit_to(self.original.clone()),
-            Action::Undo => state.travel(|state| state.history.undo()),
-            Action::Redo => state.travel(|state| state.history.redo()),
+            Action::Edit(edit) => state.intend(Intention::Edit(edit)),
+            Action::Write(text) => state.write(text),
+            Action::Try(place) => state.intend(Intention::Try(place)),
+            Action::Intervene(fault) => state.intend(Intention::Intervene(fault, self.cursor)),
+            Action::Remove(place) => state.intend(Intention::Remove(place)),
+            Action::Seed(seed) => state.step(Step::Seed(seed)),
+            Action::Reset => state.step(Step::Reset),
+            Action::Undo => state.step(Step::Undo),
+            Action::Redo => state.step(Step::Redo),
             Action::Answered(answer) => state.answered(*answer),
             Action::Broke(why) => state.broke(why),
             Action::Again => state.ask_again(),
@@ -153,9 +150,9 @@ impl Reducible for State {
             Action::Pin => state.pin(),
             Action::Unpin => state.unpin(),
             Action::Name(run, name) => state.name(run, &name),
-            Action::Swap => state.swap(),
-            Action::Compare(scenarios) => state.compare(*scenarios),
-            Action::Study(topic) => state.study(topic),
+            Action::Swap => state.step(Step::Swap),
+            Action::Compare(a, b) => state.intend(Intention::Compare(a, b)),
+            Action::Study(topic) => state.step(Step::Study(topic)),
             Action::Problem(sentence) => state.problems.change().push(sentence),
             Action::Dismiss => state.dismiss(),
             Action::Theme(theme) => state.theme = theme,
@@ -166,21 +163,23 @@ impl Reducible for State {
 
 impl State {
     /// Another lab: what belongs to the person stays, what belongs to the lab goes.
-    fn replace(&mut self, link: Link) {
+    pub(super) fn replace(&mut self, link: &Opened, manner: Manner) {
         let before = self.clone();
         *self = Self {
             run: before.run + 1,
+            steps: before.steps,
+            asked: before.asked,
+            visited: (manner == Manner::Own).then(|| Shared::new(link.address.clone())),
             chosen_speed: before.chosen_speed,
             theme: before.theme,
             range: before.range,
             editing: before.editing.map(|_| Shared::default()),
-            broken: before.broken,
             ..Self::open(link)
         };
     }
 
     /// The lab that is open stays, and the one that is missing can be asked for again.
-    fn miss(&mut self, missing: Missing) {
+    pub(super) fn miss(&mut self, missing: Missing) {
         self.missing = Some(missing);
         self.dialog = None;
     }
@@ -190,77 +189,23 @@ impl State {
         self.missing = None;
     }
 
-    fn set(&mut self, name: &str, text: &str, dragging: bool) {
-        let mut document = (**self.document()).clone();
-        // A value may be fine by itself and still not fit the rest.
-        let applied = apply(&mut document, name, text).and_then(|()| readable(&document));
-        match applied {
-            Ok(()) => {
-                self.refusals.change().remove(name);
-                let seed = self.seed();
-                self.edit(Shared::new(document), seed, dragging.then_some(name));
-            }
-            Err(issue) => {
-                let refusal = Refusal {
-                    text: text.to_owned(),
-                    problem: issue.problem,
-                };
-                self.refusals.change().insert(name.to_owned(), refusal);
-            }
-        }
-    }
-
-    fn change(&mut self, settings: &[(String, String)]) {
-        let mut document = (**self.document()).clone();
-        let changed = change(&mut document, settings);
-        match changed.and_then(|()| document.scenario().map(drop)) {
-            Ok(()) => self.edit_to(Shared::new(document)),
-            Err(issues) => {
-                let said = issues.0.iter().map(ToString::to_string);
-                self.problems.change().extend(said);
-            }
-        }
-    }
-
-    fn intervene(&mut self, mut fault: Value) {
-        let at = netsplit_core::time::Span::from_secs(self.cursor).to_string();
-        if let Value::Object(fault) = &mut fault {
-            fault.insert("at".to_owned(), at.into());
-        }
-        let mut document = (**self.document()).clone();
-        document.intervene(fault);
-        self.edit_to(Shared::new(document));
-    }
-
-    fn remove_fault(&mut self, index: usize) {
-        let mut document = (**self.document()).clone();
-        let Some(Value::Array(mut faults)) = document.get("faults").cloned() else {
-            return;
+    fn set(&mut self, name: String, text: String, dragging: bool) {
+        let manner = if dragging {
+            Manner::Continued
+        } else {
+            Manner::Own
         };
-        if index < faults.len() {
-            faults.remove(index);
-            if document.set("faults", Value::from(faults)).is_ok() {
-                self.edit_to(Shared::new(document));
-            }
-        }
+        self.step(Step::Ask(Intention::Set(name, text), manner));
     }
 
-    fn reseed(&mut self, seed: u32) {
-        self.edit(self.document().clone(), seed, None);
-    }
-
-    pub(super) fn edit_to(&mut self, document: Shared<Document>) {
+    pub(super) fn edit_to(&mut self, design: Shared<Design>) {
         let seed = self.seed();
-        self.edit(document, seed, None);
+        self.edit(design, seed, None);
     }
 
-    pub(super) fn edit(&mut self, document: Shared<Document>, seed: u32, gesture: Option<&str>) {
+    pub(super) fn edit(&mut self, design: Shared<Design>, seed: u32, gesture: Option<&str>) {
         let done = self.history.now().done.clone();
-        let edit = Edit {
-            document,
-            seed,
-            done,
-        };
+        let edit = Edit { design, seed, done };
         self.take(edit, gesture);
     }
 
@@ -276,7 +221,7 @@ impl State {
         }
     }
 
-    fn travel(&mut self, step: impl Fn(&mut Self) -> bool) {
+    pub(super) fn travel(&mut self, step: impl Fn(&mut Self) -> bool) {
         let before = self.history.now().clone();
         if step(self) && !self.history.now().runs_as(&before) {
             self.edited();
@@ -284,13 +229,12 @@ impl State {
         self.point_at_nothing();
     }
 
-    /// The document is another one: it is read and run.
+    /// The design is another one: it is run.
     fn edited(&mut self) {
-        if let Ok(scenario) = self.document().scenario() {
-            self.scenario = scenario.into();
-            self.list_controls();
+        if *self.outline != *self.design().outline {
+            self.outline = self.design().outline.clone().into();
         }
-        self.refusals = Shared::default();
+        self.entries = Shared::default();
         self.following = None;
         self.point_at_nothing();
         self.ask_again();
@@ -350,7 +294,13 @@ impl State {
                 self.has_space_time(diagram);
             }
             Response::Why { run, why } => self.why = Some((run, Shared::new(why))),
-            Response::Stepped { .. }
+            Response::Amended(amended) => self.amended(amended),
+            Response::Linked {
+                run,
+                stem: Some(stem),
+            } => self.stem = (run, Shared::new(stem)),
+            Response::Linked { .. }
+            | Response::Stepped { .. }
             | Response::Log { .. }
             | Response::Inspected { .. }
             | Response::Operations { .. }
@@ -362,7 +312,9 @@ impl State {
     fn broke(&mut self, why: String) {
         self.broken = true;
         self.playing = false;
-        self.problems.change().push(why);
+        if !self.problems.contains(&why) {
+            self.problems.change().push(why);
+        }
     }
 
     pub(super) fn seek(&mut self, at: f64) {
@@ -394,25 +346,18 @@ impl State {
                 run: self.shown,
                 summary,
                 frame,
-                document: self.document().clone(),
+                design: self.design().clone(),
                 seed: self.seed(),
             }));
         }
     }
 
-    fn swap(&mut self) {
+    pub(super) fn swap(&mut self) {
         let Some(other) = self.baseline.clone() else {
             return;
         };
         self.pin();
         self.names.change().reverse();
-        self.edit(other.document.clone(), other.seed, None);
+        self.edit(other.design.clone(), other.seed, None);
     }
-}
-
-/// The first thing that is wrong with a document, if anything is.
-fn readable(document: &Document) -> Result<(), Issue> {
-    let first = |issues: Issues| issues.0.into_iter().next();
-    let wrong = document.scenario().err().and_then(first);
-    wrong.map_or(Ok(()), Err)
 }

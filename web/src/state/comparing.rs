@@ -1,17 +1,17 @@
 //! Two scenarios, one after the other: the first becomes the baseline, the second is what is shown. Both may have names.
 
-use netsplit_core::link::{LONGEST_NAME, Link};
-use netsplit_core::scenario::Document;
+use netsplit_core::link::LONGEST_NAME;
+use netsplit_core::session::Design;
 
 use super::State;
 use crate::shared::Shared;
 
 impl State {
-    pub(super) fn compare(&mut self, [before, after]: [Document; 2]) {
+    pub(super) fn compare(&mut self, before: Shared<Design>, after: Shared<Design>) {
         self.dialog = None;
         self.names = Shared::default();
-        self.edit_to(Shared::new(before));
-        self.following = Some((Shared::new(after), self.seed()));
+        self.edit_to(before);
+        self.following = Some((after, self.seed()));
         self.follow_up();
     }
 
@@ -41,12 +41,10 @@ impl State {
         self.names.change()[run] = name;
     }
 
-    /// A link with the names of what it compares.
-    pub(super) fn named(&self, mut link: Link) -> Link {
+    /// The names of what is compared, as settings of a link.
+    pub(super) fn named(&self) -> impl Iterator<Item = (String, String)> {
         let names = ["name-a", "name-b"].into_iter().zip(self.names.iter());
-        let given = names.filter(|(_, name)| !name.is_empty());
-        link.view
-            .extend(given.map(|(setting, name)| (setting.to_owned(), name.clone())));
-        link
+        let given = names.filter(|(_, name)| self.baseline.is_some() && !name.is_empty());
+        given.map(|(setting, name)| (setting.to_owned(), name.clone()))
     }
 }

@@ -1,41 +1,77 @@
-//! Changes of the diagram, and what became of the last one.
+//! Changes of the diagram and of the text, and what became of the last one.
 
-use netsplit_core::editor::{self, Edit, Edited};
-use netsplit_core::scenario::Document;
+use netsplit_core::editor::Edit;
+use netsplit_core::params::Issues;
+use netsplit_core::session::{Design, Intention};
 
 use super::{Selection, State};
 use crate::shared::Shared;
+
+/// Name of the gesture of typing the scenario: until the text is left, all of it is one step of undo. No control is called so.
+pub(super) const TEXT: &str = "";
+
+/// The scenario as a person types it.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Typed {
+    /// The text.
+    pub text: String,
+    /// Reasons why it cannot be run.
+    pub issues: Issues,
+}
 
 impl State {
     /// Opens or closes the editor.
     pub(super) fn edit_design(&mut self, open: bool) {
         self.editing = open.then(Shared::default);
+        self.draft = None;
     }
 
-    /// Changes the design, or says why that is not possible.
-    pub(super) fn redesign(&mut self, edit: &Edit) {
-        let told = match editor::edit(self.document(), edit) {
-            Ok(edited) => self.redesigned(edit, edited),
-            Err(issues) => issues.0.into_iter().map(|issue| issue.problem).collect(),
-        };
-        self.editing = Some(Shared::new(told));
-    }
-
-    fn redesigned(&mut self, edit: &Edit, edited: Edited) -> Vec<String> {
-        self.edit_to(Shared::new(edited.document));
-        if let Some(new) = edited.new {
+    /// Selects what is new in the diagram, and says what has gone.
+    pub(super) fn redesigned(
+        &mut self,
+        intention: &Intention,
+        new: Option<String>,
+        dropped: &[String],
+    ) {
+        if let Some(new) = new {
             self.selection = Some(Selection::Node(new));
-        } else if let Edit::Remove(_) = edit {
+        } else if let Intention::Edit(Edit::Remove(_)) = intention {
             self.selection = None;
         }
-        let dropped = edited.dropped.join(", ");
-        let told = || format!("Went with it: {dropped}. Undo brings all back.");
-        (!dropped.is_empty()).then(told).into_iter().collect()
+        let told = || {
+            format!(
+                "Went with it: {}. Undo brings all back.",
+                dropped.join(", ")
+            )
+        };
+        let told = (!dropped.is_empty()).then(told);
+        if let Some(editing) = &mut self.editing {
+            *editing = Shared::new(told.into_iter().collect());
+        }
     }
 
-    /// Another document was typed; until the text is left, all of it is one step of undo.
-    pub(super) fn write(&mut self, document: Document) {
-        let seed = self.seed();
-        self.edit(Shared::new(document), seed, Some("text"));
+    pub(super) fn write(&mut self, text: String) {
+        let draft = self.draft.get_or_insert_default();
+        draft.change().text.clone_from(&text);
+        self.intend(Intention::Write(text));
+    }
+
+    pub(super) fn written(&mut self, design: Shared<Design>) {
+        self.mark_draft(Issues::default());
+        self.edit(design, self.seed(), Some(TEXT));
+    }
+
+    pub(super) fn mark_draft(&mut self, issues: Issues) {
+        if let Some(draft) = &mut self.draft {
+            draft.change().issues = issues;
+        }
+    }
+
+    /// A text that cannot be run stays, so that it can be mended; any other is now written as the page writes it.
+    pub(super) fn settle(&mut self) {
+        self.history.settle();
+        let goes_on = self.steps.iter().any(|step| step.gesture() == Some(TEXT));
+        self.draft
+            .take_if(|draft| !goes_on && draft.issues.0.is_empty());
     }
 }

@@ -1,29 +1,27 @@
 //! History of edits: undo and redo, one step for each gesture.
 
-use std::collections::BTreeSet;
-
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 
 use crate::shared::Shared;
 
 /// Steps that can be taken back; older ones are forgotten.
 const KEPT: usize = 200;
 
-/// A document, its seed, and what was tried.
+/// A design, its seed, and what was tried.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Edit {
-    /// Document that is run.
-    pub(super) document: Shared<Document>,
+    /// Design that is run.
+    pub(super) design: Shared<Design>,
     /// Seed of the run.
     pub(super) seed: u32,
     /// Places of the tries that were done.
-    pub(super) done: BTreeSet<usize>,
+    pub(super) done: Vec<u32>,
 }
 
 impl Edit {
     /// True if both run the same.
     pub(super) fn runs_as(&self, other: &Self) -> bool {
-        *self.document == *other.document && self.seed == other.seed
+        *self.design == *other.design && self.seed == other.seed
     }
 }
 
@@ -38,13 +36,12 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn new(document: Document, seed: u32) -> Self {
-        let document = Shared::new(document);
+    pub(super) fn new(design: Shared<Design>, seed: u32) -> Self {
         Self {
             now: Edit {
-                document,
+                design,
                 seed,
-                done: BTreeSet::new(),
+                done: Vec::new(),
             },
             past: Vec::new(),
             future: Vec::new(),

@@ -1,4 +1,4 @@
-//! State of the page: a scenario, a cursor, and the results of the last run. One reducer changes it.
+//! State of the page: a scenario, a cursor, and the results of the last run. One reducer changes it, and reads no scenario.
 
 mod action;
 mod comparing;
@@ -7,27 +7,30 @@ mod history;
 mod look;
 mod samples;
 mod seen;
+mod steps;
 mod study;
 #[cfg(test)]
 mod tests;
 mod trials;
 mod trying;
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use netsplit_core::frame::Frame;
-use netsplit_core::link::Link;
+use netsplit_core::link::Stem;
 use netsplit_core::panel::{LogLine, Sought, StateTable};
-use netsplit_core::scenario::{ControlState, Document, Scenario, controls};
+use netsplit_core::params::Issues;
+use netsplit_core::scenario::Document;
+use netsplit_core::session::{Design, Opened, Outline, Reading, WantedLink};
 use netsplit_core::summary::Summary;
 use netsplit_core::views::{WantedRequests, Why};
 
 pub use action::Action;
+pub use editing::Typed;
 use history::History;
 pub use look::{Look, Looking, Proof, WANTED, Window};
 pub use netsplit_core::scenario::Tab;
 pub use samples::Samples;
+pub use steps::Manner;
+use steps::Step;
 pub use study::{Pairs, Range, SEEDS, Study, Sweep, Topic, sliders};
 pub use trials::{Stage, Trials};
 
@@ -48,14 +51,22 @@ pub const FASTEST: f64 = 100.0;
 pub struct State {
     /// The preset that it started from, if it is one.
     pub lab: Option<String>,
-    /// Document that "reset" returns to.
-    pub original: Shared<Document>,
-    /// Documents and seeds; undo goes back through these.
+    /// Design that "reset" returns to.
+    pub original: Shared<Design>,
+    /// Designs and seeds; undo goes back through these.
     history: History,
-    /// The document as typed values; the last one that could be read.
-    pub scenario: Shared<Scenario>,
-    /// The lab's controls with their present values.
-    pub controls: Shared<Vec<ControlState>>,
+    /// Steps that have not been taken yet; the worker has the first.
+    steps: Vec<Shared<Step>>,
+    /// Number of the intentions that the worker was asked to carry out.
+    pub asked: u32,
+    /// Title and story; they are replaced only by others that differ.
+    pub outline: Shared<Outline>,
+    /// The link to the settings, with the number of their run.
+    pub stem: (u32, Shared<Stem>),
+    /// The address that goes into the history of the browser, if the scenario was opened from within the page.
+    pub visited: Option<Shared<String>>,
+    /// The scenario as it is being typed.
+    pub draft: Option<Shared<Typed>>,
     /// Number of the newest run that was asked for.
     pub run: u32,
     /// Number of the run that is shown; 0 before the first.
@@ -92,10 +103,10 @@ pub struct State {
     pub problems: Shared<Vec<String>>,
     /// The lab that could not be fetched.
     pub missing: Option<Missing>,
-    /// Problems that keep the present settings from being run: path and description.
-    pub issues: Shared<Vec<(String, String)>>,
-    /// Refused texts, by the name of the control.
-    pub refusals: Shared<BTreeMap<String, Refusal>>,
+    /// Problems that keep the present settings from being run.
+    pub issues: Shared<Issues>,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
     /// Content below the diagram.
     pub tab: Tab,
     /// Log around the cursor.
@@ -115,7 +126,7 @@ pub struct State {
     /// The chart that a link leads to, by its id.
     pub chart: Option<String>,
     /// A scenario and its seed that are run as soon as the run before them is pinned.
-    following: Option<(Shared<Document>, u32)>,
+    following: Option<(Shared<Design>, u32)>,
     /// State tables of the selected node at the cursor, with the index of that node.
     pub state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
     /// Light, dark, or as the system says.
@@ -161,13 +172,33 @@ pub struct Missing {
     pub fragment: String,
 }
 
-/// Text that was typed and refused.
+impl Missing {
+    /// A lab that has come and is no scenario.
+    pub fn unreadable(query: &str, fragment: &str, issues: &Issues) -> Self {
+        Self {
+            says: format!("the lab could not be read: {issues}"),
+            query: query.to_owned(),
+            fragment: fragment.to_owned(),
+        }
+    }
+}
+
+/// A value that was entered and is not part of the scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Refusal {
-    /// As it was typed.
+pub struct Entry {
+    /// Name of the control, or path of the parameter.
+    pub name: String,
+    /// As it was entered.
     pub text: String,
-    /// Found and allowed values, in a sentence.
-    pub problem: String,
+    /// Found and allowed values, in a sentence; `None` until the worker has answered.
+    pub problem: Option<String>,
+}
+
+impl Entry {
+    /// The one of a name among several.
+    pub fn find(entries: &[Self], name: &str) -> Option<Self> {
+        entries.iter().find(|entry| entry.name == name).cloned()
+    }
 }
 
 /// A run that others are compared with.
@@ -180,7 +211,7 @@ pub struct Baseline {
     /// State of everything at the moment at which it was pinned.
     pub frame: Shared<Frame>,
     /// Its scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// Its seed.
     pub seed: u32,
 }
@@ -227,21 +258,20 @@ impl Selection {
 
 impl State {
     /// The page as a link opens it.
-    pub fn open(mut link: Link) -> Self {
-        let following = link.baseline().map(|(before, seed)| {
-            let after = std::mem::replace(&mut link.document, before);
-            (Shared::new(after), std::mem::replace(&mut link.seed, seed))
-        });
-        let scenario: Shared<Scenario> = readable(&link).into();
-        let stretch = link.stretch();
-        let problems = link.problems.iter().map(ToString::to_string).collect();
+    pub fn open(link: &Opened) -> Self {
+        let (design, seed) = link.first.clone();
+        let following = link.second.clone();
         let mut state = Self {
-            cursor: link.at.unwrap_or_else(|| scenario.first_moment()),
-            lab: link.lab,
-            original: Shared::new(link.original),
-            history: History::new(link.document, link.seed),
-            scenario,
-            controls: Shared::default(),
+            cursor: link.at.unwrap_or(link.first_moment),
+            lab: link.lab.clone(),
+            original: link.original.clone().into(),
+            outline: design.outline.clone().into(),
+            history: History::new(design.into(), seed),
+            steps: Vec::new(),
+            asked: 0,
+            stem: Default::default(),
+            visited: None,
+            draft: None,
             run: 1,
             shown: 0,
             summary: None,
@@ -257,10 +287,10 @@ impl State {
             study: None,
             editing: None,
             dialog: None,
-            problems: Shared::new(problems),
+            problems: Shared::new(link.problems.clone()),
             missing: None,
             issues: Shared::default(),
-            refusals: Shared::default(),
+            entries: Shared::default(),
             tab: Tab::Charts,
             log: Shared::default(),
             sought: Sought::default(),
@@ -270,20 +300,24 @@ impl State {
             pointed: Shared::default(),
             awaited: None,
             chart: None,
-            following,
+            following: following.map(|(design, seed)| (design.into(), seed)),
             state_tables: None,
             theme: Theme::Auto,
             broken: false,
         };
         state.cursor = state.cursor.clamp(0.0, state.duration());
-        state.list_controls();
-        state.see(stretch, &link.view);
+        state.see(link.stretch, &link.view);
         state
     }
 
-    /// Document that is run.
-    pub fn document(&self) -> &Shared<Document> {
-        &self.history.now().document
+    /// Design that is run.
+    pub fn design(&self) -> &Shared<Design> {
+        &self.history.now().design
+    }
+
+    /// Its document, for the tools that are loaded later: inspector, editor, comparison and studies.
+    pub fn document(&self) -> Shared<Document> {
+        self.design().document().into()
     }
 
     /// The seed.
@@ -308,12 +342,12 @@ impl State {
 
     /// True if anything differs from the original.
     pub fn is_changed(&self) -> bool {
-        **self.document() != *self.original
+        **self.design() != *self.original
     }
 
     /// Length of the run in seconds, as the scenario says.
     pub fn duration(&self) -> f64 {
-        self.scenario.duration.as_secs()
+        self.outline.duration
     }
 
     /// Seconds of the run in a second of playing.
@@ -348,7 +382,7 @@ impl State {
     /// The next moment worth seeing, or the previous one: a cue, a fault, a piece of evidence.
     pub fn next_mark(&self, forward: bool) -> f64 {
         const NEAR: f64 = 1e-6;
-        let cues = self.scenario.story.cues.iter().map(|cue| cue.at.as_secs());
+        let cues = self.outline.cues.iter().map(|(at, _)| *at);
         let mut marks: Vec<f64> = cues.collect();
         if let Some(summary) = &self.summary {
             marks.extend(
@@ -375,47 +409,31 @@ impl State {
     }
 
     /// The link that opens the present settings, with the baseline; with the moment if `at` says so.
-    pub fn link(&self, at: bool, view: Vec<(String, String)>) -> Link {
-        let link = Link {
-            // Rounded up, so that what happened at the cursor has happened there too.
-            at: at.then(|| (self.cursor * 1e6 - 1e-4).ceil() / 1e6),
-            view,
-            ..self.link_to(self.document())
-        };
-        match &self.baseline {
-            Some(baseline) => self.named(link.compared_with(&baseline.document, baseline.seed)),
-            None => link,
-        }
+    pub fn address(&self, at: bool, mut view: Vec<(String, String)>) -> String {
+        // Rounded up, so that what happened at the cursor has happened there too.
+        let at = at.then(|| (self.cursor * 1e6 - 1e-4).ceil() / 1e6);
+        view.extend(self.named());
+        self.stem.1.address(self.seed(), at, &view)
     }
 
-    /// The link to a scenario, made from the same lab, and to nothing else.
-    fn link_to(&self, document: &Document) -> Link {
-        Link {
+    /// The question whose answer that link is made of.
+    pub fn wanted_link(&self) -> Reading {
+        let text = |design: &Design| design.text().to_owned();
+        let baseline = self.baseline.as_ref();
+        let wanted = WantedLink {
             lab: self.lab.clone(),
-            original: (*self.original).clone(),
-            seed: self.seed(),
-            ..Link::to(document.clone())
+            original: text(&self.original),
+            scenario: text(self.design()),
+            baseline: baseline.map(|baseline| (text(&baseline.design), baseline.seed)),
+        };
+        Reading::Link {
+            run: self.run,
+            wanted,
         }
     }
 
     /// True if what is shown belongs to the present settings.
     pub fn is_current(&self) -> bool {
-        self.shown == self.run && self.issues.is_empty()
+        self.shown == self.run && self.issues.0.is_empty()
     }
-
-    fn list_controls(&mut self) {
-        self.controls = Shared::new(controls(self.document(), &self.original));
-    }
-}
-
-/// A link only holds documents that can be read; the first lab stands in should that ever fail.
-fn readable(link: &Link) -> Arc<Scenario> {
-    let read = link
-        .document
-        .scenario()
-        .or_else(|_| link.original.scenario());
-    read.unwrap_or_else(|_| {
-        let first = netsplit_core::presets::first().document();
-        first.scenario().expect("a test reads every preset")
-    })
 }

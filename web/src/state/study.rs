@@ -73,15 +73,16 @@ pub struct Study {
 }
 
 impl State {
-    /// Asks a question of the present settings, or none any more.
+    /// Asks a question of the present settings, or none any more. Not inlined, so that the page loads it later.
+    #[inline(never)]
     pub(super) fn study(&mut self, topic: Option<Topic>) {
         let number = self.study.as_ref().map_or(0, |study| study.number) + 1;
-        self.study = topic.map(|topic| Shared::new(self.asked(topic, number)));
+        self.study = topic.map(|topic| Shared::new(self.study_of(topic, number)));
     }
 
-    fn asked(&self, topic: Topic, number: u32) -> Study {
-        let baseline = self.pinned().cloned();
-        let link = self.link_to(self.document());
+    fn study_of(&self, topic: Topic, number: u32) -> Study {
+        let baseline = self.pinned();
+        let link = self.link_to(&self.document());
         let before = baseline.iter().map(|before| self.link_to(before).address());
         let violated = self.summary.iter().flat_map(|summary| summary.violated());
         let shown = match &topic {
@@ -91,12 +92,22 @@ impl State {
         Study {
             links: before.chain([link.address()]).collect(),
             violated: violated.map(str::to_owned).collect(),
-            document: self.document().clone(),
+            document: self.document(),
             topic,
             number,
             baseline,
             link,
             shown,
+        }
+    }
+
+    /// The link to a scenario, made from the same lab, and to nothing else.
+    fn link_to(&self, document: &Document) -> Link {
+        Link {
+            lab: self.lab.clone(),
+            original: (*self.original.document()).clone(),
+            seed: self.seed(),
+            ..Link::to(document.clone())
         }
     }
 
@@ -120,8 +131,10 @@ impl State {
     }
 
     /// The scenario of A.
-    pub fn pinned(&self) -> Option<&Shared<Document>> {
-        self.baseline.as_ref().map(|baseline| &baseline.document)
+    pub fn pinned(&self) -> Option<Shared<Document>> {
+        self.baseline
+            .as_ref()
+            .map(|baseline| baseline.design.document().into())
     }
 }
 

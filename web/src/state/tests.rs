@@ -3,17 +3,48 @@ use std::rc::Rc;
 use netsplit_core::editor::Edit;
 use netsplit_core::frame::Frame;
 use netsplit_core::link::{Link, pack};
+use netsplit_core::params::Issue;
 use netsplit_core::scenario::{Document, Editor};
-use netsplit_core::session::Response;
+use netsplit_core::session::{Opened, Response, Source};
 use netsplit_core::summary::{Evidence, Holds, Summary, Verdict};
 use netsplit_core::views::Operations;
 use serde_json::json;
 use yew::Reducible;
 
-use super::{Action, Looking, Proof, Range, Selection, State, Sweep, Tab, Topic, Window};
+use super::{
+    Action, Entry, Looking, Manner, Proof, Range, Selection, State, Sweep, Tab, Topic, Window,
+};
+
+/// A page whose worker carries out intentions at once.
+trait Served {
+    fn after(self, action: Action) -> Self;
+    fn served(self) -> Self;
+}
+
+impl Served for Rc<State> {
+    fn after(self, action: Action) -> Self {
+        self.reduce(action).served()
+    }
+
+    fn served(self) -> Self {
+        match self.question() {
+            Some(question) => self.after(Action::Answered(Box::new(question.answer()))),
+            None => self,
+        }
+    }
+}
+
+fn open(link: &Link) -> State {
+    State::open(&Opened::of(link).unwrap())
+}
+
+fn address(state: &Rc<State>, at: bool, view: Vec<(String, String)>) -> String {
+    let linked = Action::Answered(Box::new(state.wanted_link().answer()));
+    Rc::clone(state).reduce(linked).address(at, view)
+}
 
 fn opened() -> Rc<State> {
-    Rc::new(State::open(Link::open("lab=start", "")))
+    Rc::new(open(&Link::open("lab=start", "")))
 }
 
 fn set(name: &str, text: &str, dragging: bool) -> Action {
@@ -25,7 +56,11 @@ fn set(name: &str, text: &str, dragging: bool) -> Action {
 }
 
 fn value(state: &State, name: &str) -> String {
-    let control = state.controls.iter().find(|control| control.name == name);
+    let control = state
+        .design()
+        .controls
+        .iter()
+        .find(|control| control.name == name);
     control.map_or_else(String::new, |control| control.text.clone())
 }
 
@@ -48,18 +83,18 @@ fn ran(run: u32, at: f64) -> Action {
 #[test]
 fn a_drag_is_one_step_of_undo() {
     let state = opened();
-    let state = state.reduce(set("rate", "200/s", true));
-    let state = state.reduce(set("rate", "300/s", true));
+    let state = state.after(set("rate", "200/s", true));
+    let state = state.after(set("rate", "300/s", true));
     let state = state
-        .reduce(Action::Settle)
-        .reduce(set("rate", "400/s", true));
+        .after(Action::Settle)
+        .after(set("rate", "400/s", true));
     assert_eq!(value(&state, "rate"), "400/s");
-    let state = state.reduce(Action::Undo);
+    let state = state.after(Action::Undo);
     assert_eq!(value(&state, "rate"), "300/s");
-    let state = state.reduce(Action::Undo);
+    let state = state.after(Action::Undo);
     assert_eq!(value(&state, "rate"), "150/s");
     assert!(!state.can_undo() && state.can_redo());
-    let state = state.reduce(Action::Redo).reduce(Action::Redo);
+    let state = state.after(Action::Redo).after(Action::Redo);
     assert_eq!(value(&state, "rate"), "400/s");
 }
 
@@ -67,107 +102,103 @@ fn a_drag_is_one_step_of_undo() {
 fn every_edit_is_a_new_run_and_the_same_value_is_none() {
     let state = opened();
     let first = state.run;
-    let state = state.reduce(set("rate", "200/s", false));
+    let state = state.after(set("rate", "200/s", false));
     assert_eq!(state.run, first + 1);
-    let state = state.reduce(set("rate", "200/s", false));
+    let state = state.after(set("rate", "200/s", false));
     assert_eq!(state.run, first + 1);
-    let state = state.reduce(Action::Seed(9));
+    let state = state.after(Action::Seed(9));
     assert_eq!((state.run, state.seed()), (first + 2, 9));
 }
 
 #[test]
 fn a_refused_value_changes_nothing_and_is_explained() {
-    let state = opened().reduce(set("rate", "fast", false));
+    let state = opened().after(set("rate", "fast", false));
     assert_eq!(value(&state, "rate"), "150/s");
-    let refusal = state.refusals.get("rate").expect("it is refused");
+    let refusal = Entry::find(&state.entries, "rate").expect("it is refused");
     assert_eq!(refusal.text, "fast");
-    assert!(refusal.problem.contains("allowed is a rate"));
-    let state = state.reduce(set("rate", "200/s", false));
-    assert!(state.refusals.is_empty());
+    assert!(refusal.problem.unwrap().contains("allowed is a rate"));
+    let state = state.after(set("rate", "200/s", false));
+    assert!(state.entries.is_empty());
 }
 
 #[test]
 fn an_intervention_happens_at_the_cursor_and_undo_takes_it_back() {
-    let state = opened().reduce(Action::Seek(3.25));
+    let state = opened().after(Action::Seek(3.25));
     let before = state.document().text();
-    let state = state.reduce(Action::Intervene(
-        json!({ "fault": "crash", "target": "db" }),
+    let state = state.after(Action::Intervene(
+        json!({ "fault": "crash", "target": "db" }).to_string(),
     ));
-    let faults = state
-        .document()
-        .get("faults")
-        .and_then(|faults| faults.as_array());
+    let document = state.document();
+    let faults = document.get("faults").and_then(|faults| faults.as_array());
     let added = faults
         .and_then(|faults| faults.last())
         .expect("it was added");
     assert_eq!(added["at"], "3.25s");
-    let removed = state.reduce(Action::Remove(1));
+    let removed = state.after(Action::Remove(1));
     assert_eq!(removed.document().text(), before);
-    let state = removed.reduce(Action::Undo).reduce(Action::Undo);
+    let state = removed.after(Action::Undo).after(Action::Undo);
     assert_eq!(state.document().text(), before);
 }
 
 #[test]
 fn reset_returns_to_the_original() {
     let state = opened()
-        .reduce(set("rate", "200/s", false))
-        .reduce(set("attempts", "3", false));
+        .after(set("rate", "200/s", false))
+        .after(set("attempts", "3", false));
     assert!(state.is_changed());
-    let state = state.reduce(Action::Reset);
+    let state = state.after(Action::Reset);
     assert!(!state.is_changed() && state.can_undo());
 }
 
 #[test]
 fn the_picture_is_of_the_run_that_is_shown() {
     let state = opened();
-    let state = state.reduce(ran(1, 2.0));
+    let state = state.after(ran(1, 2.0));
     assert!(state.is_current());
-    let state = state.reduce(set("rate", "200/s", true));
+    let state = state.after(set("rate", "200/s", true));
     assert!(!state.is_current());
     let late = Action::Answered(Box::new(Response::Frames {
         run: 7,
         frames: vec![Frame::default()],
     }));
-    let state = state.reduce(late);
+    let state = state.after(late);
     assert_eq!(state.frame.as_ref().map(|frame| frame.at), Some(2.0));
-    let state = state.reduce(ran(2, 3.0));
+    let state = state.after(ran(2, 3.0));
     assert!(state.is_current());
 }
 
 #[test]
 fn settings_that_cannot_be_run_leave_the_picture_and_say_why() {
-    let state = opened().reduce(ran(1, 2.0));
+    let state = opened().after(ran(1, 2.0));
     let refused = Response::Refused {
         run: 2,
-        issues: vec![("calls".to_owned(), "leads nowhere".to_owned())],
+        issues: Issue::whole("leads nowhere").into(),
     };
-    let state = state.reduce(Action::Answered(Box::new(refused)));
+    let state = state.after(Action::Answered(Box::new(refused)));
     assert!(state.summary.is_some() && !state.is_current());
     assert_eq!(state.shown, 1, "of the other one there are no frames");
-    let state = state.reduce(ran(1, 2.0));
+    let state = state.after(ran(1, 2.0));
     assert!(state.is_current());
 }
 
 #[test]
 fn playing_ends_at_the_end_and_starts_again_from_the_start() {
-    let state = opened().reduce(ran(1, 2.0)).reduce(Action::Play(true));
+    let state = opened().after(ran(1, 2.0)).after(Action::Play(true));
     let last = Frame {
         at: 30.0,
         ..Frame::default()
     };
-    let state = state.reduce(Action::Tick(crate::shared::Shared::new(last)));
+    let state = state.after(Action::Tick(crate::shared::Shared::new(last)));
     assert!(!state.playing);
-    let state = state.reduce(Action::Play(true));
+    let state = state.after(Action::Play(true));
     assert_eq!((state.playing, state.cursor), (true, 0.0));
 }
 
 #[test]
 fn a_pinned_run_changes_places_with_the_present_one() {
-    let state = opened().reduce(ran(1, 2.0)).reduce(Action::Pin);
-    let state = state
-        .reduce(set("rate", "200/s", false))
-        .reduce(ran(2, 2.0));
-    let state = state.reduce(Action::Swap);
+    let state = opened().after(ran(1, 2.0)).after(Action::Pin);
+    let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
+    let state = state.after(Action::Swap);
     assert_eq!(value(&state, "rate"), "150/s");
     assert!(state.baseline.is_some());
 }
@@ -175,10 +206,10 @@ fn a_pinned_run_changes_places_with_the_present_one() {
 #[test]
 fn what_is_seen_becomes_a_link_that_opens_it() {
     let state = opened()
-        .reduce(set("rate", "200/s", false))
-        .reduce(Action::Seek(4.5));
-    let address = state.link(true, Vec::new()).address();
-    let again = State::open(Link::open(&address, ""));
+        .after(set("rate", "200/s", false))
+        .after(Action::Seek(4.5));
+    let address = address(&state, true, Vec::new());
+    let again = open(&Link::open(&address, ""));
     assert_eq!(again.document().scenario(), state.document().scenario());
     assert_eq!(again.cursor, 4.5);
 }
@@ -186,12 +217,12 @@ fn what_is_seen_becomes_a_link_that_opens_it() {
 #[test]
 fn a_link_opens_what_was_open() {
     let state = opened()
-        .reduce(ran(1, 2.0))
-        .reduce(Action::Tab(Tab::Operations))
-        .reduce(Action::Select(Some(Selection::named("app"))))
-        .reduce(Action::Look(Looking::Between(3.0, 3.5)));
-    let link = state.link(true, state.seen());
-    let again = Rc::new(State::open(Link::open(&link.address(), ""))).reduce(ran(1, 2.0));
+        .after(ran(1, 2.0))
+        .after(Action::Tab(Tab::Operations))
+        .after(Action::Select(Some(Selection::named("app"))))
+        .after(Action::Look(Looking::Between(3.0, 3.5)));
+    let link = address(&state, true, state.seen());
+    let again = Rc::new(open(&Link::open(&link, ""))).after(ran(1, 2.0));
     assert_eq!(again.problems.len(), 0, "{:?}", again.problems);
     assert_eq!(again.seen(), state.seen());
     assert_eq!(state.seen().len(), 3);
@@ -199,58 +230,60 @@ fn a_link_opens_what_was_open() {
 
 #[test]
 fn a_link_brings_the_run_that_is_compared_with() {
-    let state = opened().reduce(ran(1, 2.0)).reduce(Action::Pin);
-    let state = state.reduce(set("rate", "200/s", false));
-    let address = state.link(false, Vec::new()).address();
-    let first = Rc::new(State::open(Link::open(&address, "")));
+    let state = opened().after(ran(1, 2.0)).after(Action::Pin);
+    let state = state.after(set("rate", "200/s", false));
+    let address = address(&state, false, Vec::new());
+    let first = Rc::new(open(&Link::open(&address, "")));
     assert_eq!(value(&first, "rate"), "150/s");
-    let before = (**first.document()).clone();
-    let second = first.reduce(ran(1, 2.0));
+    let before = (*first.document()).clone();
+    let second = first.after(ran(1, 2.0));
     assert_eq!((second.run, value(&second, "rate").as_str()), (2, "200/s"));
     let pinned = second.baseline.clone().expect("the first run is pinned");
-    assert_eq!(*pinned.document, before);
+    assert_eq!(*pinned.design.document(), before);
 }
 
 #[test]
 fn names_of_compared_runs_travel_in_the_link_and_change_places_with_them() {
-    let state = opened().reduce(ran(1, 2.0)).reduce(Action::Pin);
-    let state = state
-        .reduce(set("rate", "200/s", false))
-        .reduce(ran(2, 2.0));
-    let state = state.reduce(Action::Name(0, " Quiet ".to_owned()));
-    let address = state.link(false, Vec::new()).address();
-    let again = State::open(Link::open(&address, ""));
+    let state = opened().after(ran(1, 2.0)).after(Action::Pin);
+    let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
+    let state = state.after(Action::Name(0, " Quiet ".to_owned()));
+    let address = address(&state, false, Vec::new());
+    let again = open(&Link::open(&address, ""));
     assert_eq!(*again.names, ["Quiet".to_owned(), String::new()]);
-    let state = state.reduce(Action::Swap);
+    let state = state.after(Action::Swap);
     assert_eq!(*state.names, [String::new(), "Quiet".to_owned()]);
-    let state = state.reduce(Action::Unpin);
+    let state = state.after(Action::Unpin);
     assert_eq!(*state.names, [String::new(), String::new()]);
 }
 
 #[test]
 fn another_lab_keeps_what_belongs_to_the_person() {
-    let state = opened().reduce(Action::Speed(2.0));
-    let other = Link::open("lab=load-balancing", "");
-    let state = state.reduce(Action::Open(Box::new(other)));
+    let state = opened().after(Action::Speed(2.0));
+    let other = Source::Link {
+        query: "lab=load-balancing".to_owned(),
+        fragment: String::new(),
+        lab: None,
+    };
+    let state = state.after(Action::Open(other, Manner::Own));
     assert_eq!(state.lab.as_deref(), Some("load-balancing"));
     assert_eq!((state.speed(), state.run), (2.0, 2));
 }
 
 #[test]
 fn marks_are_the_cues_and_faults_around_the_cursor() {
-    let state = opened().reduce(Action::Seek(15.0));
+    let state = opened().after(Action::Seek(15.0));
     assert_eq!(
         (state.next_mark(false), state.next_mark(true)),
         (12.0, 18.0)
     );
-    let state = state.reduce(Action::Seek(20.0));
+    let state = state.after(Action::Seek(20.0));
     assert_eq!(state.next_mark(true), 30.0);
 }
 
 #[test]
 fn a_try_sets_moves_and_points_and_undo_takes_it_back() {
-    let state = opened().reduce(set("rate", "300/s", false));
-    let tried = state.reduce(Action::Try(0));
+    let state = opened().after(set("rate", "300/s", false));
+    let tried = state.after(Action::Try(0));
     assert_eq!(
         (value(&tried, "attempts"), tried.cursor),
         ("2".to_owned(), 15.0)
@@ -258,14 +291,14 @@ fn a_try_sets_moves_and_points_and_undo_takes_it_back() {
     assert_eq!(value(&tried, "rate"), "150/s", "it begins from the lab");
     assert_eq!(tried.done(), [true, false, false]);
     assert_eq!(*tried.pointed, ["availability"]);
-    let undone = tried.reduce(Action::Undo);
+    let undone = tried.after(Action::Undo);
     assert_eq!(
         (value(&undone, "attempts"), value(&undone, "rate")),
         ("1".to_owned(), "300/s".to_owned())
     );
     assert_eq!(undone.done(), [false; 3]);
     assert!(undone.pointed.is_empty());
-    assert_eq!(undone.reduce(Action::Redo).done(), [true, false, false]);
+    assert_eq!(undone.after(Action::Redo).done(), [true, false, false]);
 }
 
 /// The first lab with other things to try: one only looks, and one shows a verdict.
@@ -279,24 +312,24 @@ fn with_other_tries() -> Rc<State> {
         .set("story.tries", tries)
         .expect("there is a story");
     let packed = pack(document.value());
-    Rc::new(State::open(Link::open("", &format!("s1={packed}"))))
+    Rc::new(open(&Link::open("", &format!("s1={packed}"))))
 }
 
 #[test]
 fn a_try_that_only_looks_runs_nothing() {
     let state = with_other_tries();
     let run = state.run;
-    let state = state.reduce(Action::Try(0));
+    let state = state.after(Action::Try(0));
     assert_eq!((state.run, state.cursor), (run, 6.0));
     assert_eq!(state.selection, Some(Selection::Node("app".to_owned())));
     assert!(state.done()[0] && state.can_undo());
-    let state = state.reduce(Action::Undo);
+    let state = state.after(Action::Undo);
     assert!(!state.done()[0] && state.run == run);
 }
 
 #[test]
 fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
-    let state = with_other_tries().reduce(Action::Try(1));
+    let state = with_other_tries().after(Action::Try(1));
     assert!(state.look.proof.is_none());
     let verdict = Verdict {
         id: "conservation".to_owned(),
@@ -315,7 +348,7 @@ fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
         verdicts: vec![verdict],
         ..Summary::default()
     };
-    let state = state.reduce(Action::Answered(Box::new(Response::Ran {
+    let state = state.after(Action::Answered(Box::new(Response::Ran {
         run: 2,
         summary: Box::new(summary),
         frame: Frame::default(),
@@ -327,7 +360,7 @@ fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
 
 #[test]
 fn a_link_may_open_a_tab_and_select() {
-    let state = State::open(Link::open("lab=start&tab=log&select=lb->app", ""));
+    let state = open(&Link::open("lab=start&tab=log&select=lb->app", ""));
     assert_eq!(state.tab, Tab::Log);
     assert_eq!(state.selection, Some(Selection::Call("lb->app".to_owned())));
 }
@@ -343,29 +376,29 @@ fn seen(from: f64, to: f64) -> Action {
 
 /// The operations of a second around 10 s are shown.
 fn looking() -> Rc<State> {
-    let state = opened().reduce(ran(1, 10.0)).reduce(Action::Seek(10.0));
-    let state = state.reduce(Action::Tab(Tab::Operations));
+    let state = opened().after(ran(1, 10.0)).after(Action::Seek(10.0));
+    let state = state.after(Action::Tab(Tab::Operations));
     assert_eq!(state.look.window, Window::Around(10.0));
-    state.reduce(seen(9.5, 10.5))
+    state.after(seen(9.5, 10.5))
 }
 
 #[test]
 fn a_stretch_zooms_around_the_cursor_and_stays_within_the_run() {
-    let state = looking().reduce(Action::Look(Looking::Zoom(0.5, None)));
+    let state = looking().after(Action::Look(Looking::Zoom(0.5, None)));
     assert_eq!(state.stretch(), Some((9.75, 10.25)));
-    let state = state.reduce(Action::Look(Looking::Zoom(1e9, None)));
+    let state = state.after(Action::Look(Looking::Zoom(1e9, None)));
     assert_eq!(state.stretch(), Some((0.0, 30.0)));
-    let state = state.reduce(Action::Look(Looking::Between(-1.0, 1.0)));
+    let state = state.after(Action::Look(Looking::Between(-1.0, 1.0)));
     assert_eq!(state.stretch(), Some((0.0, 2.0)));
-    let state = state.reduce(Action::Look(Looking::Pan(100.0)));
+    let state = state.after(Action::Look(Looking::Pan(100.0)));
     assert_eq!(state.stretch(), Some((28.0, 30.0)));
 }
 
 #[test]
 fn a_stretch_follows_a_cursor_that_leaves_it() {
-    let state = looking().reduce(Action::Seek(10.2));
+    let state = looking().after(Action::Seek(10.2));
     assert_eq!(state.stretch(), Some((9.5, 10.5)));
-    let state = state.reduce(Action::Seek(20.0));
+    let state = state.after(Action::Seek(20.0));
     assert_eq!(state.stretch(), Some((19.5, 20.5)));
 }
 
@@ -382,17 +415,17 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
     };
     let open = |proof| {
         opened()
-            .reduce(ran(1, 10.0))
-            .reduce(Action::Look(Looking::Proof(Some(proof))))
+            .after(ran(1, 10.0))
+            .after(Action::Look(Looking::Proof(Some(proof))))
     };
     let state = open(evidence(&[3, 4], &[]));
     assert_eq!((state.cursor, state.tab), (12.0, Tab::Operations));
     assert_eq!(state.look.window, Window::Of(vec![3, 4]));
     assert_eq!(state.look.wanted_operations().marked, [3, 4]);
-    let state = state.reduce(Action::Look(Looking::Request(Some(3))));
-    let state = state.reduce(Action::Deselect);
+    let state = state.after(Action::Look(Looking::Request(Some(3))));
+    let state = state.after(Action::Deselect);
     assert!(state.look.request.is_none() && state.look.proof.is_some());
-    let state = state.reduce(Action::Deselect);
+    let state = state.after(Action::Deselect);
     assert!(state.look.proof.is_none());
     let state = open(evidence(&[], &[]));
     assert_eq!((state.cursor, state.tab), (12.0, Tab::Charts));
@@ -401,32 +434,32 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
 #[test]
 fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
     let state = opened();
-    let before = (**state.document()).clone();
+    let before = (*state.document()).clone();
     let (mut troubled, mut after) = (before.clone(), before.clone());
     troubled.set("workload.users.rate", json!("200/s")).unwrap();
     after.set("workload.users.rate", json!("300/s")).unwrap();
-    let compare = |first: &Document| Action::Compare(Box::new([first.clone(), after.clone()]));
+    let compare = |first: &Document| Action::Compare(first.text(), after.text());
     let run = state.run;
-    let state = state.reduce(ran(run, 0.0));
-    let at_once = Rc::clone(&state).reduce(compare(&before));
-    assert_eq!((at_once.run, &**at_once.document()), (run + 1, &after));
+    let state = state.after(ran(run, 0.0));
+    let at_once = Rc::clone(&state).after(compare(&before));
+    assert_eq!((at_once.run, &*at_once.document()), (run + 1, &after));
     assert!(at_once.baseline.is_some());
-    let waits = state.reduce(compare(&troubled));
-    assert_eq!((waits.run, &**waits.document()), (run + 1, &troubled));
+    let waits = state.after(compare(&troubled));
+    assert_eq!((waits.run, &*waits.document()), (run + 1, &troubled));
     assert!(waits.baseline.is_none());
-    let shown = waits.reduce(ran(run + 1, 0.0));
-    assert_eq!((shown.run, &**shown.document()), (run + 2, &after));
+    let shown = waits.after(ran(run + 1, 0.0));
+    assert_eq!((shown.run, &*shown.document()), (run + 2, &after));
     let pinned = shown.baseline.clone().expect("the first run is pinned");
-    assert_eq!(*pinned.document, troubled);
+    assert_eq!(*pinned.design.document(), troubled);
 }
 
 #[test]
 fn a_check_is_of_both_designs_until_one_of_them_changes() {
-    let state = opened().reduce(ran(1, 0.0)).reduce(Action::Pin);
-    let state = state.reduce(set("rate", "300/s", false));
-    let state = state.reduce(Action::Study(Some(Topic::Check)));
+    let state = opened().after(ran(1, 0.0)).after(Action::Pin);
+    let state = state.after(set("rate", "300/s", false));
+    let state = state.after(Action::Study(Some(Topic::Check)));
     let study = state.study.clone().unwrap();
-    let is_of = |state: &State| study.is_of(state.document(), state.pinned());
+    let is_of = |state: &State| study.is_of(&state.document(), state.pinned().as_ref());
     let designs = study.designs();
     assert_eq!(designs.len(), 2);
     assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
@@ -434,16 +467,16 @@ fn a_check_is_of_both_designs_until_one_of_them_changes() {
     let compares = study.links.iter().any(|link| link.contains("baseline"));
     assert!(!compares, "each link is of one design: {:?}", study.links);
     assert!(is_of(&state));
-    let state = state.reduce(set("rate", "200/s", false));
+    let state = state.after(set("rate", "200/s", false));
     assert!(!is_of(&state));
-    let state = state.reduce(Action::Undo);
+    let state = state.after(Action::Undo);
     assert!(is_of(&state), "it is what it was");
-    let state = state.reduce(Action::Unpin);
+    let state = state.after(Action::Unpin);
     assert!(!is_of(&state));
-    let state = state.reduce(Action::Study(Some(Topic::Check)));
+    let state = state.after(Action::Study(Some(Topic::Check)));
     let again = state.study.as_ref().unwrap();
     assert_eq!((again.designs().len(), again.number), (1, study.number + 1));
-    assert!(state.reduce(Action::Study(None)).study.is_none());
+    assert!(state.after(Action::Study(None)).study.is_none());
 }
 
 #[test]
@@ -453,27 +486,34 @@ fn a_sweep_stays_true_while_only_its_control_moves() {
         control: Some(name.to_owned()),
         ..Range::default()
     };
-    let sweep = Sweep::new(state.document(), &of("rate")).unwrap();
+    let sweep = Sweep::new(&state.document(), &of("rate")).unwrap();
     let ends = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
     let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
         panic!("a rate has a slider");
     };
     assert_eq!(ends, [&kind.print(min), &kind.print(max)]);
-    assert_eq!(sweep.designs(state.document())[2].set[0].1, sweep.values[2]);
-    let state = state.reduce(set("rate", &sweep.values[2], false));
-    assert!(sweep.is_of(state.document()));
-    assert_eq!(sweep.place(state.document()), Some(2.0));
-    let other = state.controls.iter().find(|control| control.name != "rate");
+    assert_eq!(
+        sweep.designs(&state.document())[2].set[0].1,
+        sweep.values[2]
+    );
+    let state = state.after(set("rate", &sweep.values[2], false));
+    assert!(sweep.is_of(&state.document()));
+    assert_eq!(sweep.place(&state.document()), Some(2.0));
+    let other = state
+        .design()
+        .controls
+        .iter()
+        .find(|control| control.name != "rate");
     let path = "nodes.app.replicas";
     assert!(other.is_some() && state.document().get("nodes.app").is_some());
-    let state = state.reduce(set(path, "7", false));
-    assert!(!sweep.is_of(state.document()));
-    assert_eq!(Sweep::new(state.document(), &of("nope")), None);
+    let state = state.after(set(path, "7", false));
+    assert!(!sweep.is_of(&state.document()));
+    assert_eq!(Sweep::new(&state.document(), &of("nope")), None);
     let part = Range {
         ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
         ..of("rate")
     };
-    let part = Sweep::new(state.document(), &part).unwrap();
+    let part = Sweep::new(&state.document(), &part).unwrap();
     assert_eq!(
         (&*part.values[0], &*part.values[part.values.len() - 1]),
         ("100/s", "200/s")
@@ -488,13 +528,92 @@ fn the_diagram_changes_and_every_change_can_be_taken_back() {
         let (kind, at) = (kind.to_owned(), Some(at.to_owned()));
         Action::Edit(Edit::Add { kind, at })
     };
-    let before = opened().reduce(Action::Editor(true));
-    let after = Rc::clone(&before).reduce(add("store", "app"));
+    let before = opened().after(Action::Editor(true));
+    let after = Rc::clone(&before).after(add("store", "app"));
     assert_eq!(after.selection, Some(Selection::Node("store".to_owned())));
     assert!(after.document().get("nodes.store").is_some() && after.run > before.run);
-    let refused = after.reduce(add("nothing", "app"));
+    let refused = after.after(add("nothing", "app"));
     assert!(refused.editing.as_ref().unwrap()[0].contains("allowed is one of client"));
-    let back = refused.reduce(Action::Undo);
-    assert_eq!(back.document(), before.document());
-    assert!(back.reduce(Action::Editor(false)).editing.is_none());
+    let back = refused.after(Action::Undo);
+    assert_eq!(back.design(), before.design());
+    assert!(back.after(Action::Editor(false)).editing.is_none());
+}
+
+#[test]
+fn steps_keep_their_order_while_the_worker_is_busy() {
+    let steps = || {
+        [
+            set("rate", "200/s", false),
+            Action::Seed(4),
+            set("attempts", "3", false),
+            Action::Undo,
+            set("latency", "soon", false),
+        ]
+    };
+    let slow = steps().into_iter().fold(opened(), Reducible::reduce);
+    assert!(slow.is_changing() && !slow.is_changed());
+    let (slow, quick) = (
+        slow.served(),
+        steps().into_iter().fold(opened(), Served::after),
+    );
+    assert_eq!(
+        (slow.design().text(), slow.seed()),
+        (quick.design().text(), 4)
+    );
+    assert_eq!((&*slow.entries, slow.entries.len()), (&*quick.entries, 1));
+    assert_eq!(
+        [value(&slow, "rate"), value(&slow, "attempts")],
+        ["200/s", "1"]
+    );
+}
+
+#[test]
+fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
+    let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set("rate", rate, true));
+    let state = moves.into_iter().fold(opened(), Reducible::reduce);
+    let first = state.question().unwrap().answer();
+    let state = state.reduce(Action::Answered(Box::new(first)));
+    assert_eq!(value(&state, "rate"), "200/s");
+    assert_eq!(Entry::find(&state.entries, "rate").unwrap().text, "500/s");
+    let state = state.served();
+    assert_eq!((value(&state, "rate").as_str(), state.asked), ("500/s", 2));
+    assert!(state.entries.is_empty());
+}
+
+#[test]
+fn a_text_that_cannot_be_run_stays_even_if_it_is_left_before_the_answer() {
+    let state = opened()
+        .reduce(Action::Write("{".to_owned()))
+        .after(Action::Settle);
+    let draft = state.draft.clone().unwrap();
+    assert_eq!((draft.text.as_str(), draft.issues.0.len()), ("{", 1));
+    let mended = state.design().text().replace("150/s", "20/s");
+    let state = state.reduce(Action::Write(mended)).after(Action::Settle);
+    assert!(state.draft.is_none() && state.is_changed());
+}
+
+#[test]
+fn a_file_opens_or_says_why_not() {
+    let file = |text: &str| {
+        let (name, text) = ("mine.json".to_owned(), text.to_owned());
+        opened().after(Action::Open(Source::File { name, text }, Manner::Own))
+    };
+    let text = netsplit_core::presets::first().text;
+    assert!(file(text).lab.is_none() && file(text).visited.is_some());
+    let nowhere = text.replace("\"db\": {", "\"other\": {");
+    for wrong in ["{}", r#"{"v":1,"nodes":5}"#, &nowhere] {
+        let state = file(wrong);
+        assert!(state.lab.is_some() && state.problems[0].starts_with("mine.json: "));
+    }
+}
+
+#[test]
+fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
+    for preset in netsplit_core::presets::all() {
+        let sent = Opened::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
+        let came: Opened = postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
+        assert_eq!(came.original.controls, sent.original.controls);
+        assert_eq!(came.original.outline, sent.original.outline);
+        assert_eq!(*came.original.document(), preset.document());
+    }
 }

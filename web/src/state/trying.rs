@@ -1,7 +1,8 @@
 //! Things to try: a click on one sets what it sets, goes where it goes, and opens what it shows.
 
-use netsplit_core::params::{Issues, shorten};
-use netsplit_core::scenario::{Document, Shown, Try, changed};
+use netsplit_core::params::shorten;
+use netsplit_core::scenario::Shown;
+use netsplit_core::session::{Design, Offer};
 
 use super::history::Edit;
 use super::{Looking, Proof, Selection, State, WANTED};
@@ -11,49 +12,30 @@ impl State {
     /// For each try, true if it was done.
     pub fn done(&self) -> Vec<bool> {
         let done = &self.history.now().done;
-        let tries = 0..self.scenario.story.tries.0.len();
+        let tries = 0..self.outline.tries.len() as u32;
         tries.map(|index| done.contains(&index)).collect()
     }
 
-    /// Does a try, by its place; all that it sets is one step of undo.
-    pub(super) fn try_out(&mut self, index: usize) {
-        let scenario = self.scenario.clone();
-        let Some(one) = scenario.story.tries.0.get(index) else {
-            return;
+    /// A try was done, by its place; all that it has set is one step of undo.
+    pub(super) fn tried(&mut self, place: u32, design: Shared<Design>) {
+        let outline = self.outline.clone();
+        let mut edit = Edit {
+            design,
+            ..self.history.now().clone()
         };
-        match self.as_tried(one) {
-            Ok(document) => {
-                let now = self.history.now();
-                let mut done = now.done.clone();
-                done.insert(index);
-                let seed = now.seed;
-                let edit = Edit {
-                    document,
-                    seed,
-                    done,
-                };
-                self.take(edit, None);
-                self.show_all(one);
-            }
-            Err(issues) => {
-                let said = issues.0.iter().map(ToString::to_string);
-                self.problems.change().extend(said);
-            }
+        if !edit.done.contains(&place) {
+            edit.done.push(place);
+        }
+        self.take(edit, None);
+        if let Some(one) = outline.tries.get(place as usize) {
+            self.show_all(one);
         }
     }
 
-    /// The document of a try. Its settings apply to the original, so that it shows what it says, whatever was done before.
-    fn as_tried(&self, one: &Try) -> Result<Shared<Document>, Issues> {
-        if one.set.is_empty() {
-            return Ok(self.document().clone());
-        }
-        changed(&self.original, &one.set).map(Shared::new)
-    }
-
-    fn show_all(&mut self, one: &Try) {
+    fn show_all(&mut self, one: &Offer) {
         self.point_at_nothing();
         if let Some(at) = one.at {
-            self.seek(at.as_secs());
+            self.seek(at);
         }
         for shown in &one.shows {
             match shown {

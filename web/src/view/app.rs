@@ -5,7 +5,6 @@ use std::rc::Rc;
 use netsplit_core::formats::Format;
 use netsplit_core::frame::Frame;
 use netsplit_core::scenario::ControlState;
-use web_sys::Worker;
 use yew::prelude::*;
 
 use super::banner::Banner;
@@ -37,15 +36,13 @@ use crate::address;
 use crate::embed::{Embed, Pictures};
 use crate::labs::Opening;
 use crate::shared::Shared;
-use crate::state::{Action, Dialog, Range, State, Topic};
+use crate::state::{Action, Dialog, Entry, Range, State, Topic};
 
 /// Properties of the page.
 #[derive(Properties, PartialEq)]
 pub struct AppProps {
     /// The link that it opens.
     pub opening: Opening,
-    /// A worker that was started before the program was here.
-    pub worker: Option<Worker>,
 }
 
 /// Notices that are seen at once.
@@ -56,7 +53,8 @@ const NOTICES: usize = 3;
 pub fn App(props: &AppProps) -> Html {
     let embed = use_memo((), |()| Embed::read(&props.opening.link));
     let state = use_reducer(|| wiring::opened(props.opening.clone(), &embed));
-    let engine = wiring::use_engine(&state, props.worker.as_ref());
+    let engine = props.opening.engine.clone();
+    wiring::use_engine(&state, &engine);
     let step = use_steps(state.summary.is_some());
     wiring::use_address(&state, &embed);
     wiring::use_keys(&state, &engine);
@@ -81,12 +79,12 @@ pub fn App(props: &AppProps) -> Html {
             if embed.on { { small_head(&state) } } else { { head(&state) } }
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
             if !embed.on {
-                <Story scenario={state.scenario.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()} done={state.done()} dispatch={state.dispatcher()} />
+                <Story outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()} done={state.done()} dispatch={state.dispatcher()} />
             }
             { middle(&state, &embed, step) }
             { side(&state, &embed) }
             if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
-                <Timeline summary={summary.clone()} scenario={state.scenario.clone()} cursor={state.cursor} event={state.event.clone()}
+                <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
                     playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
             }
             if !embed.on { { sheets::buttons(&sheet) } }
@@ -97,7 +95,7 @@ pub fn App(props: &AppProps) -> Html {
 
 fn head(state: &Handle) -> Html {
     html! {
-        <Header title={state.scenario.title.clone()} seed={state.seed()} steps={(state.can_undo(), state.can_redo())}
+        <Header title={state.outline.title.clone()} seed={state.seed()} steps={(state.can_undo(), state.can_redo())}
             changed={state.is_changed()} theme={state.theme} pinned={state.baseline.is_some()} dispatch={state.dispatcher()} />
     }
 }
@@ -107,7 +105,7 @@ fn small_head(state: &Handle) -> Html {
     html! {
         <header class="top">
             <span class="logo">{ logo() }</span>
-            <h1 class="crumb">{ &state.scenario.title }</h1>
+            <h1 class="crumb">{ &state.outline.title }</h1>
             <span class="gap" />
             <a class="out" href={address::link(state, true, &[])} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
         </header>
@@ -127,7 +125,7 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
         <main class="main">
             { refused(state, "These settings cannot be run; the picture is of those before.") }
             if let Some(baseline) = &state.baseline {
-                <Differences baseline={baseline.clone()} document={state.document().clone()} seed={state.seed()}
+                <Differences baseline={baseline.clone()} document={state.document()} seed={state.seed()}
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
             if embed.pictures != Pictures::Diagram {
@@ -145,7 +143,7 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
             }
             { notices(state) }
             if let Some(study) = &state.study {
-                <StudyCard study={study.clone()} document={state.document().clone()} baseline={state.pinned().cloned()} dispatch={dispatch.clone()} />
+                <StudyCard study={study.clone()} document={state.document()} baseline={state.pinned()} dispatch={dispatch.clone()} />
             }
             if has_panel {
                 <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
@@ -163,7 +161,7 @@ fn diagrams(state: &Handle, frame: Shared<Frame>) -> Html {
     let (selection, dispatch) = (state.selection.clone(), state.dispatcher());
     let diagram = html! {
         <Diagram key={state.lab.clone().unwrap_or_default()} {summary} {frame} selection={selection.clone()}
-            current={state.issues.is_empty()} dispatch={dispatch.clone()} />
+            current={state.issues.0.is_empty()} dispatch={dispatch.clone()} />
     };
     match state.baseline.clone() {
         Some(baseline) => {
@@ -177,7 +175,8 @@ fn diagrams(state: &Handle, frame: Shared<Frame>) -> Html {
 fn editor(state: &Handle) -> Html {
     let dispatch = state.dispatcher();
     if let Some(told) = &state.editing {
-        return html! { <Editor document={state.document().clone()} selection={state.selection.clone()} told={told.clone()} {dispatch} /> };
+        return html! { <Editor document={state.document()} selection={state.selection.clone()} told={told.clone()}
+        draft={state.draft.clone()} issues={state.issues.clone()} {dispatch} /> };
     }
     let open = move |_: MouseEvent| dispatch.dispatch(Action::Editor(true));
     html! { <button type="button" class="edit" data-study="" onclick={open}>{ "Edit" }</button> }
@@ -185,7 +184,7 @@ fn editor(state: &Handle) -> Html {
 
 /// Content of the middle before the first picture, or where none will come.
 fn before_a_run(state: &State) -> Html {
-    if state.issues.is_empty() {
+    if state.issues.0.is_empty() {
         let says = if state.broken {
             "There is no picture, because the simulation does not run here."
         } else {
@@ -198,16 +197,10 @@ fn before_a_run(state: &State) -> Html {
 
 /// Reasons why the present settings cannot be run; nothing if they can.
 fn refused(state: &State, what: &str) -> Html {
-    if state.issues.is_empty() {
+    if state.issues.0.is_empty() {
         return Html::default();
     }
-    let said = state.issues.iter().map(|(path, problem)| {
-        if path.is_empty() {
-            problem.clone()
-        } else {
-            format!("{path}: {problem}")
-        }
-    });
+    let said = state.issues.0.iter().map(ToString::to_string);
     html! {
         <div class="refused" role="alert">
             <b>{ what }</b>
@@ -250,6 +243,7 @@ fn side(state: &Handle, embed: &Embed) -> Html {
             .is_none_or(|names| names.contains(&control.name))
     };
     let changed = state
+        .design()
         .controls
         .iter()
         .filter(|control| control.is_changed())
@@ -264,9 +258,9 @@ fn side(state: &Handle, embed: &Embed) -> Html {
                         <span class="count">{ format!("{changed} changed") }</span>
                     }
                 </div>
-                { for state.controls.iter().enumerate().filter(|(_, control)| wanted(control)).map(|(place, control)| html! {
+                { for state.design().controls.iter().enumerate().filter(|(_, control)| wanted(control)).map(|(place, control)| html! {
                     <div key={control.name.clone()}>
-                        <Control control={control.clone()} refusal={state.refusals.get(&control.name).cloned()} dispatch={state.dispatcher()} />
+                        <Control control={control.clone()} entry={Entry::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
                         if state.editing.is_some() { { definition(state, place) } }
                     </div>
                 }) }
@@ -285,8 +279,8 @@ fn definition(state: &Handle, place: usize) -> Html {
     html! {
         <details class="part">
             <summary>{ "Range and words" }</summary>
-            <Parameters paths={vec![format!("controls.{place}")]} document={state.document().clone()} original={state.original.clone()}
-                refusals={state.refusals.clone()} dispatch={state.dispatcher()} />
+            <Parameters paths={vec![format!("controls.{place}")]} design={state.design().clone()} original={state.original.clone()}
+                entries={state.entries.clone()} dispatch={state.dispatcher()} />
         </details>
     }
 }
@@ -328,8 +322,8 @@ fn faults(state: &Handle) -> Html {
         return Html::default();
     };
     html! {
-        <Faults key={state.lab.clone().unwrap_or_default()} {summary} document={state.document().clone()} original={state.original.clone()}
-            refusals={state.refusals.clone()} dispatch={state.dispatcher()} />
+        <Faults key={state.lab.clone().unwrap_or_default()} {summary} design={state.design().clone()} original={state.original.clone()}
+            entries={state.entries.clone()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -350,8 +344,8 @@ fn inspector(state: &Handle) -> Html {
         .map(|(_, state_tables)| state_tables)
         .unwrap_or_default();
     html! {
-        <Inspector {selection} {summary} {frame} {state_tables} editing={state.editing.is_some()} document={state.document().clone()} original={state.original.clone()}
-            refusals={state.refusals.clone()} dispatch={state.dispatcher()} />
+        <Inspector {selection} {summary} {frame} {state_tables} editing={state.editing.is_some()} design={state.design().clone()} original={state.original.clone()}
+            entries={state.entries.clone()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -365,7 +359,7 @@ fn dialog(state: &Handle, on_write: Callback<Format>) -> Html {
         }
         Some(Dialog::Help) => html! { <Help {dispatch} /> },
         Some(Dialog::Advice) => {
-            html! { <Guidance document={state.document().clone()} {dispatch} /> }
+            html! { <Guidance document={state.document()} {dispatch} /> }
         }
         Some(Dialog::Beginning) => html! { <Guidance {dispatch} /> },
     }

@@ -6,7 +6,7 @@ use super::Dispatch;
 use super::icon::{Icon, icon_button};
 use crate::labs;
 use crate::shared::Shared;
-use crate::state::{Action, Missing};
+use crate::state::{Action, Manner, Missing};
 
 /// Properties of the banner.
 #[derive(Properties, PartialEq)]
@@ -57,6 +57,6 @@ fn again(missing: Missing, dispatch: &Dispatch) -> Callback<MouseEvent> {
         let Missing {
             query, fragment, ..
         } = missing.clone();
-        labs::visit(query, fragment, true, dispatch.clone());
+        labs::visit(query, fragment, Manner::Own, dispatch.clone());
     })
 }

@@ -76,7 +76,7 @@ fn Pinned(props: &PinnedProps) -> Html {
     let (baseline, cursor) = (&props.baseline, props.cursor);
     let frame = use_state(|| baseline.frame.clone());
     let told = frame.setter();
-    let rerun = use_rerun(&baseline.document, baseline.seed, move |frames| {
+    let rerun = use_rerun(&baseline.design, baseline.seed, move |frames| {
         // Without a worker, the last picture stays.
         if let Some(frame) = frames.ok().and_then(|mut frames| frames.pop()) {
             told.set(Shared::new(frame));
@@ -110,8 +110,8 @@ const NAMED: usize = 4;
 /// The differences between A and B, in a line.
 #[component]
 pub fn Differences(props: &DifferencesProps) -> Html {
-    let documents = (props.baseline.document.clone(), props.document.clone());
-    let differing = use_memo(documents, |(a, b)| differing(a, b));
+    let documents = (props.baseline.design.clone(), props.document.clone());
+    let differing = use_memo(documents, |(a, b)| differing(&a.document(), b));
     let mut all = (*differing).clone();
     if props.baseline.seed != props.seed {
         let seeds = [props.baseline.seed, props.seed].map(|seed| seed.to_string());

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{Dispatch, typed};
 use crate::scale::Scale;
-use crate::state::{Action, Refusal};
+use crate::state::{Action, Entry};
 
 /// Most options that are shown as buttons rather than as a list.
 const BUTTONS: usize = 4;
@@ -23,13 +23,23 @@ const PAGE: i64 = 10;
 pub struct ControlProps {
     /// Control that is edited.
     pub control: ControlState,
-    /// Text that was typed and refused.
-    pub refusal: Option<Refusal>,
+    /// A value that was refused, or is not accepted yet.
+    pub entry: Option<Entry>,
     /// Receiver of new values.
     pub dispatch: Dispatch,
 }
 
 impl ControlProps {
+    fn problem(&self) -> Option<&str> {
+        self.entry.as_ref()?.problem.as_deref()
+    }
+
+    /// The value, or the one that is about to be.
+    fn text(&self) -> &str {
+        let waiting = self.entry.as_ref().filter(|entry| entry.problem.is_none());
+        waiting.map_or(&self.control.text, |entry| &entry.text)
+    }
+
     fn set(&self, text: String, dragging: bool) {
         self.dispatch.dispatch(Action::Set {
             name: self.control.name.clone(),
@@ -97,8 +107,8 @@ pub fn Control(props: &ControlProps) -> Html {
             </div>
             { below }
             <p class="help">{ &control.help }</p>
-            if let Some(refusal) = &props.refusal {
-                <p class="refusal" id={props.id("problem")} role="status">{ &refusal.problem }</p>
+            if let Some(problem) = props.problem() {
+                <p class="refusal" id={props.id("problem")} role="status">{ problem }</p>
             }
         </div>
     }
@@ -108,8 +118,8 @@ pub fn Control(props: &ControlProps) -> Html {
 #[component]
 fn Number(props: &ControlProps) -> Html {
     let draft = use_state(|| None::<String>);
-    let refused = props.refusal.as_ref().map(|refusal| refusal.text.clone());
-    let shown = (*draft).clone().or(refused);
+    let entered = props.entry.as_ref().map(|entry| entry.text.clone());
+    let shown = (*draft).clone().or(entered);
     let value = shown.unwrap_or_else(|| props.control.text.clone());
     let oninput = {
         let draft = draft.clone();
@@ -130,7 +140,7 @@ fn Number(props: &ControlProps) -> Html {
         }
     });
     let wide = matches!(props.control.editor, Editor::Text);
-    let wrong = props.refusal.is_some();
+    let wrong = props.problem().is_some();
     html! {
         <input type="text" class={classes!("num", wide.then_some("wide"))} {value} {oninput} onchange={commit} onkeydown={escape}
             spellcheck="false" autocomplete="off" size="8"
@@ -164,9 +174,17 @@ fn Slider(props: &SliderProps) -> Html {
     let last = scale.last();
     // What is left out is without limit: the slider stands at its end, and says "none".
     let position = magnitude.map_or(last, |magnitude| scale.position(magnitude));
+    // It stays where the hand has put it until the worker has answered.
+    let put = use_mut_ref(|| None::<u32>);
+    let waits =
+        |put: &u32| control.entry.is_some() && kind.print(scale.value(*put)) == control.text();
+    let position = put.borrow().filter(waits).unwrap_or(position);
     let slide = {
         let (scale, kind, control) = (scale.clone(), *kind, control.clone());
-        move |position: u32, dragging| control.set(kind.print(scale.value(position)), dragging)
+        move |position: u32, dragging| {
+            put.replace(Some(position));
+            control.set(kind.print(scale.value(position)), dragging);
+        }
     };
     let oninput = {
         let slide = slide.clone();
@@ -187,7 +205,7 @@ fn Slider(props: &SliderProps) -> Html {
         <div class="slide">
             <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
                 {oninput} {onkeydown} onchange={settle} ondblclick={control.setter(control.control.original.clone())}
-                aria-labelledby={control.id("label")} aria-valuetext={control.control.text.clone()} />
+                aria-labelledby={control.id("label")} aria-valuetext={control.text().to_owned()} />
             if control.control.optional {
                 { none_button(control, *kind, scale) }
             }
@@ -208,7 +226,7 @@ fn step_of(key: &str) -> Option<i64> {
 
 /// A button that leaves a value out, or puts one in.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let none = props.control.text == "none";
+    let none = props.text() == "none";
     let other = if none {
         kind.print(scale.value(scale.last() / 2))
     } else {
@@ -221,7 +239,7 @@ fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
 }
 
 fn flag(props: &ControlProps) -> Html {
-    let on = props.control.text == "true";
+    let on = props.text() == "true";
     html! {
         <button type="button" class="switch" role="switch" aria-checked={on.to_string()}
             aria-labelledby={props.id("label")} onclick={props.setter((!on).to_string())}>
@@ -236,7 +254,7 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
         return select(props, options);
     }
     let button = |option: &String| {
-        let on = *option == props.control.text;
+        let on = *option == props.text();
         html! {
             <button key={option.clone()} type="button" aria-pressed={on.to_string()} onclick={props.setter(option.clone())}>
                 { option }
@@ -250,7 +268,7 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
 
 /// Words that are switched on and off, each for itself.
 fn several(props: &ControlProps, options: &[String]) -> Html {
-    let chosen: Vec<&str> = props.control.text.split(", ").collect();
+    let chosen: Vec<&str> = props.text().split(", ").collect();
     let button = |option: &String| {
         let is_on = chosen.contains(&option.as_str());
         let others = options.iter().map(String::as_str);
@@ -270,7 +288,7 @@ fn select(props: &ControlProps, options: &[String]) -> Html {
         let props = props.clone();
         Callback::from(move |event: Event| props.set(super::chosen(&event), false))
     };
-    let text = &props.control.text;
+    let text = &props.text().to_owned();
     // A document that was edited past the control stands on none of its options.
     let custom = (!options.contains(text)).then(|| text.clone());
     html! {

@@ -1,6 +1,7 @@
 //! Changes of the diagram: a palette of parts, the actions on the selected one, and the scenario as text.
 
 use netsplit_core::editor::{Edit, Palette, Part, palette};
+use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
 use netsplit_picture::diagram::outline;
 use netsplit_picture::geometry::Point;
@@ -13,7 +14,7 @@ use super::wire::Wire;
 use super::{Dispatch, chosen, typed};
 use crate::address;
 use crate::shared::Shared;
-use crate::state::{Action, Selection};
+use crate::state::{Action, Selection, Typed};
 
 /// Properties of the editor.
 #[derive(Clone, Properties, PartialEq)]
@@ -24,6 +25,10 @@ pub struct EditorProps {
     pub selection: Option<Selection>,
     /// Outcome of the last change, in sentences.
     pub told: Shared<Vec<String>>,
+    /// The scenario as it is being typed.
+    pub draft: Option<Shared<Typed>>,
+    /// Reasons why the scenario cannot be run.
+    pub issues: Shared<Issues>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -65,7 +70,7 @@ pub fn Editor(props: &EditorProps) -> Html {
                 <ul class="told" role="status">{ for props.told.iter().map(|told| html! { <li key={told.clone()}>{ told }</li> }) }</ul>
             }
             if *text {
-                <Source document={props.document.clone()} dispatch={props.dispatch.clone()} />
+                <Source document={props.document.clone()} draft={props.draft.clone()} issues={props.issues.clone()} dispatch={props.dispatch.clone()} />
             }
             <Wire dispatch={props.dispatch.clone()} />
         </section>

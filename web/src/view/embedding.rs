@@ -104,7 +104,7 @@ fn view(manner: &Manner, state: &State) -> Vec<(&'static str, String)> {
         view.push(("autoplay", "1".to_owned()));
     }
     if !manner.without.is_empty() {
-        let names = state.controls.iter().map(|control| &control.name);
+        let names = state.design().controls.iter().map(|control| &control.name);
         let names = names.filter(|name| !manner.without.contains(name));
         let names: Vec<_> = names.map(String::as_str).collect();
         view.push(("controls", names.join(",")));
@@ -160,7 +160,11 @@ fn choices(manner: &UseStateHandle<Manner>) -> Html {
 
 /// The controls that readers get.
 fn controls(state: &State, manner: &UseStateHandle<Manner>) -> Html {
-    let all = state.controls.iter().map(|own| (&*own.name, &*own.label));
+    let all = state
+        .design()
+        .controls
+        .iter()
+        .map(|own| (&*own.name, &*own.label));
     let all: Vec<_> = all.collect();
     ticks("Controls for readers", &all, manner, |manner| {
         &mut manner.without
@@ -204,7 +208,7 @@ fn ticks(
 /// The texts for a frame and for an element of our own.
 fn texts(state: &State, manner: &Manner, moment: bool, plain: &str, framed: &str) -> [String; 2] {
     let (title, home, height) = (
-        escaped(&state.scenario.title),
+        escaped(&state.outline.title),
         address::base(),
         manner.height,
     );

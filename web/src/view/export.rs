@@ -87,7 +87,7 @@ fn Stretch(props: &ExportProps) -> Html {
             let summary = state.summary.clone();
             film.set(summary.map(|summary| {
                 let props = FilmProps {
-                    document: state.document().clone(),
+                    design: state.design().clone(),
                     seed: state.seed(),
                     summary,
                     stretch: (from, to),

@@ -1,8 +1,6 @@
 //! Faults and their times: each can be edited, moved and taken away.
 
-use std::collections::BTreeMap;
-
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 use netsplit_core::summary::Summary;
 use yew::prelude::*;
 
@@ -10,7 +8,7 @@ use super::Dispatch;
 use super::icon::Icon;
 use super::parameters::Parameters;
 use crate::shared::Shared;
-use crate::state::{Action, Refusal};
+use crate::state::{Action, Entry};
 
 /// Properties of the list.
 #[derive(Clone, Properties, PartialEq)]
@@ -18,11 +16,11 @@ pub struct FaultsProps {
     /// Results of the run.
     pub summary: Shared<Summary>,
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The scenario that changes are compared with.
-    pub original: Shared<Document>,
-    /// Text that was typed and refused.
-    pub refusals: Shared<BTreeMap<String, Refusal>>,
+    pub original: Shared<Design>,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -30,12 +28,8 @@ pub struct FaultsProps {
 /// The list.
 #[component]
 pub fn Faults(props: &FaultsProps) -> Html {
-    let listed = props
-        .document
-        .get("faults")
-        .and_then(|faults| faults.as_array());
-    let count = listed.map_or(0, Vec::len);
-    let open = use_state(|| None::<usize>);
+    let count = props.design.faults;
+    let open = use_state(|| None::<u32>);
     let before = use_mut_ref(|| count);
     {
         let open = open.clone();
@@ -59,9 +53,9 @@ pub fn Faults(props: &FaultsProps) -> Html {
 }
 
 /// A fault; one that brings about others stands before them, and is edited with them.
-fn entry(props: &FaultsProps, index: usize, open: &UseStateHandle<Option<usize>>) -> Html {
+fn entry(props: &FaultsProps, index: u32, open: &UseStateHandle<Option<u32>>) -> Html {
     let mut faults = props.summary.faults.iter();
-    let Some(fault) = faults.find(|fault| fault.origin as usize == index) else {
+    let Some(fault) = faults.find(|fault| fault.origin == index) else {
         return Html::default();
     };
     let (from, seek, remove) = (fault.from, props.dispatch.clone(), props.dispatch.clone());
@@ -80,8 +74,8 @@ fn entry(props: &FaultsProps, index: usize, open: &UseStateHandle<Option<usize>>
                     onclick={move |_: MouseEvent| remove.dispatch(Action::Remove(index))}>{ Icon::Close.draw() }</button>
             </div>
             if is_open {
-                <Parameters paths={vec![format!("faults.{index}")]} document={props.document.clone()} original={props.original.clone()}
-                    refusals={props.refusals.clone()} dispatch={props.dispatch.clone()} />
+                <Parameters paths={vec![format!("faults.{index}")]} design={props.design.clone()} original={props.original.clone()}
+                    entries={props.entries.clone()} dispatch={props.dispatch.clone()} />
             }
         </li>
     }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Uint8Array};
 use netsplit_core::frame::Frame;
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 use netsplit_core::summary::Summary;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::geometry::Point;
@@ -43,7 +43,7 @@ const FOOT: f64 = 26.0;
 #[derive(Clone, Properties, PartialEq)]
 pub struct FilmProps {
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The seed.
     pub seed: u32,
     /// Results of its run.
@@ -77,7 +77,7 @@ pub fn Film(props: &FilmProps) -> Html {
             Err(why) => made.set(Made::Failed(why)),
         }
     };
-    let rerun = use_rerun(&props.document, props.seed, take);
+    let rerun = use_rerun(&props.design, props.seed, take);
     let (from, to) = props.stretch;
     use_effect_with(rerun.is_done, move |_| {
         let step = (to - from) / (PICTURES - 1) as f64;

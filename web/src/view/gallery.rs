@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::Dispatch;
 use super::modal::Modal;
-use crate::state::{Action, Dialog};
+use crate::state::{Action, Dialog, Manner};
 use crate::{address, labs};
 
 /// Properties of the gallery.
@@ -154,7 +154,12 @@ fn opens(id: &str, props: &GalleryProps) -> Callback<MouseEvent> {
     Callback::from(move |event: MouseEvent| {
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();
-            labs::visit(format!("lab={id}"), String::new(), true, dispatch.clone());
+            labs::visit(
+                format!("lab={id}"),
+                String::new(),
+                Manner::Own,
+                dispatch.clone(),
+            );
         }
     })
 }

@@ -59,11 +59,7 @@ fn chosen(event: &Event, dispatch: &Dispatch) {
     let texts = late::texts_of(event, "scenarios");
     match texts.as_slice() {
         [design] => file::show("The design", design, dispatch),
-        [before, after] => {
-            if let (Ok(before), Ok(after)) = (Document::parse(before), Document::parse(after)) {
-                dispatch.dispatch(Action::Compare(Box::new([before, after])));
-            }
-        }
+        [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
         _ => {}
     }
 }

@@ -1,13 +1,11 @@
 //! The inspector: the selected part at the cursor, actions on it, and all of its parameters.
 
-use std::collections::BTreeMap;
-
 use js_sys::futures::spawn_local;
 use netsplit_core::experiment::mishaps;
 use netsplit_core::frame::Frame;
 use netsplit_core::panel::StateTable;
 use netsplit_core::params::{Field, capital};
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 use netsplit_core::summary::Summary;
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
@@ -23,7 +21,7 @@ use crate::browser;
 use crate::late;
 use crate::policies::{self, Usual};
 use crate::shared::Shared;
-use crate::state::{Action, Refusal, Selection};
+use crate::state::{Action, Entry, Selection};
 
 /// Properties of the inspector.
 #[derive(Properties, PartialEq)]
@@ -37,13 +35,13 @@ pub struct InspectorProps {
     /// State tables of the node at the cursor.
     pub state_tables: Shared<Vec<StateTable>>,
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The scenario that changes are compared with.
-    pub original: Shared<Document>,
+    pub original: Shared<Design>,
     /// The design is being changed.
     pub editing: bool,
-    /// Text that was typed and refused.
-    pub refusals: Shared<BTreeMap<String, Refusal>>,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -72,7 +70,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     // What is possible depends on the nodes, not on their parameters.
     let possible = use_memo(
         (props.selection.clone(), props.original.clone()),
-        |(part, _)| mishaps(&props.document, part.name()),
+        |(part, _)| mishaps(&props.design.document(), part.name()),
     );
     let name = props.selection.name();
     let close = {
@@ -104,8 +102,8 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             </dl>
             { state_tables::draw(&props.state_tables) }
             { interventions(props, &possible, &lasting) }
-            <Parameters key={name.to_owned()} paths={props.selection.paths()} document={props.document.clone()} original={props.original.clone()}
-                refusals={props.refusals.clone()} editing={props.editing} {usual} dispatch={props.dispatch.clone()} />
+            <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
+                entries={props.entries.clone()} editing={props.editing} {usual} dispatch={props.dispatch.clone()} />
             if let Selection::Call(name) = &props.selection {
                 { configuration(props, name) }
             }
@@ -239,7 +237,7 @@ fn interventions(
         }
         let name = capital(fault["fault"].as_str().unwrap_or_default());
         let dispatch = props.dispatch.clone();
-        let act = move |_: MouseEvent| dispatch.dispatch(Action::Intervene(fault.clone()));
+        let act = move |_: MouseEvent| dispatch.dispatch(Action::Intervene(fault.to_string()));
         html! { <button key={name.clone()} type="button" onclick={act}>{ name }</button> }
     };
     let last = |index: usize, said: &'static str| {
@@ -276,7 +274,7 @@ fn use_usual(selection: &Selection) -> Shared<Vec<Usual>> {
 
 /// The policies of a call as configuration of products: an element of `static/products.js`.
 fn configuration(props: &InspectorProps, name: &str) -> Html {
-    let scenario = props.document.scenario().ok();
+    let scenario = props.design.document().scenario().ok();
     let call = scenario.and_then(|scenario| scenario.calls.get(name).map(Field::write));
     let policies = call.unwrap_or_else(|| json!({})).to_string();
     let dispatch = props.dispatch.clone();

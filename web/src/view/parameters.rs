@@ -1,9 +1,8 @@
 //! All parameters at a path, in their groups. Groups that may be left out can be added and taken away.
 
-use std::collections::BTreeMap;
-
 use netsplit_core::editor::Edit;
-use netsplit_core::scenario::{ControlState, Document, Editor, parameters};
+use netsplit_core::scenario::{ControlState, Editor, parameters};
+use netsplit_core::session::Design;
 use yew::prelude::*;
 
 use super::Dispatch;
@@ -11,7 +10,7 @@ use super::controls::Control;
 use super::icon::Icon;
 use crate::policies::Usual;
 use crate::shared::Shared;
-use crate::state::{Action, Refusal};
+use crate::state::{Action, Entry};
 
 /// Properties of a list of parameters.
 #[derive(Clone, Properties, PartialEq)]
@@ -19,11 +18,11 @@ pub struct ParametersProps {
     /// Paths of the parts whose parameters they are.
     pub paths: Vec<String>,
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The scenario that changes are compared with.
-    pub original: Shared<Document>,
-    /// Text that was typed and refused.
-    pub refusals: Shared<BTreeMap<String, Refusal>>,
+    pub original: Shared<Design>,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
     /// Each parameter can be made a control.
     #[prop_or_default]
     pub editing: bool,
@@ -40,14 +39,14 @@ pub fn Parameters(props: &ParametersProps) -> Html {
     let explained = use_state(|| false);
     let inputs = (
         props.paths.clone(),
-        props.document.clone(),
+        props.design.clone(),
         props.original.clone(),
     );
     // The cursor moves many times while these stay as they are.
-    let listed = use_memo(inputs, |(paths, document, original)| {
+    let listed = use_memo(inputs, |(paths, design, original)| {
         let all = paths
             .iter()
-            .map(|path| parameters(document, original, path));
+            .map(|path| parameters(&design.document(), &original.document(), path));
         all.filter(|one| !one.is_empty()).collect::<Vec<_>>()
     });
     if listed.is_empty() {
@@ -106,11 +105,11 @@ fn group(props: &ParametersProps, mut states: &[ControlState]) -> Html {
 }
 
 fn parameter(props: &ParametersProps, state: &ControlState) -> Html {
-    let refusal = props.refusals.get(&state.name).cloned();
+    let entry = Entry::find(&props.entries, &state.name);
     html! {
         <div key={state.name.clone()} class={classes!(props.editing.then_some("offered"))}>
             if props.editing { { in_front(props, state) } }
-            <Control control={state.clone()} {refusal} dispatch={props.dispatch.clone()} />
+            <Control control={state.clone()} {entry} dispatch={props.dispatch.clone()} />
             <div class="usual">{ usual(props, state) }{ about(props, state) }</div>
         </div>
     }
@@ -118,10 +117,8 @@ fn parameter(props: &ParametersProps, state: &ControlState) -> Html {
 
 /// Makes a control of a parameter, or takes it away from the controls.
 fn in_front(props: &ParametersProps, state: &ControlState) -> Html {
-    let controls = props
-        .document
-        .get("controls")
-        .and_then(|all| all.as_array());
+    let document = props.design.document();
+    let controls = document.get("controls").and_then(|all| all.as_array());
     let mut controls = controls.into_iter().flatten();
     let is_there = controls.any(|control| control["path"] == state.name.as_str());
     let (path, dispatch) = (state.name.clone(), props.dispatch.clone());
@@ -226,8 +223,9 @@ fn offer(props: &ParametersProps, state: &ControlState) -> Html {
 }
 
 fn refusal(props: &ParametersProps, state: &ControlState) -> Html {
-    let Some(refusal) = props.refusals.get(&state.name) else {
+    let Some(problem) = Entry::find(&props.entries, &state.name).and_then(|entry| entry.problem)
+    else {
         return Html::default();
     };
-    html! { <p class="refusal" role="status">{ &refusal.problem }</p> }
+    html! { <p class="refusal" role="status">{ problem }</p> }
 }

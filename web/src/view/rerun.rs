@@ -1,8 +1,7 @@
 //! A run that is made again by a worker of its own, for frames of it that nobody else has to wait for.
 
 use netsplit_core::frame::Frame;
-use netsplit_core::scenario::Document;
-use netsplit_core::session::{Request, Response};
+use netsplit_core::session::{Design, Request, Response};
 use yew::prelude::*;
 
 use crate::engine::{Engine, Report};
@@ -30,7 +29,7 @@ impl Rerun {
 /// Runs a scenario again for as long as the component is there; `take` gets the frames that are asked for, or why there are none.
 #[hook]
 pub fn use_rerun(
-    document: &Shared<Document>,
+    design: &Shared<Design>,
     seed: u32,
     take: impl Fn(Result<Vec<Frame>, String>) + 'static,
 ) -> Rerun {
@@ -47,11 +46,11 @@ pub fn use_rerun(
         };
         Engine::start(None, Callback::from(hear))
     });
-    let (asked, document) = (engine.clone(), document.clone());
+    let (asked, design) = (engine.clone(), design.clone());
     use_effect_with((), move |()| {
         asked.ask(Request::Run {
             run: RUN,
-            scenario: document.text(),
+            scenario: design.text().to_owned(),
             seed,
             at: 0.0,
         });

@@ -50,7 +50,7 @@ pub fn Share(props: &ShareProps) -> Html {
     };
     let link = address::link(&props.state, *moment, &[]);
     let length = link.chars().count();
-    let title = props.state.scenario.title.replace(['[', ']'], "");
+    let title = props.state.outline.title.replace(['[', ']'], "");
     html! {
         <Modal title="Share" on_close={close}>
             <label class="check">
@@ -131,7 +131,7 @@ fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
     let (state, link) = (Rc::clone(&props.state), link.to_owned());
     Callback::from(move |_| {
         if let Some(summary) = &state.summary {
-            let text = formats::report(&state.scenario.title, state.seed(), summary);
+            let text = formats::report(&state.outline.title, state.seed(), summary);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

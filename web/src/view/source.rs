@@ -1,6 +1,5 @@
 //! The scenario as text. What is typed runs as soon as it can; until then its problems stand below, each with its line.
 
-use netsplit_core::experiment;
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::{Document, line_of};
 use web_sys::HtmlTextAreaElement;
@@ -8,13 +7,17 @@ use yew::prelude::*;
 
 use super::Dispatch;
 use crate::shared::Shared;
-use crate::state::Action;
+use crate::state::{Action, Typed};
 
 /// Properties of the text.
 #[derive(Clone, Properties, PartialEq)]
 pub struct SourceProps {
     /// The scenario.
     pub document: Shared<Document>,
+    /// The scenario as it is being typed.
+    pub draft: Option<Shared<Typed>>,
+    /// Reasons why the scenario cannot be run.
+    pub issues: Shared<Issues>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -22,45 +25,27 @@ pub struct SourceProps {
 /// The text.
 #[component]
 pub fn Source(props: &SourceProps) -> Html {
-    let draft = use_state_eq(|| None::<String>);
-    let shown = (*draft).clone().unwrap_or_else(|| props.document.pretty());
-    let problems = read(&shown).err().map(|issues| problems(&shown, &issues));
-    let oninput = {
-        let (draft, dispatch) = (draft.clone(), props.dispatch.clone());
-        move |event: InputEvent| {
-            let field = event.target_dyn_into::<HtmlTextAreaElement>();
-            let typed = field.map(|field| field.value()).unwrap_or_default();
-            if let Ok(document) = read(&typed) {
-                dispatch.dispatch(Action::Write(Box::new(document)));
-            }
-            draft.set(Some(typed));
+    let (shown, issues) = match &props.draft {
+        Some(draft) => (draft.text.clone(), &draft.issues),
+        None => (props.document.pretty(), &*props.issues),
+    };
+    let problems = problems(&shown, issues);
+    let dispatch = props.dispatch.clone();
+    let oninput = move |event: InputEvent| {
+        if let Some(field) = event.target_dyn_into::<HtmlTextAreaElement>() {
+            dispatch.dispatch(Action::Write(field.value()));
         }
     };
-    // What cannot be run stays, so that it can be mended; all else is written as the page writes it.
-    let onblur = {
-        let (draft, dispatch) = (draft.clone(), props.dispatch.clone());
-        let is_fine = problems.is_none();
-        move |_: FocusEvent| {
-            dispatch.dispatch(Action::Settle);
-            if is_fine {
-                draft.set(None);
-            }
-        }
-    };
+    let dispatch = props.dispatch.clone();
+    let onblur = move |_: FocusEvent| dispatch.dispatch(Action::Settle);
     html! {
         <>
             <textarea spellcheck="false" rows="18" aria-label="The scenario as JSON" value={shown} {oninput} {onblur} />
-            if let Some(problems) = problems {
+            if !problems.is_empty() {
                 <ul class="refused" role="status">{ for problems.into_iter().map(|says| html! { <li key={says.clone()}>{ says }</li> }) }</ul>
             }
         </>
     }
-}
-
-fn read(text: &str) -> Result<Document, Issues> {
-    let document = Document::parse(text)?;
-    experiment::plan(&document)?;
-    Ok(document)
 }
 
 /// Problems, each with its line. What is no JSON says its line itself.

@@ -1,8 +1,8 @@
 //! The story of the lab: its claim, things to try and to watch, things that are not modelled.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::presets::family_title;
-use netsplit_core::scenario::{Scenario, SourceRow, SourceTable, Try};
+use netsplit_core::session::{Offer, Outline};
+use netsplit_core::time::Span;
 use yew::prelude::*;
 
 use super::Dispatch;
@@ -14,8 +14,8 @@ use crate::state::Action;
 /// Properties of the story.
 #[derive(Properties, PartialEq)]
 pub struct StoryProps {
-    /// The scenario that tells it.
-    pub scenario: Shared<Scenario>,
+    /// Its words.
+    pub outline: Shared<Outline>,
     /// Words that explain themselves.
     pub glossary: Shared<Vec<Term>>,
     /// True if the design is no longer the one that it describes.
@@ -29,13 +29,12 @@ pub struct StoryProps {
 /// The story of the lab.
 #[component]
 pub fn Story(props: &StoryProps) -> Html {
-    let scenario = &props.scenario;
-    let story = &scenario.story;
+    let story = &props.outline;
     html! {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
-                <p class="kicker">{ family_title(&scenario.family) }</p>
-                <h1>{ &scenario.title }</h1>
+                <p class="kicker">{ &story.family }</p>
+                <h1>{ &story.title }</h1>
                 <p class="claim">{ told(props, &story.claim, "claim") }</p>
                 if props.changed {
                     <p class="hint">{ "This text describes the lab as it was before your changes." }</p>
@@ -44,14 +43,14 @@ pub fn Story(props: &StoryProps) -> Html {
             <div class="notes">
                 // Where there is little room the claim above is cut short: here it is whole.
                 <p class="whole">{ told(props, &story.claim, "whole") }</p>
-                if !story.tries.0.is_empty() {
+                if !story.tries.is_empty() {
                     <section class="try">
                         <h2>{ "Try" }</h2>
-                        <ol>{ for story.tries.0.iter().enumerate().map(|(index, one)| offer(props, index, one)) }</ol>
+                        <ol>{ for story.tries.iter().enumerate().map(|(index, one)| offer(props, index, one)) }</ol>
                     </section>
                 }
-                if let Some(table) = &story.table {
-                    { compared(table) }
+                if !story.rows.is_empty() {
+                    { compared(story) }
                 }
                 if !story.watch.is_empty() {
                     <section><h2>{ "Watch" }</h2><p>{ told(props, &story.watch, "watch") }</p></section>
@@ -72,19 +71,19 @@ pub fn Story(props: &StoryProps) -> Html {
 }
 
 /// The table of the source, with measured values below its words.
-fn compared(table: &SourceTable) -> Html {
-    let cell = |(says, measured): (&String, &String)| {
+fn compared(table: &Outline) -> Html {
+    let cell = |(says, measured): &(String, String)| {
         html! { <td>{ says }<b>{ measured }</b></td> }
     };
-    let row = |row: &SourceRow| {
-        let cells = row.says.iter().zip(&row.measured).map(cell);
-        html! { <tr><th scope="row">{ &row.name }</th>{ for cells }</tr> }
+    let row = |(name, cells): &(String, Vec<(String, String)>)| {
+        let cells = cells.iter().map(cell);
+        html! { <tr><th scope="row">{ name }</th>{ for cells }</tr> }
     };
     html! {
         <section class="compared">
             <h2>{ "The source, and what is measured" }</h2>
             <table>
-                <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ &one.name }</th> }) }</tr>
+                <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ one }</th> }) }</tr>
                 { for table.rows.iter().map(row) }
             </table>
         </section>
@@ -118,13 +117,13 @@ pub fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
 }
 
 /// A try: a button that does it, or a text if there is nothing to be done.
-fn offer(props: &StoryProps, index: usize, one: &Try) -> Html {
-    if one.set.is_empty() && one.shows.is_empty() && one.at.is_none() {
+fn offer(props: &StoryProps, index: usize, one: &Offer) -> Html {
+    if !one.acts {
         return html! { <li key={index}>{ &one.says }</li> };
     }
     let is_done = props.done.get(index) == Some(&true);
     let dispatch = props.dispatch.clone();
-    let act = move |_: MouseEvent| dispatch.dispatch(Action::Try(index));
+    let act = move |_: MouseEvent| dispatch.dispatch(Action::Try(index as u32));
     html! {
         <li key={index} class={classes!(is_done.then_some("done"))}>
             <button type="button" class="do" data-try={index.to_string()} onclick={act}>
@@ -138,17 +137,17 @@ fn offer(props: &StoryProps, index: usize, one: &Try) -> Html {
 }
 
 fn cues(props: &StoryProps) -> Html {
-    let cues = &props.scenario.story.cues;
+    let cues = &props.outline.cues;
     if cues.is_empty() {
         return Html::default();
     }
-    let cue = |index: usize, cue: &netsplit_core::scenario::Cue| {
-        let (at, dispatch) = (cue.at.as_secs(), props.dispatch.clone());
+    let cue = |index: usize, (at, says): &(f64, String)| {
+        let (at, dispatch) = (*at, props.dispatch.clone());
         let seek = move |_| dispatch.dispatch(Action::Seek(at));
         html! {
             <li key={index}>
-                <button type="button" class="link" onclick={seek}>{ cue.at.to_string() }</button>
-                { " " }{ &cue.says }
+                <button type="button" class="link" onclick={seek}>{ Span::from_secs(at).to_string() }</button>
+                { " " }{ says }
             </li>
         }
     };

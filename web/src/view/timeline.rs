@@ -1,6 +1,6 @@
 //! Time: play, step, scrub, and the whole run with its faults and cues.
 
-use netsplit_core::scenario::Scenario;
+use netsplit_core::session::Outline;
 use netsplit_core::summary::Summary;
 use netsplit_core::time::Span;
 use netsplit_picture::time_axis::TimeAxis;
@@ -19,8 +19,8 @@ use crate::state::{Action, FASTEST, SLOWEST};
 pub struct TimelineProps {
     /// Results of the run.
     pub summary: Shared<Summary>,
-    /// The scenario, for its cues.
-    pub scenario: Shared<Scenario>,
+    /// The story, for its cues.
+    pub outline: Shared<Outline>,
     /// The cursor, in seconds.
     pub cursor: f64,
     /// The event that was stepped to, in a sentence, with its moment.
@@ -61,7 +61,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let here = props.event.as_ref().filter(|(at, _)| *at == props.cursor);
     let event = match here {
         Some((_, says)) => Some(says.clone()),
-        None => event(&props.summary, &props.scenario, props.cursor),
+        None => event(&props.summary, &props.outline, props.cursor),
     };
     let (icon, name) = if props.playing {
         (Icon::Pause, "Pause")
@@ -86,9 +86,8 @@ pub fn Timeline(props: &TimelineProps) -> Html {
 }
 
 /// The last event before the cursor: a moment of the story, or a fault that began or ended; nothing before the first.
-fn event(summary: &Summary, scenario: &Scenario, cursor: f64) -> Option<String> {
-    let cues = scenario.story.cues.iter();
-    let cues = cues.map(|cue| (cue.at.as_secs(), cue.says.clone()));
+fn event(summary: &Summary, outline: &Outline, cursor: f64) -> Option<String> {
+    let cues = outline.cues.iter().cloned();
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {
         let over = format!("over: {}", fault.label);
@@ -204,13 +203,6 @@ fn seek(props: &TimelineProps, grip: Option<&Grip>, at: f64) {
 
 fn picture(props: &TimelineProps, width: f64) -> Html {
     let summary = &props.summary;
-    let cues: Vec<_> = props
-        .scenario
-        .story
-        .cues
-        .iter()
-        .map(|cue| (cue.at.as_secs(), cue.says.clone()))
-        .collect();
     let evidence = summary
         .verdicts
         .iter()
@@ -222,7 +214,7 @@ fn picture(props: &TimelineProps, width: f64) -> Html {
         duration: summary.duration,
         cursor: props.cursor,
         faults: &summary.faults,
-        cues: &cues,
+        cues: &props.outline.cues,
         evidence: &evidence,
         window: summary.window,
     });
@@ -250,7 +242,7 @@ fn speed(props: &TimelineProps) -> Html {
     let oninput = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: InputEvent| {
-            let share = typed(&event).parse().unwrap_or(0.0) / SPEEDS;
+            let share = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEEDS;
             dispatch.dispatch(Action::Speed(SLOWEST * libm::exp(ratio * share)));
         })
     };

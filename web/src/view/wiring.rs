@@ -10,7 +10,7 @@ use netsplit_core::formats::Format;
 use netsplit_core::session::{Request, Response};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
-use web_sys::{DragEvent, Element, EventTarget, KeyboardEvent, Worker};
+use web_sys::{DragEvent, Element, EventTarget, KeyboardEvent};
 use yew::prelude::*;
 
 use super::stretch::zoom_factor;
@@ -20,7 +20,7 @@ use crate::engine::{Engine, Report};
 use crate::keys::{Command, Press};
 use crate::labs::{self, Opening};
 use crate::player::{Playback, Player};
-use crate::state::{Action, Dialog, Looking, State, Tab};
+use crate::state::{Action, Dialog, Looking, Manner, State, Tab};
 use crate::theme::Theme;
 use crate::{address, browser, file, rest};
 
@@ -35,25 +35,22 @@ const LOG_LINES: u32 = 60;
 
 /// The worker, and playing on top of it.
 #[hook]
-pub(super) fn use_engine(state: &Handle, worker: Option<&Worker>) -> Engine {
+pub(super) fn use_engine(state: &Handle, engine: &Engine) {
     let player = use_mut_ref(|| None::<Player>);
-    let engine = {
+    use_memo((), |()| {
         let (player, dispatch) = (Rc::clone(&player), state.dispatcher());
-        let worker = worker.cloned();
-        let engine = use_memo((), move |()| {
-            let tell = Callback::from(move |report| tell(report, &player, &dispatch));
-            Engine::start(worker, tell)
-        });
-        (*engine).clone()
-    };
-    use_runs(state, &engine);
-    use_frames(state, &engine);
-    use_log(state, &engine);
-    use_stretch(state, &engine);
-    use_inside(state, &engine);
-    use_why(state, &engine);
-    use_playing(state, &engine, player);
-    engine
+        engine.report_to(Callback::from(move |report| {
+            tell(report, &player, &dispatch);
+        }));
+    });
+    use_link(state, engine);
+    use_runs(state, engine);
+    use_frames(state, engine);
+    use_log(state, engine);
+    use_stretch(state, engine);
+    use_inside(state, engine);
+    use_why(state, engine);
+    use_playing(state, engine, player);
 }
 
 /// Passes on what the worker says: frames to the player while it plays, all else to the state.
@@ -76,11 +73,32 @@ fn use_runs(state: &Handle, engine: &Engine) {
     if asked.replace(state.run) != state.run {
         engine.ask(Request::Run {
             run: state.run,
-            scenario: state.document().text(),
+            scenario: state.design().text().to_owned(),
             seed: state.seed(),
             at: state.cursor,
         });
     }
+    let intended = use_mut_ref(|| 0);
+    if intended.replace(state.asked) != state.asked
+        && let Some(question) = state.question()
+    {
+        engine.ask(Request::Read(question));
+    }
+}
+
+/// The link follows the settings: before their run, or when a slider has come to rest.
+#[hook]
+fn use_link(state: &Handle, engine: &Engine) {
+    let settings = (state.run, state.baseline.clone(), state.is_dragging());
+    use_memo(settings, |(.., is_dragging)| {
+        let (state, engine) = (state.clone(), engine.clone());
+        let ask = move || engine.ask(Request::Read(state.wanted_link()));
+        if *is_dragging {
+            return Some(Timeout::new(SETTLED, ask));
+        }
+        ask();
+        None
+    });
 }
 
 /// A cursor that was moved by hand wants its picture.
@@ -212,20 +230,32 @@ pub(super) fn write(state: &State, engine: &Engine, format: Format) {
 /// The address bar follows what is seen; Back and Forward lead where they should.
 #[hook]
 pub(super) fn use_address(state: &Handle, embed: &Embed) {
+    use_effect_with(state.visited.clone(), |visited| {
+        if let Some(visited) = visited {
+            address::push(visited);
+        }
+    });
     // A frame of another page has no address bar to follow.
-    let follows = !embed.on && state.shown > 0;
+    let follows = !embed.on && state.shown > 0 && state.stem.0 == state.run && !state.is_changing();
     {
         let state = state.clone();
-        let baseline = state.baseline.clone();
-        use_effect_with((state.run, baseline, follows), move |_| {
-            if follows && !state.is_dragging() {
+        let link = (state.stem.1.clone(), state.names.clone(), follows);
+        use_effect_with(link, move |_| {
+            if follows {
                 follow(&state);
             }
         });
     }
     {
         let state = state.clone();
-        let moving = (state.run, state.moves, state.playing, state.seen(), follows);
+        let moving = (
+            state.stem.1.clone(),
+            state.names.clone(),
+            state.moves,
+            state.playing,
+            state.seen(),
+            follows,
+        );
         use_effect_with(moving, move |_| {
             let later =
                 (follows && !state.playing).then(|| Timeout::new(SETTLED, move || follow(&state)));
@@ -235,13 +265,13 @@ pub(super) fn use_address(state: &Handle, embed: &Embed) {
     let dispatch = state.dispatcher();
     use_listener("popstate", false, move |_: &web_sys::Event| {
         let (query, fragment) = address::parts();
-        labs::visit(query, fragment, false, dispatch.clone());
+        labs::visit(query, fragment, Manner::Continued, dispatch.clone());
     });
 }
 
 /// Writes what is seen into the address bar.
 fn follow(state: &State) {
-    address::replace(&state.link(state.moves > 0, state.seen()).address());
+    address::replace(&state.address(state.moves > 0, state.seen()));
 }
 
 /// Keys, from the one list of them.
@@ -291,11 +321,11 @@ fn obey(command: Command, state: &Handle, engine: &Engine) {
 /// The root element tells the state of the page to style sheets and tests.
 #[hook]
 pub(super) fn use_root(state: &Handle, drawn: bool) {
-    let says = if state.broken || !state.issues.is_empty() {
+    let says = if state.broken || !state.issues.0.is_empty() {
         "error"
     } else if state.shown == 0 || !drawn {
         "loading"
-    } else if state.shown == state.run {
+    } else if state.shown == state.run && !state.is_changing() {
         "ready"
     } else {
         "running"
@@ -311,8 +341,8 @@ pub(super) fn use_root(state: &Handle, drawn: bool) {
         }
     });
     use_effect_with(state.theme, |theme| theme.show());
-    use_effect_with(state.scenario.clone(), |scenario| {
-        browser::document().set_title(&format!("{} - Netsplit", scenario.title));
+    use_effect_with(state.outline.clone(), |outline| {
+        browser::document().set_title(&format!("{} - Netsplit", outline.title));
     });
 }
 
@@ -414,7 +444,7 @@ pub(super) fn use_listener<E: JsCast + 'static>(
 
 /// A link as the page opens it first.
 pub(super) fn opened(opening: Opening, embed: &Embed) -> State {
-    let mut state = State::open(opening.link);
+    let mut state = State::open(&opening.link);
     state.missing = opening.missing;
     state.theme = embed.theme.unwrap_or_else(Theme::remembered);
     if let Some(range) = embed.window {

@@ -3,11 +3,11 @@
 use netsplit_core::experiment::Chance;
 use netsplit_core::experiment::search::{self, Bounds, Finding};
 use netsplit_core::link::Link;
+use netsplit_core::session::Source;
 use yew::prelude::*;
 
 use super::{StudyCardProps, progress, use_in_sight, use_work};
-use crate::address;
-use crate::state::{Action, Stage, Topic, Trials};
+use crate::state::{Action, Manner, Stage, Topic, Trials};
 use crate::view::share::Snippet;
 
 /// The most runs until something is found.
@@ -99,8 +99,14 @@ fn found(props: &StudyCardProps, finding: &Finding) -> Html {
             ..finding.link.clone()
         };
         move |_: MouseEvent| {
-            address::push(&link);
-            dispatch.dispatch(Action::Open(Box::new(link.clone())));
+            let address = link.address();
+            let (query, fragment) = Link::parts(&address);
+            let source = Source::Link {
+                query: query.to_owned(),
+                fragment: fragment.to_owned(),
+                lab: Some(Ok(link.original.text())),
+            };
+            dispatch.dispatch(Action::Open(source, Manner::Own));
         }
     };
     html! {

@@ -1,0 +1,202 @@
+//! A scenario as a page holds it: a text that it only hands back, and what the worker has read in it.
+
+use std::sync::{Arc, OnceLock};
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::Outline;
+use crate::experiment;
+use crate::link::{Link, Stem};
+use crate::params::Issues;
+use crate::scenario::{ControlState, Document, controls};
+
+/// A scenario with all that a page shows of it. The page keeps these, so a worker that dies takes nothing with it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Design {
+    text: String,
+    /// Its title, length and story.
+    pub outline: Arc<Outline>,
+    /// Its controls, beside the values of the original.
+    pub controls: Vec<ControlState>,
+    /// Number of its faults.
+    pub faults: u32,
+    #[serde(skip)]
+    read: OnceLock<Arc<Document>>,
+}
+
+impl PartialEq for Design {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+}
+
+impl Design {
+    /// A link may hold values that do not fit together: then the words are those of the original, and the run is refused.
+    pub(super) fn of(document: &Document, original: &Document) -> Result<Arc<Self>, Issues> {
+        let scenario = document.scenario().or_else(|_| original.scenario())?;
+        let text = document.text();
+        let faults = document.get("faults").and_then(Value::as_array);
+        Ok(Arc::new(Self {
+            read: Arc::new(Document::parse(&text)?).into(),
+            text,
+            outline: Arc::new(Outline::of(&scenario)),
+            controls: controls(document, original),
+            faults: faults.map_or(0, Vec::len) as u32,
+        }))
+    }
+
+    /// The scenario as compact JSON.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// The document, for tools that look into it; it is read when the first one does.
+    ///
+    /// # Panics
+    /// Never: its text was read when the design was made.
+    #[inline(never)]
+    pub fn document(&self) -> Arc<Document> {
+        let read = || Document::parse(&self.text).expect("the text has been read before");
+        Arc::clone(self.read.get_or_init(|| Arc::new(read())))
+    }
+}
+
+/// Something to be opened.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum Source {
+    /// A link.
+    Link {
+        /// Its part behind `?`.
+        query: String,
+        /// Its part behind `#`.
+        fragment: String,
+        /// Text of the lab that it names, or what is wrong with the name; `None` if the program carries it.
+        lab: Option<Result<String, String>>,
+    },
+    /// A file. It is opened only if it can be run.
+    File {
+        /// Its name, for sentences about it.
+        name: String,
+        /// Its text.
+        text: String,
+    },
+}
+
+impl Source {
+    /// Opens it.
+    ///
+    /// # Errors
+    /// All that is wrong with the file, or with the text of the lab.
+    pub fn open(&self) -> Result<Opened, Issues> {
+        let link = match self {
+            Self::Link {
+                query,
+                fragment,
+                lab,
+            } => match lab {
+                None => Link::open(query, fragment),
+                Some(found) => {
+                    let found = match found {
+                        Ok(text) => Ok(Document::parse(text)?),
+                        Err(says) => Err(says.clone()),
+                    };
+                    Link::open_with(query, fragment, |_| found)
+                }
+            },
+            Self::File { text, .. } => Link::to(runnable(text)?),
+        };
+        Opened::of(&link)
+    }
+}
+
+/// The document of a text, if it can be run.
+pub(super) fn runnable(text: &str) -> Result<Document, Issues> {
+    let document = Document::parse(text)?;
+    experiment::plan(&document)?;
+    Ok(document)
+}
+
+/// A [`Link`] as a page holds it.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Opened {
+    /// The lab that it starts from, if it names one.
+    pub lab: Option<String>,
+    /// The scenario without changes.
+    pub original: Arc<Design>,
+    /// The scenario that is run first, and its seed: A, if the link compares.
+    pub first: (Arc<Design>, u32),
+    /// The scenario and the seed of B, if the link compares.
+    pub second: Option<(Arc<Design>, u32)>,
+    /// The moment that the link names, in seconds.
+    pub at: Option<f64>,
+    /// The moment that is shown if it names none, in seconds.
+    pub first_moment: f64,
+    /// Settings of the view, as written.
+    pub view: Vec<(String, String)>,
+    /// The stretch of the run that a view shows, in seconds.
+    pub stretch: Option<(f64, f64)>,
+    /// The part of the run that is played, in seconds.
+    pub window: Option<(f64, f64)>,
+    /// Problems of the parts that could not be read, in sentences.
+    pub problems: Vec<String>,
+    /// The link without those parts.
+    pub address: String,
+}
+
+impl Opened {
+    /// Reads all that a page shows of a link.
+    ///
+    /// # Errors
+    /// If its original is no scenario.
+    pub fn of(link: &Link) -> Result<Self, Issues> {
+        let design = |document| Design::of(document, &link.original);
+        let own = (design(&link.document)?, link.seed);
+        let baseline = link.baseline();
+        let (first, second) = match &baseline {
+            Some((document, seed)) => ((design(document)?, *seed), Some(own)),
+            None => (own, None),
+        };
+        let scenario = link.document.scenario();
+        Ok(Self {
+            lab: link.lab.clone(),
+            original: design(&link.original)?,
+            first,
+            second,
+            at: link.at,
+            first_moment: scenario.map_or(0.0, |scenario| scenario.first_moment()),
+            view: link.view.clone(),
+            stretch: link.stretch(),
+            window: link.window(),
+            problems: link.problems.iter().map(ToString::to_string).collect(),
+            address: link.address(),
+        })
+    }
+}
+
+/// Scenarios that a link is wanted to, as texts of their designs.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct WantedLink {
+    /// The lab that they started from.
+    pub lab: Option<String>,
+    /// The scenario without changes.
+    pub original: String,
+    /// The scenario.
+    pub scenario: String,
+    /// Scenario and seed of the run that it is compared with.
+    pub baseline: Option<(String, u32)>,
+}
+
+impl WantedLink {
+    pub(super) fn stem(&self) -> Result<Stem, Issues> {
+        let mut link = Link {
+            lab: self.lab.clone(),
+            original: Document::parse(&self.original)?,
+            ..Link::to(Document::parse(&self.scenario)?)
+        };
+        if let Some((baseline, seed)) = &self.baseline {
+            link = link.compared_with(&Document::parse(baseline)?, *seed);
+        }
+        Ok(link.stem())
+    }
+}

@@ -1,0 +1,89 @@
+//! The words of a scenario as plain data: a page shows them without reading the scenario.
+
+use serde::{Deserialize, Serialize};
+
+use crate::presets::family_title;
+use crate::scenario::{Scenario, Shown, SourceTable, Try};
+use crate::time::Span;
+
+/// Title, length and story of a scenario.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Outline {
+    /// The title.
+    pub title: String,
+    /// Title of its family.
+    pub family: String,
+    /// Length of the run, in seconds.
+    pub duration: f64,
+    /// The lesson, in one or two sentences.
+    pub claim: String,
+    /// Things to try, in their order.
+    pub tries: Vec<Offer>,
+    /// Titles of the columns of its source's table; empty if there is none.
+    pub columns: Vec<String>,
+    /// Rows of that table: a name, and for each column the source's words and the measured value.
+    pub rows: Vec<(String, Vec<(String, String)>)>,
+    /// Things to watch.
+    pub watch: String,
+    /// Things that are not modelled.
+    pub not_modelled: Vec<String>,
+    /// Its source.
+    pub source: String,
+    /// Moments worth seeing, in seconds, each with its event.
+    pub cues: Vec<(f64, String)>,
+}
+
+/// A [`Try`] without its settings.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Offer {
+    /// The step to try and the effect to look at, in words.
+    pub says: String,
+    /// False if it is only words.
+    pub acts: bool,
+    /// Moment that the cursor goes to, in seconds.
+    pub at: Option<f64>,
+    /// Parts of the page that are opened or pointed at.
+    pub shows: Vec<Shown>,
+}
+
+impl Outline {
+    pub(super) fn of(scenario: &Scenario) -> Self {
+        let story = &scenario.story;
+        let columns = story.table.iter().flat_map(|table| &table.columns);
+        let cues = story.cues.iter();
+        Self {
+            title: scenario.title.clone(),
+            family: family_title(&scenario.family),
+            duration: scenario.duration.as_secs(),
+            claim: story.claim.clone(),
+            tries: story.tries.0.iter().map(Offer::of).collect(),
+            columns: columns.map(|column| column.name.clone()).collect(),
+            rows: story.table.as_ref().map(rows).unwrap_or_default(),
+            watch: story.watch.clone(),
+            not_modelled: story.not_modelled.clone(),
+            source: story.source.clone(),
+            cues: cues
+                .map(|cue| (cue.at.as_secs(), cue.says.clone()))
+                .collect(),
+        }
+    }
+}
+
+impl Offer {
+    fn of(one: &Try) -> Self {
+        Self {
+            says: one.says.clone(),
+            acts: !one.set.is_empty() || !one.shows.is_empty() || one.at.is_some(),
+            at: one.at.map(Span::as_secs),
+            shows: one.shows.clone(),
+        }
+    }
+}
+
+fn rows(table: &SourceTable) -> Vec<(String, Vec<(String, String)>)> {
+    let rows = table.rows.iter().map(|row| {
+        let cells = row.says.iter().cloned().zip(row.measured.iter().cloned());
+        (row.name.clone(), cells.collect())
+    });
+    rows.collect()
+}

@@ -1,0 +1,166 @@
+use super::*;
+
+fn answer(session: &mut Session) -> Response {
+    loop {
+        if let Some(reply) = session.work(1000) {
+            return reply.answer;
+        }
+    }
+}
+
+#[test]
+fn the_frame_of_a_run_is_that_of_its_moment() {
+    let mut session = Session::new();
+    for at in [0.0, 12.5, 29.9, 1e9] {
+        session.ask(Request::Run {
+            run: 1,
+            scenario: crate::presets::first().document().text(),
+            seed: 1,
+            at,
+        });
+        let Response::Ran { frame: first, .. } = answer(&mut session) else {
+            panic!("the first lab runs");
+        };
+        session.ask(Request::Frames {
+            run: 1,
+            at: vec![at],
+        });
+        let Response::Frames { frames, .. } = answer(&mut session) else {
+            panic!("frames of the last run are given");
+        };
+        assert_eq!(frames, [first]);
+    }
+}
+
+fn ask(session: &mut Session, run: u32, rate: &str) {
+    let value = serde_json::json!({
+        "v": 1, "duration": "2s", "cool_down": "0s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": rate } }
+    });
+    session.ask(Request::Run {
+        run,
+        scenario: value.to_string(),
+        seed: 1,
+        at: 1.0,
+    });
+    assert!(matches!(answer(session), Response::Ran { .. }));
+}
+
+fn is_kept(session: &mut Session, run: u32) -> bool {
+    session.ask(Request::Frames { run, at: vec![1.0] });
+    !session.is_idle() && matches!(answer(session), Response::Frames { run: of, .. } if of == run)
+}
+
+#[test]
+fn the_last_runs_are_looked_at_by_their_numbers() {
+    let mut session = Session::new();
+    let last = KEPT as u32 + 2;
+    for run in 1..=last {
+        ask(&mut session, run, "5/s");
+    }
+    let kept: Vec<_> = (1..=last)
+        .filter(|run| is_kept(&mut session, *run))
+        .collect();
+    assert_eq!(kept, (3..=last).collect::<Vec<_>>());
+    ask(&mut session, 5, "5/s");
+    assert_eq!(
+        session.past.len(),
+        KEPT,
+        "a run that is made again replaces itself"
+    );
+}
+
+fn asked(run: u32) -> Request {
+    let wanted = WantedRequests::Slowest;
+    Request::Why { run, wanted }
+}
+
+#[test]
+fn a_run_is_made_again_to_say_why_it_was_slow() {
+    let mut session = Session::new();
+    ask(&mut session, 1, "500/s");
+    session.ask(asked(1));
+    let Response::Why { run: 1, why } = answer(&mut session) else {
+        panic!("the run is kept");
+    };
+    assert!(why.slow.requests > 0 && why.slow.mean >= why.usual.mean);
+    session.ask(asked(1));
+    ask(&mut session, 2, "5/s");
+    assert!(session.is_idle(), "a newer run takes its place");
+    session.ask(asked(7));
+    assert!(session.is_idle(), "there was no such run");
+}
+
+#[test]
+fn the_runs_that_are_kept_take_bounded_memory() {
+    let mut session = Session::new();
+    for run in 1..=6 {
+        ask(&mut session, run, "100000/s");
+    }
+    let memory = |past: &Past| past.recording.memory();
+    let all: u64 = session.past.iter().map(memory).sum();
+    assert!(all <= MEMORY, "{all}");
+    assert!(
+        (1..6).contains(&session.past.len()),
+        "{}",
+        session.past.len()
+    );
+    assert!(is_kept(&mut session, 6));
+}
+
+fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
+    let scenario = scenario.to_owned();
+    session.ask(Request::Run {
+        run: 7,
+        scenario,
+        seed,
+        at: 3.0,
+    });
+    answer(session)
+}
+
+/// A session that has changed the rate of the first lab and has nothing more to do, and the new scenario.
+fn amended() -> (Session, String) {
+    let mut session = Session::new();
+    let original = crate::presets::first().document().text();
+    session.ask(Request::Read(Reading::Amend {
+        intention: Intention::Set("rate".to_owned(), "20/s".to_owned()),
+        scenario: original.clone(),
+        original,
+        seed: 1,
+    }));
+    let Response::Amended(Amended::Changed(design)) = answer(&mut session) else {
+        panic!("the rate is allowed");
+    };
+    while !session.is_idle() {
+        assert_eq!(session.work(1000), None, "nobody has asked for the run");
+    }
+    (session, design.text().to_owned())
+}
+
+#[test]
+fn a_changed_scenario_is_run_before_the_page_asks() {
+    let (mut session, scenario) = amended();
+    session.ask(Request::Run {
+        run: 7,
+        scenario,
+        seed: 1,
+        at: 3.0,
+    });
+    assert!(session.work(1).is_some(), "no event was left");
+}
+
+#[test]
+fn a_run_that_was_begun_early_changes_no_answer() {
+    let (_, changed) = amended();
+    let other = changed.replace("20/s", "30/s");
+    for (scenario, seed) in [(&changed, 1), (&changed, 2), (&other, 1)] {
+        let [early, plain] = [amended().0, Session::new()]
+            .map(|mut session| format!("{:?}", run(&mut session, scenario, seed)));
+        assert_eq!(early, plain);
+    }
+}
