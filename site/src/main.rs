@@ -15,6 +15,7 @@
 
 mod gallery;
 mod glossary;
+mod glue;
 mod lab;
 mod linked;
 mod markup;

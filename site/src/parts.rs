@@ -23,8 +23,8 @@ const BEFORE: &str = "before";
 /// The exported function that loads the next part at once (`web/src/rest.rs`).
 const LOAD: &str = "loadRest";
 
-/// Divides a program into `count` parts; `earliest` tells by its name the first part in which a function may be. Functions and data
-/// come with the first part that refers to them.
+/// Divides a program into `count` parts; `earliest` tells the first part in which a function may be, by its name and whether it is
+/// small. Functions and data come with the first part that refers to them.
 ///
 /// # Errors
 /// A sentence, if it is no program that loads its parts.
@@ -32,10 +32,14 @@ pub(crate) fn divide(
     program: &[u8],
     linked: &Linked,
     count: usize,
-    earliest: impl Fn(&str) -> usize,
-) -> Result<Vec<Vec<u8>>, String> {
+    earliest: impl Fn(&str, bool) -> usize,
+) -> Result<Vec<Module>, String> {
     let mut first = parse(program)?;
-    let reach = |part| Reach::of(&first, linked, |name| earliest(name) > part);
+    let reach = |part| {
+        Reach::of(&first, linked, |name, is_small| {
+            earliest(name, is_small) > part
+        })
+    };
     let reaches = (0..count - 1).map(reach).collect::<Result<_, _>>()?;
     let division = Division::of(&first, reaches)?;
     let (mut parts, mut wanted) = (Vec::new(), Wanted::new());
@@ -350,8 +354,8 @@ fn export_state(first: &mut Module) {
     }
 }
 
-/// Writes a part: it exports those of its own functions that are wanted, and what it imports is wanted from then on.
-fn finish(mut module: Module, wanted: &mut Wanted, is_own: impl Fn(usize) -> bool) -> Vec<u8> {
+/// Finishes a part: it exports those of its own functions that are wanted, and what it imports is wanted from then on.
+fn finish(mut module: Module, wanted: &mut Wanted, is_own: impl Fn(usize) -> bool) -> Module {
     let ids = all(module.funcs.iter().map(Function::id));
     for id in wanted.iter().filter(|id| is_own(**id)) {
         module.exports.add(&shared('f', *id), ids[*id]);
@@ -366,7 +370,7 @@ fn finish(mut module: Module, wanted: &mut Wanted, is_own: impl Fn(usize) -> boo
                 _ => None,
             }),
     );
-    module.emit_wasm()
+    module
 }
 
 /// Name of something that the parts share; JavaScript has no such names.
@@ -439,11 +443,11 @@ mod tests {
     /// The program in several parts, with the late function in one of them.
     fn divided<const COUNT: usize>(late: usize) -> [Module; COUNT] {
         let (program, linked) = program();
-        let parts = divide(&program, &linked, COUNT, |name| {
+        let parts = divide(&program, &linked, COUNT, |name, _| {
             if name == "late" { late } else { 0 }
         });
-        let parts = parts.expect("a program that can be divided");
-        std::array::from_fn(|part| parse(&parts[part]).expect("a program"))
+        let mut parts = parts.expect("a program that can be divided");
+        std::array::from_fn(|part| parse(&parts[part].emit_wasm()).expect("a program"))
     }
 
     #[test]
@@ -484,7 +488,7 @@ mod tests {
     #[test]
     fn a_program_that_cannot_be_divided_is_refused() {
         let none = Module::default().emit_wasm();
-        let refused = |program: &[u8]| divide(program, &Linked::default(), 2, |_| 1).err();
+        let refused = |program: &[u8]| divide(program, &Linked::default(), 2, |_, _| 1).err();
         let sentence = refused(&none);
         assert_eq!(
             sentence.as_deref(),

@@ -4,16 +4,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::linked::Linked;
-use crate::parts;
+use crate::{glue, parts};
 
 /// Ends of the names of the parts' files, in the order in which they are loaded (`web/src/rest.rs`).
 const PARTS: [&str; 3] = ["_bg.wasm", "_engine.wasm", "_rest.wasm"];
 
 /// Names, in part, of functions that the page does without: the ways into the worker and into scenarios.
 const ENGINE: &[&str] = &[
+    "netsplit_core::plan",
     "netsplit_core::scenario::Scenario",
     "netsplit_core::scenario::document",
     "netsplit_core::session::request::Reading>::answer",
+    "netsplit_web::references",
     "netsplit_web::worker",
     "serde_json",
     "startWorker",
@@ -72,7 +74,6 @@ const LATE: &[&str] = &[
     "netsplit_core::link::Link>::unknown_control",
     "netsplit_core::link::open_packed",
     "netsplit_core::link::packed",
-    "netsplit_core::link::preset",
     "netsplit_core::luck::distribution::text::Percentage",
     "netsplit_core::luck::distribution::text::allowed_forms",
     "netsplit_core::luck::distribution::text::read_pairs",
@@ -197,7 +198,7 @@ const LATE: &[&str] = &[
     "netsplit_web::view::terms::uses",
     "netsplit_web::view::why",
     "netsplit_web::view::wire",
-    "quicksort::<(u32, u32), <(u32, u32)",
+    "quicksort::<(u32, u32), ",
     "quicksort::<u32, ",
     "serde_json::error::ErrorCode",
     "serde_json::read::StrRead",
@@ -248,8 +249,7 @@ const NEEDED: &[&str] = &[
     "netsplit_core::kinds::store",
     "netsplit_core::observers::losses::may_lose",
     "netsplit_core::policies::breaker::observer::rows",
-    "netsplit_core::policies::breaker::params",
-    "netsplit_core::policies::connections::params",
+    "Option<netsplit_core::policies::",
     "netsplit_core::policies::gates",
     "netsplit_core::replication::single",
     "netsplit_core::stores::leadership::words",
@@ -275,10 +275,15 @@ pub(crate) fn divide(site: &Path, linked: &Path) -> Result<(), String> {
         .map_err(|cause| cause.to_string())
         .and_then(|linked| Linked::read(&linked))
         .map_err(|cause| format!("{}: {cause}", linked.display()))?;
-    let parts = parts::divide(&whole, &linked, PARTS.len(), earliest).map_err(said)?;
-    PARTS.iter().zip(parts).try_for_each(|(end, part)| {
+    let mut parts = parts::divide(&whole, &linked, PARTS.len(), earliest).map_err(said)?;
+    let script = program.to_string_lossy().replace(PARTS[0], ".js");
+    let failed = |cause| format!("{script}: {cause}");
+    let text = fs::read_to_string(&script).map_err(failed)?;
+    let text = glue::shorten(&mut parts[0], &text).map_err(said)?;
+    fs::write(&script, text).map_err(failed)?;
+    PARTS.iter().zip(parts).try_for_each(|(end, mut part)| {
         let name = program.to_string_lossy().replace(PARTS[0], end);
-        fs::write(&name, part).map_err(|cause| format!("{name}: {cause}"))
+        fs::write(&name, part.emit_wasm()).map_err(|cause| format!("{name}: {cause}"))
     })
 }
 
@@ -292,11 +297,12 @@ fn find(site: &Path) -> Result<PathBuf, String> {
     program.ok_or_else(|| format!("{}: there is no program", site.display()))
 }
 
-/// The first part in which a function may be.
-fn earliest(function: &str) -> usize {
+/// The first part in which a function may be. A small one does not wait for the rest: it saves little, and often only says that there
+/// is nothing to do.
+fn earliest(function: &str, is_small: bool) -> usize {
     let name = without_hashes(function);
     let among = |names: &[&str]| names.iter().any(|part| name.contains(part));
-    if FOR_SCRIPTS.contains(&function) || among(LATE) && !among(NEEDED) {
+    if FOR_SCRIPTS.contains(&function) || !is_small && among(LATE) && !among(NEEDED) {
         2
     } else {
         usize::from(among(ENGINE))
@@ -330,13 +336,13 @@ mod tests {
             "<[u8] as core[c5930c85a12de822]::A<netsplit_core[7d3cc1e8daa08698]::kinds::B>>::f";
         let plain = "<[u8] as core::A<netsplit_core::kinds::B>>::f";
         assert_eq!(without_hashes(name), plain);
-        assert_eq!(earliest(name), 2);
+        assert_eq!(earliest(name, false), 2);
     }
 
     #[test]
     fn the_nodes_of_the_first_lab_come_first() {
-        assert_eq!(earliest("netsplit_core::kinds::saga::plan::f"), 2);
-        assert!(earliest("netsplit_core::kinds::client::plan::f") < 2);
-        assert!(earliest("netsplit_core::nodes::simulation::f") < 2);
+        assert_eq!(earliest("netsplit_core::kinds::saga::plan::f", false), 2);
+        assert!(earliest("netsplit_core::kinds::client::plan::f", false) < 2);
+        assert!(earliest("netsplit_core::nodes::simulation::f", false) < 2);
     }
 }

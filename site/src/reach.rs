@@ -8,7 +8,7 @@ use walrus::{ExportItem, Function, FunctionId, FunctionKind, Module};
 
 use crate::linked::{Linked, References};
 
-/// Size of a function, in instructions, up to which it stays: it saves little, and often only says that there is nothing to do.
+/// Size of a function, in instructions, up to which it is small.
 pub(crate) const SMALL: u64 = 100;
 
 /// Bytes up to which a piece of data stays: it would cost more than it saves.
@@ -33,7 +33,7 @@ impl Reach {
     pub(crate) fn of(
         module: &Module,
         linked: &Linked,
-        late: impl Fn(&str) -> bool,
+        late: impl Fn(&str, bool) -> bool,
     ) -> Result<Self, String> {
         check(module, linked)?;
         let mut named: BTreeMap<&str, Vec<FunctionId>> = BTreeMap::new();
@@ -47,7 +47,7 @@ impl Reach {
             let FunctionKind::Local(body) = &function.kind else {
                 continue;
             };
-            if body.size() > SMALL && late(name(function)) {
+            if late(name(function), body.size() <= SMALL) {
                 reach.entries.insert(id.index());
             } else if reach.functions.insert(id.index()) {
                 ir::dfs_in_order(&mut Calls(&mut next), body, body.entry_block());

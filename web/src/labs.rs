@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use js_sys::futures::spawn_local;
 use js_sys::{Function, Promise, Reflect};
-use netsplit_core::link::Link;
+use netsplit_core::link::{DEFAULT_LAB, Link};
 use netsplit_core::params::Issue;
 use netsplit_core::presets::{self, Listed};
 use netsplit_core::scenario::Document;
@@ -110,7 +110,7 @@ pub fn visit(query: String, fragment: String, manner: Manner, dispatch: Dispatch
 
 /// A link with its lab fetched, and the rest of the program: only the first lab does without it.
 async fn source(query: String, fragment: String) -> Result<Source, Missing> {
-    let id = Link::lab_of(&query, &fragment).filter(|id| presets::find(id).is_none());
+    let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
     let rest = (id.is_some() || !fragment.is_empty()).then(rest::load);
     let lab = match id {
         None => None,

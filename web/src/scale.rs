@@ -100,14 +100,24 @@ fn round_step(size: f64) -> f64 {
     factor.unwrap_or(1.0) * power
 }
 
-/// Without the dust of binary fractions, so that it prints short.
+/// Without the dust of binary fractions, so that it prints short: twelve digits are kept.
 fn tidy(value: f64) -> f64 {
-    format!("{value:.11e}").parse().unwrap_or(value)
+    // Powers of ten are exact up to this one, so the quotient is the float nearest to the decimal number.
+    const EXACT: f64 = 22.0;
+    let decimals = (11.0 - libm::log10(value.abs()).floor()).clamp(0.0, EXACT);
+    let power = (0..decimals as u32).fold(1.0, |power, _| power * 10.0);
+    (value * power).round() / power
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn dust_is_taken_off() {
+        let dusty = [0.1 * 3.0, 0.0, 1.1 * 1e-7 * 3.0, -0.7 * 0.1, 1.1 * 1e14];
+        assert_eq!(dusty.map(tidy), [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]);
+    }
 
     #[test]
     fn equal_steps_land_on_round_values() {
