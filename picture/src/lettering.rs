@@ -15,11 +15,11 @@ pub enum Face {
     Title,
     /// Name of a node.
     Name,
-    /// A line under the name.
+    /// Other words of a diagram.
     Detail,
     /// Words on a span or a call that must be seen.
     Notice,
-    /// A number at a call, words at an axis.
+    /// Words at an axis.
     Small,
     /// The number of a process.
     Digit,
@@ -33,9 +33,8 @@ impl Face {
         match self {
             Self::Title => 14.0,
             Self::Name => 13.5,
-            Self::Detail => 12.0,
-            Self::Notice | Self::Small => 11.0,
-            Self::Digit => 11.5,
+            Self::Detail | Self::Notice | Self::Digit => 12.0,
+            Self::Small => 11.0,
             Self::Tiny => 9.5,
         }
     }

@@ -141,7 +141,10 @@ pub(crate) fn labels_above(
     active(faults)
         .filter_map(|fault| {
             let words = Face::Notice
-                .fit(&shown(&fault.label, 40), 180.0)
+                .fit(
+                    &shown(&fault.label, 40),
+                    ((axis.right - axis.left) / 3.0).max(180.0),
+                )
                 .into_owned();
             let words = labels.put("p-bad p-over", ends(axis, fault).0, &words)?;
             let held = Group {

@@ -66,7 +66,7 @@ pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
     let room = view.layout.width - taken;
     let mut all = Vec::new();
     for (words, sample) in entries(view) {
-        let wide = SIDE + 4.0 + Face::Small.width(words);
+        let wide = SIDE + 4.0 + Face::Detail.width(words);
         if at.x + wide > room {
             break;
         }
@@ -74,7 +74,7 @@ pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
         let start = at.shifted(SIDE + 4.0, 0.0);
         let words = Element::words(
             "p-faint",
-            Face::Small,
+            Face::Detail,
             start,
             Anchor::Start,
             words.to_owned(),

@@ -30,7 +30,7 @@ pub(super) fn thinning(view: &View<'_>) -> Option<Element> {
     let words = format!("{MOST} of {all} messages drawn");
     let at = Point::new(view.layout.width - 10.0, view.layout.height - 5.0);
     (all > MOST).then(|| {
-        Element::words("p-faint", Face::Small, at, Anchor::End, words)
+        Element::words("p-faint", Face::Detail, at, Anchor::End, words)
             .keyed("thinning")
             .titled("Which messages are drawn depends on their request only, never on what happens to them.")
     })

@@ -108,7 +108,7 @@ pub(super) fn zone_names(node: &NodeBox, class: &'static str) -> Vec<Element> {
     let zones = node.crowd.zones.iter();
     let name = |zone: &ZoneBox| {
         let words = zone.label.clone();
-        Element::words(class, Face::Small, zone.at, Anchor::Start, words)
+        Element::words(class, Face::Detail, zone.at, Anchor::Start, words)
     };
     zones.map(name).collect()
 }
@@ -152,7 +152,7 @@ fn bar_words(rect: Rect, load: &Load, down: usize) -> Element {
     }
     let at = Point::new(rect.x, rect.bottom() + 14.0);
     let words = words.join(", ");
-    let words = Face::Small.fit(&words, rect.width).into_owned();
-    Element::words("p-faint", Face::Small, at, Anchor::Start, words)
+    let words = Face::Detail.fit(&words, rect.width).into_owned();
+    Element::words("p-faint", Face::Detail, at, Anchor::Start, words)
         .titled(plural(load.all, "replica"))
 }

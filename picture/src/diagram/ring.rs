@@ -75,8 +75,8 @@ fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
         Some(cut) => ("p-bad", format!("{rate}, {cut}")),
         None => ("", rate),
     };
-    let says = Face::Small.fit(&says, told.width).into_owned();
-    let width = Face::Small.width(&says) + 12.0;
+    let says = Face::Detail.fit(&says, told.width).into_owned();
+    let width = Face::Detail.width(&says) + 12.0;
     let at = told.center().shifted(0.0, 4.0);
     [
         Element::rect(
@@ -84,7 +84,7 @@ fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
             Rect::around(told.center(), width, told.height),
             4.0,
         ),
-        Element::words(class, Face::Small, at, Anchor::Middle, says),
+        Element::words(class, Face::Detail, at, Anchor::Middle, says),
     ]
 }
 

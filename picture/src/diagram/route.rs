@@ -11,7 +11,7 @@ use crate::number::print;
 use crate::scene::{Anchor, Element, Group};
 
 /// Height of a line of words.
-const LINE: f64 = 13.0;
+const LINE: f64 = 14.0;
 
 /// The curve of each call.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
@@ -122,7 +122,7 @@ fn cut_mark(wire: &Wire) -> Vec<Element> {
 
 /// Rate, and below it what is cut or failed; a lone line stands next to the curve.
 fn tag(shape: &RouteShape, state: &RouteFrame, tag: Tag) -> Element {
-    let rate = (words::rate(state.rate), "", Face::Small);
+    let rate = (words::rate(state.rate), "", Face::Detail);
     let failed = words::failed(state).map(|failed| format!("{failed} failed"));
     let trouble = words::cut(state).or(failed);
     let trouble = trouble.map(|words| (words, "p-bad", Face::Notice));

@@ -9,7 +9,7 @@ use netsplit_core::sort;
 use netsplit_core::topology::Topology;
 
 use super::neighbours::Neighbours;
-use super::{Direction, NodeBox, Spacing, measure, rank};
+use super::{Direction, NodeBox, measure, rank};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
@@ -19,6 +19,10 @@ pub(super) const DOWN_WIDTH: f64 = 348.0;
 const LEAST_SPLIT: f64 = 620.0;
 /// Desired ratio of width to height of a layout on a wide screen.
 const ASPECT: f64 = 1.9;
+/// Least space between layers on a wide screen: the words at a call just fit.
+const LEAST_GAP: f64 = 93.0;
+/// Most space that is added between two layers where many calls cross.
+const CROSSING: f64 = 90.0;
 /// Extent of a passage.
 const PASSAGE: f64 = 8.0;
 /// Passages for each box and each call, on average.
@@ -31,8 +35,6 @@ pub(super) struct Grid {
     pub(super) layers: Vec<Layer>,
     /// Items of neighbouring layers that a call connects, the upper one first.
     pub(super) links: Vec<(usize, usize)>,
-    /// Space between layers, with room for the words at a call.
-    gap: f64,
     /// True if the author placed every node, so that rows are places and not just an order.
     pub(super) placed: bool,
     /// Most layers that a call with passages crosses; a longer one runs straight, behind the boxes.
@@ -69,9 +71,9 @@ impl Grid {
         topology: &Topology,
         boxes: &[NodeBox],
         calls: &[(usize, usize)],
-        (direction, spacing): (Direction, Spacing),
+        direction: Direction,
     ) -> Self {
-        let gap = gap(direction, spacing);
+        let gap = gap(direction);
         let items = items(topology, boxes, direction);
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
         let split = split(&groups, &items, direction, gap);
@@ -81,7 +83,6 @@ impl Grid {
             items,
             layers: Vec::new(),
             links: Vec::new(),
-            gap,
             placed: whole && topology.nodes.iter().all(|node| node.place.is_some()),
             reach: 0,
             passages: BTreeMap::new(),
@@ -93,7 +94,6 @@ impl Grid {
         }
         sort::ascending(&mut grid.links);
         grid.links.dedup();
-        grid.space();
         grid
     }
 
@@ -187,18 +187,54 @@ impl Grid {
             .collect()
     }
 
-    /// Places the layers one behind the other.
-    fn space(&mut self) {
+    fn thickness(&self, layer: &Layer) -> f64 {
+        let extents = layer.items.iter().map(|item| self.items[*item].along);
+        extents.fold(0.0, f64::max)
+    }
+
+    /// Width of the layers side by side, as close as they can stand.
+    pub(super) fn least_width(&self) -> f64 {
+        let layers = self.layers.iter();
+        layers.fold(-LEAST_GAP, |sum, layer| {
+            sum + self.thickness(layer) + LEAST_GAP
+        })
+    }
+
+    /// Space behind each layer but the last: more where calls cross, less where the whole would be wider than `room`.
+    fn gaps(&self, room: f64) -> Vec<f64> {
+        let mut links = vec![0_usize; self.layers.len()];
+        for (upper, _) in &self.links {
+            links[self.items[*upper].layer] += 1;
+        }
+        let pleasant = |(pair, links): (&[Layer], usize)| {
+            // Without a crossing there are fewer calls than ends.
+            let crosses = links >= pair[0].items.len() + pair[1].items.len();
+            gap(self.direction) + if crosses { CROSSING } else { 0.0 }
+        };
+        let mut gaps: Vec<f64> = self.layers.windows(2).zip(links).map(pleasant).collect();
+        if self.direction == Direction::Across {
+            let wanted: f64 = gaps.iter().map(|gap| gap - LEAST_GAP).sum();
+            let share = ((room - self.least_width()) / wanted).clamp(0.0, 1.0);
+            for gap in &mut gaps {
+                *gap = (LEAST_GAP + (*gap - LEAST_GAP) * share).floor();
+            }
+        }
+        gaps
+    }
+
+    /// Places the layers one behind the other, within `room` pixels if that is possible.
+    pub(super) fn space(&mut self, room: f64) {
         let mut start = 0.0;
-        for layer in &mut self.layers {
-            let extents = layer.items.iter().map(|item| self.items[*item].along);
-            let largest = extents.fold(0.0, f64::max);
+        let gaps = self.gaps(room).into_iter().chain([0.0]);
+        for (index, gap) in (0..self.layers.len()).zip(gaps) {
+            let largest = self.thickness(&self.layers[index]);
+            let layer = &mut self.layers[index];
             if self.direction == Direction::Across {
                 even(&mut self.items, &layer.items, largest);
             }
             layer.start = start;
             layer.end = start + largest;
-            start = layer.end + self.gap;
+            start = layer.end + gap;
         }
     }
 
@@ -246,11 +282,11 @@ fn even(items: &mut [Item], layer: &[usize], largest: f64) {
     }
 }
 
-fn gap(direction: Direction, spacing: Spacing) -> f64 {
-    match (direction, spacing) {
-        (Direction::Across, Spacing::Wide) => 124.0,
-        (Direction::Across, Spacing::Close) => 98.0,
-        (Direction::Down, _) => 66.0,
+/// Pleasant space between layers, with room for the words at a call.
+fn gap(direction: Direction) -> f64 {
+    match direction {
+        Direction::Across => 124.0,
+        Direction::Down => 66.0,
     }
 }
 

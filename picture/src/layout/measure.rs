@@ -193,7 +193,7 @@ pub(super) fn block_size(block: &Block, pitch: f64, across: u32, widest: f64) ->
         .min(block.members.len() as f64)
         .max(1.0);
     let rows = (block.members.len() as f64 / columns).ceil();
-    let words = Face::Small.width(&block.label) + 4.0;
+    let words = Face::Detail.width(&block.label) + 4.0;
     let width = (columns * pitch).max(words.min(widest - 2.0 * space)) + 2.0 * space;
     (width, rows * pitch + heading + space)
 }
@@ -211,7 +211,7 @@ pub(super) fn seat_block(
         let room = widest - 2.0 * space;
         crowd.zones.push(ZoneBox {
             rect: Rect::new(corner.x, corner.y, size.0, size.1),
-            label: Face::Small.fit(&block.label, room).into_owned(),
+            label: Face::Detail.fit(&block.label, room).into_owned(),
             at: corner.shifted(space + 2.0, 13.0),
         });
     }

@@ -46,7 +46,7 @@ pub enum Direction {
     Down,
 }
 
-/// Space that boxes have and leave.
+/// Space that boxes have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Spacing {
     /// As much as is pleasant.
@@ -55,8 +55,14 @@ enum Spacing {
     Close,
 }
 
-/// Width up to which a picture fits on a usual screen without being made smaller.
-const SCREEN: f64 = 880.0;
+/// Width that a picture has on a usual screen, in pixels.
+const SCREEN: f64 = 856.0;
+
+/// Empty space around everything.
+const MARGIN: f64 = 9.0;
+
+/// Space for a line of words below everything, as far as the margin has none.
+const FOOT: f64 = 15.0;
 
 /// Layout of a topology.
 #[derive(Clone, PartialEq, Debug)]
@@ -155,21 +161,27 @@ impl Wire {
 }
 
 impl Layout {
-    /// The layout of a topology. Boxes stand closer where the picture would be made small to fit on a screen; one that is far wider is
-    /// scrolled anyway.
+    /// The layout of a topology for a usual screen, or for a phone.
     pub fn of(topology: &Topology, direction: Direction) -> Self {
-        let wide = Self::spaced(topology, direction, Spacing::Wide);
-        if direction == Direction::Across && (SCREEN..2.0 * SCREEN).contains(&wide.width) {
-            Self::spaced(topology, direction, Spacing::Close)
-        } else {
-            wide
-        }
+        Self::within(topology, direction, SCREEN)
     }
 
-    fn spaced(topology: &Topology, direction: Direction, spacing: Spacing) -> Self {
-        let mut boxes = measure::boxes(topology, spacing);
+    /// The layout for a place of some width, in pixels. Boxes stand closer and get narrower, so that its letters need not be made
+    /// smaller; a picture that is far wider is scrolled anyway.
+    pub fn within(topology: &Topology, direction: Direction, width: f64) -> Self {
         let calls = rank::calls(topology);
-        let mut grid = grid::Grid::of(topology, &boxes, &calls, (direction, spacing));
+        let measured = |spacing| {
+            let boxes = measure::boxes(topology, spacing);
+            (grid::Grid::of(topology, &boxes, &calls, direction), boxes)
+        };
+        let (mut grid, mut boxes) = measured(Spacing::Wide);
+        let mut room = width - 2.0 * MARGIN;
+        if grid.least_width() > 2.0 * room {
+            room = f64::INFINITY;
+        } else if direction == Direction::Across && grid.least_width() > room {
+            (grid, boxes) = measured(Spacing::Close);
+        }
+        grid.space(room);
         order::order(&mut grid);
         align::align(&mut grid);
         grid.seat(&mut boxes);
@@ -194,19 +206,19 @@ impl Layout {
     fn least(direction: Direction) -> (f64, f64) {
         match direction {
             Direction::Across => (640.0, 200.0),
-            Direction::Down => (grid::DOWN_WIDTH + 2.0 * margin(direction), 160.0),
+            Direction::Down => (grid::DOWN_WIDTH + 2.0 * MARGIN, 160.0),
         }
     }
 
     /// Moves everything so that it stands in the middle of a sheet just large enough.
     fn framed(mut boxes: Vec<NodeBox>, mut wires: Vec<Option<Wire>>, direction: Direction) -> Self {
         let extent = extent(&boxes, &wires);
-        let (least, margin) = (Self::least(direction), margin(direction));
-        let width = (extent.width + 2.0 * margin).max(least.0);
-        let height = (extent.height + 2.0 * margin + foot(direction)).max(least.1);
+        let least = Self::least(direction);
+        let width = (extent.width + 2.0 * MARGIN).max(least.0);
+        let height = (extent.height + 2.0 * MARGIN + FOOT).max(least.1);
         let dx = (width - extent.width) / 2.0 - extent.x;
         let room = height - extent.height;
-        let dy = (room / 2.0).min(room - margin - foot(direction)) - extent.y;
+        let dy = (room / 2.0).min(room - MARGIN - FOOT) - extent.y;
         for node in &mut boxes {
             node.shift(dx, dy);
         }
@@ -220,22 +232,6 @@ impl Layout {
             boxes,
             wires,
         }
-    }
-}
-
-/// Empty space around everything.
-fn margin(direction: Direction) -> f64 {
-    match direction {
-        Direction::Across => 18.0,
-        Direction::Down => 9.0,
-    }
-}
-
-/// Space for a line of words below everything, as far as the margin has none.
-fn foot(direction: Direction) -> f64 {
-    match direction {
-        Direction::Across => 6.0,
-        Direction::Down => 12.0,
     }
 }
 

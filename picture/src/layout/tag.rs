@@ -11,7 +11,7 @@ use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
 /// Extent of two short lines of text: `12,345 /s` and `99.9 % failed`.
-const SIZE: (f64, f64) = (84.0, 28.0);
+const SIZE: (f64, f64) = (86.0, 30.0);
 /// Space between a curve and its words, for the messages that travel on it.
 const CLEAR: f64 = 8.0;
 /// Space between a box and the words where a curve ends.

@@ -35,11 +35,8 @@ pub struct DiagramProps {
 /// No picture is enlarged by more than this.
 const LARGEST: f64 = 1.15;
 
-/// A picture that would be smaller than this is shown in part, to be scrolled, at [`READABLE`].
-const SMALLEST: f64 = 0.65;
-
-/// Scale of a picture that is shown in part: its smallest letters can still be read.
-const READABLE: f64 = 0.85;
+/// A picture that would be smaller than this is shown in part at first, to be scrolled. Any that would be smaller than it is can be.
+const SMALLEST: f64 = 0.7;
 
 /// Places narrower than this are laid out from top to bottom.
 const NARROW: f64 = 560.0;
@@ -47,8 +44,8 @@ const NARROW: f64 = 560.0;
 /// The least and the most height of a wide picture, in pixels.
 const HEIGHTS: (f64, f64) = (220.0, 460.0);
 
-/// The most height of a wide picture whose letters would be too small otherwise, in pixels.
-const HIGHEST: f64 = 600.0;
+/// The most height of a wide picture whose letters would be smaller than they are otherwise, in pixels.
+const HIGHEST: f64 = 820.0;
 
 /// The most height of a narrow picture, in pixels.
 const LONGEST: f64 = 2400.0;
@@ -61,8 +58,8 @@ const MARGIN: f64 = 14.0;
 pub fn Diagram(props: &DiagramProps) -> Html {
     let (place, (width, _)) = use_size();
     let narrow = width < NARROW;
-    let layout = use_layout(&props.summary, narrow);
-    let whole = use_state_eq(|| false);
+    let layout = use_layout(&props.summary, width);
+    let whole = use_state_eq(|| None);
     let fit = Fit::of(&layout, width, *whole);
     let first = props
         .summary
@@ -90,7 +87,7 @@ pub fn Diagram(props: &DiagramProps) -> Html {
         _ => walk(&event, "[data-diagram] [role=button]"),
     });
     // It grows with what stands in it and never shrinks: nothing below may jump while a slider moves. Another size is asked for.
-    let grown = use_mut_ref(|| (false, 0.0_f64));
+    let grown = use_mut_ref(|| (None, 0.0_f64));
     let (of_whole, before) = *grown.borrow();
     let height = if of_whole == *whole {
         fit.height.max(before)
@@ -102,7 +99,7 @@ pub fn Diagram(props: &DiagramProps) -> Html {
     html! {
         <div class="diagram-place">
             if fit.too_small {
-                { size_button(&whole) }
+                { size_button(&whole, fit.part) }
             }
             <div class={classes!("stage", (!props.current).then_some("stale"), narrow.then_some("narrow"), fit.part.then_some("in-part"))}
                 style={format!("min-height:{height:.0}px;{}", most.unwrap_or_default())} ref={place} {onclick} {onkeydown}>
@@ -116,19 +113,15 @@ pub fn Diagram(props: &DiagramProps) -> Html {
 
 /// The layout of the present topology, made anew when that changes.
 #[hook]
-fn use_layout(summary: &Shared<Summary>, narrow: bool) -> Rc<Layout> {
-    let summary = summary.clone();
-    use_memo(
-        (narrow, summary.topology.clone()),
-        move |(narrow, topology)| {
-            let direction = if *narrow {
-                Direction::Down
-            } else {
-                Direction::Across
-            };
-            Layout::of(topology, direction)
-        },
-    )
+fn use_layout(summary: &Shared<Summary>, width: f64) -> Rc<Layout> {
+    use_memo((width, summary.topology.clone()), |(width, topology)| {
+        let direction = if *width < NARROW {
+            Direction::Down
+        } else {
+            Direction::Across
+        };
+        Layout::within(topology, direction, *width)
+    })
 }
 
 /// Scrolls a picture that is shown in part to a node: to where requests come from.
@@ -149,14 +142,10 @@ fn use_start(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
 }
 
 /// Switches between the whole of a large picture and a part that can be read.
-fn size_button(whole: &UseStateHandle<bool>) -> Html {
-    let (says, next) = if **whole {
-        ("Enlarge", false)
-    } else {
-        ("Show all", true)
-    };
+fn size_button(whole: &UseStateHandle<Option<bool>>, is_part: bool) -> Html {
+    let says = if is_part { "Show all" } else { "Enlarge" };
     let whole = whole.clone();
-    let onclick = Callback::from(move |_: MouseEvent| whole.set(next));
+    let onclick = Callback::from(move |_: MouseEvent| whole.set(Some(is_part)));
     html! { <button class="size" {onclick}>{ says }</button> }
 }
 
@@ -167,31 +156,28 @@ struct Fit {
     scale: f64,
     /// Height of the place, in pixels.
     height: f64,
-    /// True if nobody could read it were all of it shown.
+    /// True if its letters would be made smaller were all of it shown.
     too_small: bool,
     /// True if a part of it is shown, to be scrolled.
     part: bool,
 }
 
 impl Fit {
-    fn of(layout: &Layout, width: f64, whole: bool) -> Self {
-        let within = |most: f64| {
-            let scale = (width / layout.width).min((most - 2.0 * MARGIN) / layout.height);
-            (most, scale.min(LARGEST))
+    fn of(layout: &Layout, width: f64, whole: Option<bool>) -> Self {
+        let high = |scale: f64| layout.height * scale + 2.0 * MARGIN;
+        let most = match layout.direction {
+            Direction::Across => high(1.0).ceil().clamp(HEIGHTS.1, HIGHEST),
+            Direction::Down => LONGEST,
         };
-        let (most, fitting) = match layout.direction {
-            Direction::Across if within(HEIGHTS.1).1 < READABLE => within(HIGHEST),
-            Direction::Across => within(HEIGHTS.1),
-            Direction::Down => within(LONGEST),
-        };
-        let too_small = width > 0.0 && fitting < SMALLEST;
-        let part = too_small && !whole;
-        let scale = if part { READABLE } else { fitting };
-        let height = layout.height * (width / layout.width).min(scale) + 2.0 * MARGIN;
+        let fitting = (width / layout.width).min((most - 2.0 * MARGIN) / layout.height);
+        // A quarter of a pixel in a letter is not worth a button.
+        let too_small = width > 0.0 && fitting < 0.98;
+        let part = too_small && !whole.unwrap_or(fitting >= SMALLEST);
+        let scale = if part { 1.0 } else { fitting.min(LARGEST) };
         let height = match layout.direction {
-            _ if part => HEIGHTS.1,
-            Direction::Across => height.clamp(HEIGHTS.0, most),
-            Direction::Down => height,
+            _ if part => high(1.0).clamp(HEIGHTS.0, HEIGHTS.1),
+            Direction::Across => high(scale).max(HEIGHTS.0),
+            Direction::Down => high(scale),
         };
         Self {
             scale,
