@@ -5,7 +5,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { PREFIX, SITE, World, launch, serve } from "./harness.mjs";
-import { BUTTON, button, drag, labs, settled } from "./page.mjs";
+import { BUTTON, button, drag, edit, editing, labs, settled } from "./page.mjs";
 
 /** How often a slider is moved, how often the page is opened, and how many pictures of a run that plays are timed. */
 const MOVES = 30;
@@ -122,6 +122,14 @@ async function countEvents() {
   return Promise.all(globalThis.runs.map(async ({ scenario, ms }) => ({ events: (await run(scenario, { seed })).events, ms })));
 }
 
+/** The median and the 95th percentile of something that is done on a page. */
+async function timed(page, act) {
+  await delay(PAUSE);
+  const times = await act(page);
+  await page.context().close();
+  return [0.5, 0.95].map((share) => milliseconds(quantile(times, share))).join(", ");
+}
+
 /** One row of a lab: the times of two drags, around the lab's own value and over all values, and how fast its worker went. */
 async function measureLab(world, lab) {
   const page = await world.fresh();
@@ -151,6 +159,8 @@ async function main() {
   const frames = await playing(world);
   const cells = [0.5, 0.95].map((share) => milliseconds(quantile(frames, share)));
   console.log(`| a picture while playing, p50 and p95 of ${FRAMES} | ${cells.join(", ")} |`);
+  console.log(`| edit to picture at 60 nodes, p50 and p95 | ${await timed(await editing(world, 60), (page) => edit(page, MOVES))} |`);
+  console.log(`| slider to picture with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&baseline=attempts%3D2"), (page) => drag(page, MOVES, 0.1))} |`);
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
   const columns = ["lab", "slider to picture near the lab's own value, p50", "p95", "over all values, p50", "p95", "events of a run, p50", "worker"];
   console.log(`\n| ${columns.join(" | ")} |\n|${"---|".repeat(columns.length)}`);

@@ -117,6 +117,9 @@ function fileFor(site, pathname) {
   return existsSync(found) ? found : null;
 }
 
+/** The file of a program, if it is installed. */
+export const installed = (program) => process.env.PATH.split(path.delimiter).map((folder) => path.join(folder, program)).find(existsSync);
+
 /** Starts the browser: Chromium, or the Firefox that FIREFOX names, as it comes. */
 export function launch() {
   const { CHROME, FIREFOX } = process.env;

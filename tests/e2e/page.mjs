@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { deflateRawSync } from "node:zlib";
 
 /** A lab that has a slider, a diagram with several nodes, and more than one simulated second. */
 export const LAB = "layered-architecture";
@@ -45,6 +46,24 @@ export const small = () => ({
 
 /** A service that calls another node. */
 export const calling = (callee) => ({ kind: "service", handlers: { any: [{ call: callee }] } });
+
+/** The link to a tree of so many nodes, each of which calls two others. */
+export function tree(count, replicas) {
+  const service = (index) => {
+    const callees = [2 * index + 1, 2 * index + 2].filter((callee) => callee < count - 1).map((callee) => `s${callee}`);
+    const any = [{ work: "1ms" }, ...(callees.length ? [{ parallel: callees }] : [])];
+    return { kind: "service", replicas, concurrency: 1000, handlers: { any } };
+  };
+  const services = Array.from({ length: count - 1 }, (_, index) => [`s${index}`, service(index)]);
+  const scenario = {
+    v: 1,
+    duration: "2s",
+    nodes: { users: { kind: "client" }, ...Object.fromEntries(services) },
+    workload: { users: { loop: "open", to: "s0", rate: "20/s" } },
+    controls: [{ name: "rate", label: "Rate", path: "workload.users.rate", from: "10/s", to: "50/s" }],
+  };
+  return `#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`;
+}
 
 const root = "html";
 
@@ -121,6 +140,33 @@ async function moveSlider([moves, part]) {
     if (Math.abs(Number(slider.value) - value) > unit / 2) times.push(await once(value));
   }
   return times;
+}
+
+/** Adds a service to the editor's diagram and removes it, again and again. Answers with the milliseconds from each edit to its picture. */
+export const edit = (page, edits) => page.evaluate(addAndRemove, edits);
+
+async function addAndRemove(edits) {
+  const root = document.documentElement;
+  const painted = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  const times = [];
+  while (times.length < edits) {
+    const adds = times.length % 2 === 0;
+    if (adds) document.querySelector('[data-node="s0"]').dispatchEvent(new MouseEvent("click", { bubbles: true }));
+    await painted();
+    const [before, start] = [root.dataset.run, performance.now()];
+    [...document.querySelectorAll("#editor button")].find((one) => one.textContent === (adds ? "Service" : "Remove")).click();
+    while (root.dataset.run === before) await painted();
+    times.push(performance.now() - start);
+  }
+  return times;
+}
+
+/** A tree of so many nodes in the editor. */
+export async function editing(world, count) {
+  const page = await world.open(tree(count, 1));
+  await button(page, /^edit$/i).click();
+  await page.locator("#editor").waitFor();
+  return page;
 }
 
 /** Bytes that the program holds in the page and in its worker, and objects, elements and listeners of the page; not in Firefox. */

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
-import { PATIENCE, RESULTS, World, launch, serve } from "./harness.mjs";
+import { PATIENCE, RESULTS, World, installed, launch, serve } from "./harness.mjs";
 
 /** No test may take longer; those that visit every lab say how long they need by a `minutes` of their own. */
 const LIMIT = 3 * PATIENCE;
@@ -23,7 +23,14 @@ async function collect() {
       all.push({ name: `${file.replace(".mjs", "")}: ${name}`, test });
     }
   }
-  return all.filter(({ name }) => name.toLowerCase().includes(only));
+  return all.filter(({ name }) => name.toLowerCase().includes(only)).filter(isPossible);
+}
+
+/** A test may name a program that it `needs`; where that is missing, it says so. */
+function isPossible({ name, test: { needs } }) {
+  if (!needs || installed(needs)) return true;
+  console.log(`skipped ${name}: ${needs} is not installed`);
+  return false;
 }
 
 async function within(limit, work) {

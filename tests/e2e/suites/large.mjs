@@ -1,26 +1,7 @@
 // Systems as large as a scenario may be.
 
 import assert from "node:assert/strict";
-import { deflateRawSync } from "node:zlib";
-import { afterRun, button, diagram, node, nodes, sheet, slider, state } from "../page.mjs";
-
-/** A tree of so many nodes, each of which calls two others. */
-function tree(count, replicas) {
-  const service = (index) => {
-    const callees = [2 * index + 1, 2 * index + 2].filter((callee) => callee < count - 1).map((callee) => `s${callee}`);
-    const any = [{ work: "1ms" }, ...(callees.length ? [{ parallel: callees }] : [])];
-    return { kind: "service", replicas, concurrency: 1000, handlers: { any } };
-  };
-  const services = Array.from({ length: count - 1 }, (_, index) => [`s${index}`, service(index)]);
-  const scenario = {
-    v: 1,
-    duration: "2s",
-    nodes: { users: { kind: "client" }, ...Object.fromEntries(services) },
-    workload: { users: { loop: "open", to: "s0", rate: "20/s" } },
-    controls: [{ name: "rate", label: "Rate", path: "workload.users.rate", from: "10/s", to: "50/s" }],
-  };
-  return `#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`;
-}
+import { afterRun, button, diagram, node, nodes, sheet, slider, state, tree } from "../page.mjs";
 
 /** Height of the smallest letters of a node, in pixels of the screen, as precise as a transformed box is. */
 const letters = (page) =>

@@ -1,15 +1,14 @@
-// Memory: what a drag leaves behind is what the next one uses.
+// Memory: what a change leaves behind is what the next one uses.
 
 import assert from "node:assert/strict";
-import { drag, memory } from "../page.mjs";
+import { drag, edit, editing, memory } from "../page.mjs";
 
 const PAGE_OF_WASM = 65_536;
 
-async function staysFlat(world) {
-  const page = await world.open();
-  await drag(page, 100, 1);
+async function staysFlat(page, change) {
+  await change(page, 100);
   const before = await memory(page);
-  await drag(page, 200, 1);
+  await change(page, 200);
   const after = await memory(page);
   // A program's memory never shrinks, and its gaps move: it may grow once more. Two hundred runs that stay would be gigabytes.
   assert.ok(after.page - before.page <= 16 * PAGE_OF_WASM, `the page's program grew from ${before.page} to ${after.page} bytes`);
@@ -18,8 +17,11 @@ async function staysFlat(world) {
   assert.ok(after.nodes < before.nodes * 1.2 + 200, `elements grew from ${before.nodes} to ${after.nodes}`);
   assert.ok(after.listeners < before.listeners * 1.2 + 50, `listeners grew from ${before.listeners} to ${after.listeners}`);
 }
-staysFlat.minutes = 6;
-// A worker of Firefox cannot be asked from outside what it holds.
-staysFlat.notInFirefox = true;
 
-export const tests = { "two hundred moves of a slider leave nothing behind": staysFlat };
+// A worker of Firefox cannot be asked from outside what it holds.
+const long = (test) => Object.assign(test, { minutes: 6, notInFirefox: true });
+
+export const tests = {
+  "two hundred moves of a slider leave nothing behind": long(async (world) => staysFlat(await world.open(), (page, moves) => drag(page, moves, 1))),
+  "two hundred edits leave only their steps of undo behind": long(async (world) => staysFlat(await editing(world, 8), edit)),
+};

@@ -205,7 +205,7 @@ fn ticks(
     }
 }
 
-/// The texts for a frame and for an element of our own.
+/// The texts for a frame and for an element of our own. They are MDX as well as HTML: every tag is closed, and none has a style.
 fn texts(state: &State, manner: &Manner, moment: bool, plain: &str, framed: &str) -> [String; 2] {
     let (title, home, height) = (
         escaped(&state.outline.title),
@@ -213,7 +213,7 @@ fn texts(state: &State, manner: &Manner, moment: bool, plain: &str, framed: &str
         manner.height,
     );
     let frame = format!(
-        "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" style=\"border:0\"></iframe>",
+        "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
         escaped(framed)
     );
     let query = plain.split_once('?').map_or("", |(_, query)| query);
@@ -234,7 +234,7 @@ fn inside(state: &State, moment: bool, title: &str) -> String {
     let lab = state.lab.as_ref().filter(|_| !is_other);
     let of_site = lab.map(|lab| format!("{}labs/{lab}.svg", address::base()));
     match of_site.or_else(|| drawn(state)) {
-        Some(source) => format!("<img src=\"{source}\" alt=\"{title}\" style=\"max-width:100%\">"),
+        Some(source) => format!("<img src=\"{source}\" alt=\"{title}\" width=\"100%\" />"),
         None => title.to_owned(),
     }
 }
