@@ -1,10 +1,10 @@
-//! Reservations by events: something is taken for an order when one event comes and given back when another does, in whatever order
-//! they come.
+//! Reservations by events: each order is a small state machine, whose transitions take something for it or give that back.
 //!
 //! ```text
-//! take      order created         take one
-//! confirm   payment processed     -
-//! return    payment failed        give back what was taken
+//!      order created: take           payment processed
+//! NEW ---------------------> CREATED -----------------> PAID
+//!                               +---------------------> FAILED
+//!                                payment failed: return
 //! ```
 //!
 //! A ledger that simply obeys each event takes for an order whose failure came first, and keeps it. The rules that avoid this are
@@ -14,36 +14,47 @@
 
 use std::collections::BTreeMap;
 
-/// Meaning of an event for a ledger, in the sequence of the events of an order.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Meaning {
-    /// Something is to be taken.
+/// Meaning of an event for a ledger: the place of its kind in the sequence of the events of an order.
+pub type Meaning = u8;
+
+/// What a transition does beside changing the state.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Effect {
+    /// One is taken, if there is one.
     Take,
-    /// It may be kept.
-    Confirm,
-    /// It is to be given back.
+    /// One is given back, if one was taken.
     Return,
+}
+
+/// A transition of an order. States are numbers below 32, and an order begins in state 0.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Transition {
+    /// The events that cause it.
+    pub on: Meaning,
+    /// The guard: a bit for each state in which it may happen.
+    pub from: u32,
+    /// The state after it.
+    pub into: u8,
+    /// Its effect, if it has one.
+    pub does: Option<Effect>,
 }
 
 /// How a ledger treats events that come late, early or twice.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rule {
-    /// It does what each says.
+    /// It ignores guards: each event causes the first transition that is for it.
     Trust,
     /// The same, but an event that it knows changes nothing.
     Deduplicate,
-    /// It waits for the first event of an order before it acts on others.
+    /// An event whose guard does not hold waits until it does.
     Sequence,
-    /// It takes only when the state of the order allows it: `confirmed` says whether a confirmation must be there.
-    State {
-        /// True if a confirmation must have come.
-        confirmed: bool,
-    },
+    /// An event whose guard does not hold is dropped.
+    State,
     /// It keeps all events of an order, and replays them in their sequence when another comes.
     Replay,
 }
 
-/// A change of what is taken for an order.
+/// A change of an order.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
     /// One was taken.
@@ -52,6 +63,8 @@ pub enum Change {
     Refused,
     /// One was given back.
     Returned,
+    /// It is in this state from now on.
+    Entered(u8),
 }
 
 /// Stock taken for each order.
@@ -63,10 +76,13 @@ pub struct Ledger {
 /// An order, as a ledger knows it.
 #[derive(Clone, Debug, Default)]
 struct Order {
+    state: u8,
     taken: u32,
     is_refused: bool,
     /// Events that it has heard of.
     heard: Vec<(Meaning, u32)>,
+    /// Those of them that wait for their guard.
+    waiting: Vec<Meaning>,
 }
 
 impl Ledger {
@@ -83,6 +99,7 @@ impl Ledger {
         (meaning, event): (Meaning, u32),
         willing: bool,
         rule: Rule,
+        transitions: &[Transition],
     ) -> Vec<Change> {
         let own = self.orders.entry(order).or_default();
         let is_known = own.heard.contains(&(meaning, event));
@@ -90,27 +107,31 @@ impl Ledger {
             return Vec::new();
         }
         own.heard.push((meaning, event));
-        match rule {
-            Rule::Trust | Rule::Deduplicate => own.obey(meaning, willing).into_iter().collect(),
-            Rule::Sequence => own.in_sequence(meaning, willing),
-            Rule::State { confirmed } => own.by_state(confirmed, willing).into_iter().collect(),
-            Rule::Replay => own.replay(willing).into_iter().collect(),
-        }
+        let next = match rule {
+            Rule::Trust | Rule::Deduplicate => transitions.iter().find(|one| one.on == meaning),
+            Rule::State => own.allowed(meaning, transitions),
+            Rule::Sequence => return own.in_sequence(meaning, willing, transitions),
+            Rule::Replay => return own.replay(willing, transitions),
+        };
+        next.map_or_else(Vec::new, |next| own.pass(*next, willing))
     }
 }
 
 impl Order {
-    fn has_heard(&self, meaning: Meaning) -> bool {
-        self.heard.iter().any(|(heard, _)| *heard == meaning)
+    /// The transition for an event whose guard holds, if there is one.
+    fn allowed<'a>(&self, meaning: Meaning, all: &'a [Transition]) -> Option<&'a Transition> {
+        let holds = |one: &&Transition| one.on == meaning && one.from & 1 << self.state != 0;
+        all.iter().find(holds)
     }
 
-    /// Does what an event says.
-    fn obey(&mut self, meaning: Meaning, willing: bool) -> Option<Change> {
-        match meaning {
-            Meaning::Take => Some(self.take(willing)),
-            Meaning::Confirm => None,
-            Meaning::Return => self.give_back(),
-        }
+    fn pass(&mut self, transition: Transition, willing: bool) -> Vec<Change> {
+        self.state = transition.into;
+        let mut changes = vec![Change::Entered(self.state)];
+        changes.extend(transition.does.and_then(|effect| match effect {
+            Effect::Take => Some(self.take(willing)),
+            Effect::Return => self.give_back(),
+        }));
+        changes
     }
 
     fn take(&mut self, willing: bool) -> Change {
@@ -128,133 +149,132 @@ impl Order {
         Some(Change::Returned)
     }
 
-    /// Nothing happens before the first event; then all happens that had to wait for it.
-    fn in_sequence(&mut self, meaning: Meaning, willing: bool) -> Vec<Change> {
-        if !self.has_heard(Meaning::Take) {
-            return Vec::new();
+    /// An event joins those that wait. Each transition may be the one that an earlier event has waited for.
+    fn in_sequence(&mut self, meaning: Meaning, willing: bool, all: &[Transition]) -> Vec<Change> {
+        self.waiting.push(meaning);
+        let mut changes = Vec::new();
+        while let Some((place, next)) = self.due(all) {
+            self.waiting.remove(place);
+            changes.extend(self.pass(next, willing));
         }
-        let first = self.obey(meaning, willing);
-        let waited = meaning == Meaning::Take && self.has_heard(Meaning::Return);
-        let then = if waited { self.give_back() } else { None };
-        first.into_iter().chain(then).collect()
+        changes
     }
 
-    fn by_state(&mut self, confirmed: bool, willing: bool) -> Option<Change> {
-        if self.has_heard(Meaning::Return) {
-            return self.give_back();
-        }
-        let is_due =
-            self.has_heard(Meaning::Take) && (!confirmed || self.has_heard(Meaning::Confirm));
-        (is_due && self.taken == 0 && !self.is_refused).then(|| self.take(willing))
+    /// The place of the first event that need wait no longer, and its transition.
+    fn due(&self, all: &[Transition]) -> Option<(usize, Transition)> {
+        let mut waiting = self.waiting.iter().enumerate();
+        waiting.find_map(|(place, meaning)| Some((place, *self.allowed(*meaning, all)?)))
     }
 
     /// Begins anew with all events in their sequence. Only the difference is a change.
-    fn replay(&mut self, willing: bool) -> Option<Change> {
-        self.heard.sort_unstable();
-        let mut anew = Self::default();
-        for (meaning, _) in &self.heard {
-            anew.obey(*meaning, willing);
+    fn replay(&mut self, willing: bool, all: &[Transition]) -> Vec<Change> {
+        let mut before = std::mem::take(self);
+        before.heard.sort_unstable();
+        for (meaning, _) in &before.heard {
+            self.in_sequence(*meaning, willing, all);
         }
-        let (before, after) = (self.taken, anew.taken);
-        let was_refused = std::mem::replace(&mut self.is_refused, anew.is_refused);
-        self.taken = after;
-        match after.cmp(&before) {
-            std::cmp::Ordering::Greater => Some(Change::Taken),
-            std::cmp::Ordering::Less => Some(Change::Returned),
-            std::cmp::Ordering::Equal => {
-                (anew.is_refused && !was_refused).then_some(Change::Refused)
-            }
-        }
+        self.heard = before.heard;
+        let counts = [
+            (
+                Change::Entered(self.state),
+                u32::from(self.state != before.state),
+            ),
+            (Change::Taken, self.taken.saturating_sub(before.taken)),
+            (Change::Returned, before.taken.saturating_sub(self.taken)),
+            (
+                Change::Refused,
+                u32::from(self.is_refused && !before.is_refused),
+            ),
+        ];
+        let repeated = |(change, count)| std::iter::repeat_n(change, count as usize);
+        counts.into_iter().flat_map(repeated).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use Change::{Refused, Returned, Taken};
-    use Meaning::{Confirm, Return, Take};
+    use Change::{Entered, Refused, Returned, Taken};
 
-    const STATE: Rule = Rule::State { confirmed: true };
+    const RULES: [Rule; 5] = [
+        Rule::Trust,
+        Rule::Deduplicate,
+        Rule::Sequence,
+        Rule::State,
+        Rule::Replay,
+    ];
+    const CREATED: (Meaning, u32) = (0, 1);
+    const PAID: (Meaning, u32) = (1, 2);
+    const REFUNDED: (Meaning, u32) = (2, 3);
 
-    /// The changes for an order whose events come like this, each with a number of its own.
+    /// The changes of an order that is created, paid and refunded, whose events come like this; and what is left taken.
     fn changes(rule: Rule, events: &[(Meaning, u32)], willing: bool) -> (Vec<Change>, u64) {
+        let effects = [
+            (0, Some(Effect::Take)),
+            (1, None),
+            (2, Some(Effect::Return)),
+        ];
+        let chain = effects.map(|(on, does)| Transition {
+            on,
+            from: 1 << on,
+            into: on + 1,
+            does,
+        });
         let mut ledger = Ledger::default();
-        let hear = |event: &(Meaning, u32)| ledger.hear(7, *event, willing, rule);
+        let hear = |event: &(Meaning, u32)| ledger.hear(7, *event, willing, rule, &chain);
         let changes = events.iter().flat_map(hear).collect();
         (changes, ledger.taken())
     }
 
     #[test]
-    fn in_their_order_all_rules_agree_on_what_is_left() {
-        for rule in [
-            Rule::Trust,
-            Rule::Deduplicate,
-            Rule::Sequence,
-            STATE,
-            Rule::Replay,
-        ] {
-            assert_eq!(
-                changes(rule, &[(Take, 1), (Confirm, 2)], true).1,
-                1,
-                "{rule:?}"
-            );
-            assert_eq!(
-                changes(rule, &[(Take, 1), (Return, 2)], true).1,
-                0,
-                "{rule:?}"
-            );
+    fn in_their_order_all_rules_agree() {
+        for rule in RULES {
+            let expected = vec![Entered(1), Taken, Entered(2), Entered(3), Returned];
+            let found = changes(rule, &[CREATED, PAID, REFUNDED], true);
+            assert_eq!(found, (expected, 0), "{rule:?}");
         }
-        let failed = [(Take, 1), (Return, 2)];
-        assert_eq!(changes(Rule::Trust, &failed, true).0, [Taken, Returned]);
-        assert_eq!(
-            changes(STATE, &failed, true).0,
-            [],
-            "it waits for the payment"
-        );
     }
 
     #[test]
-    fn a_failure_that_comes_first_leaves_a_phantom_unless_a_rule_knows_of_it() {
-        let crossed = [(Return, 2), (Take, 1)];
+    fn early_events_are_obeyed_kept_or_dropped() {
+        let obeyed = vec![Entered(3), Entered(2), Entered(1), Taken];
+        let kept = vec![Entered(1), Taken, Entered(2), Entered(3), Returned];
         for (rule, expected, left) in [
-            (Rule::Trust, vec![Taken], 1),
-            (Rule::Deduplicate, vec![Taken], 1),
-            (Rule::Sequence, vec![Taken, Returned], 0),
-            (STATE, vec![], 0),
-            (Rule::Replay, vec![], 0),
+            (Rule::Trust, obeyed.clone(), 1),
+            (Rule::Deduplicate, obeyed, 1),
+            (Rule::Sequence, kept, 0),
+            (Rule::State, vec![Entered(1), Taken], 1),
+            (Rule::Replay, vec![Entered(3)], 0),
         ] {
-            assert_eq!(changes(rule, &crossed, true), (expected, left), "{rule:?}");
+            let found = changes(rule, &[REFUNDED, PAID, CREATED], true);
+            assert_eq!(found, (expected, left), "{rule:?}");
         }
     }
 
     #[test]
     fn an_event_that_comes_twice_takes_twice_only_from_who_trusts() {
-        let twice = [(Take, 1), (Take, 1), (Confirm, 2)];
-        for (rule, left) in [
-            (Rule::Trust, 2),
-            (Rule::Deduplicate, 1),
-            (Rule::Sequence, 1),
-            (STATE, 1),
-            (Rule::Replay, 1),
-        ] {
-            assert_eq!(changes(rule, &twice, true).1, left, "{rule:?}");
-        }
+        let left = RULES.map(|rule| changes(rule, &[CREATED, CREATED, PAID], true).1);
+        assert_eq!(left, [2, 1, 1, 1, 1]);
+    }
+
+    #[test]
+    fn only_a_guard_stops_an_event_that_was_published_twice() {
+        let left = RULES.map(|rule| changes(rule, &[CREATED, (0, 9)], true).1);
+        assert_eq!(left, [2, 2, 1, 1, 1]);
     }
 
     #[test]
     fn a_sequence_waits_for_ever_for_an_event_that_is_lost() {
-        assert_eq!(changes(Rule::Sequence, &[(Confirm, 2)], true), (vec![], 0));
+        let found = changes(Rule::Sequence, &[CREATED, REFUNDED], true);
+        assert_eq!(found, (vec![Entered(1), Taken], 1));
     }
 
     #[test]
     fn who_has_none_refuses_once() {
-        for rule in [Rule::Deduplicate, Rule::Sequence, STATE, Rule::Replay] {
-            let events = [(Take, 1), (Confirm, 2), (Take, 1), (Return, 3)];
-            assert_eq!(
-                changes(rule, &events, false),
-                (vec![Refused], 0),
-                "{rule:?}"
-            );
+        for rule in &RULES[1..] {
+            let expected = vec![Entered(1), Refused, Entered(2), Entered(3)];
+            let found = changes(*rule, &[CREATED, PAID, CREATED, REFUNDED], false);
+            assert_eq!(found, (expected, 0), "{rule:?}");
         }
     }
 }

@@ -11,7 +11,7 @@ mod subscription;
 pub use change::{EventChange, SourceChange, Took};
 pub use event_store::{Appended, Entity, EntityEvent, EventStore, Expected};
 pub use group::{Group, GroupChange, Rebalance};
-pub use ledger::{Change, Ledger, Meaning, Rule};
+pub use ledger::{Change, Effect, Ledger, Meaning, Rule, Transition};
 pub use log_reader::{LogReader, ReaderInput, ReaderOutput};
 pub use outbox::{Outbox, OutboxInput, OutboxOutput};
 pub use subscription::{End, Input, Order, Output, Subscription, SubscriptionSettings};

@@ -6,7 +6,7 @@ use super::plan::Settings;
 use crate::driver::{
     Driver, MachineSettings, Outgoing, Relay, Runtime, TaskId, TimerKey, begin_sync,
 };
-use crate::events::{Change, Ledger};
+use crate::events::{Change, Ledger, Meaning};
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::luck::{DrawKey, Purpose};
@@ -60,14 +60,13 @@ impl LedgerDriver {
         let Some(event) = request.event() else {
             return Vec::new();
         };
-        let mut meanings = self.settings.meanings.iter();
-        let meaning = meanings.find(|(topic, _)| *topic == event.topic());
-        let Some((_, meaning)) = meaning.copied() else {
+        let mut topics = self.settings.topics.iter();
+        let Some(meaning) = topics.position(|topic| *topic == event.topic()) else {
             return Vec::new();
         };
-        let event = (meaning, event.number());
-        let rule = self.settings.rule;
-        self.ledger.hear(request.request, event, willing, rule)
+        let event = (meaning as Meaning, event.number());
+        let (rule, all) = (self.settings.rule, &self.settings.transitions);
+        self.ledger.hear(request.request, event, willing, rule, all)
     }
 
     /// The events that tell of changes.

@@ -4,6 +4,7 @@ mod driver;
 mod observer;
 pub mod params;
 mod plan;
+mod states;
 #[cfg(test)]
 mod tests;
 

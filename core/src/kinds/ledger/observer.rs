@@ -8,6 +8,7 @@ use crate::observer::{
     Derived, Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
     quantiles,
 };
+use crate::params::listed;
 use crate::plan::Plan;
 use crate::summary::{Better, Evidence};
 use crate::time::{Instant, Span};
@@ -95,6 +96,21 @@ struct Share {
     at: Instant,
 }
 
+impl Share {
+    fn apply(&mut self, change: Change, at: Instant) {
+        match change {
+            Change::Taken => {
+                self.taken += 1;
+                self.was_taken = true;
+            }
+            Change::Refused => self.is_refused = true,
+            Change::Returned => self.taken -= 1,
+            Change::Entered(_) => return,
+        }
+        self.at = at;
+    }
+}
+
 /// An order, ledger by ledger.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Order(Vec<Share>);
@@ -141,16 +157,10 @@ impl Derived for Orders {
             };
             let fresh = || Order(vec![Share::default(); ledgers.len()]);
             let share = &mut orders.entry(order).or_insert_with(fresh).0[place];
-            share.at = seen.at;
-            match change {
-                Change::Taken => {
-                    share.taken += 1;
-                    share.was_taken = true;
-                }
-                Change::Refused => share.is_refused = true,
-                Change::Returned => share.taken -= 1,
-            }
+            share.apply(change, seen.at);
         }
+        // An order that has only changed its state is neither done nor undone.
+        orders.retain(|_, order| order.0.iter().any(|share| *share != Share::default()));
         Self(orders)
     }
 }
@@ -193,8 +203,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
     };
     let evidence = torn.first().map(|(number, order)| {
         let ledgers: Vec<_> = ledgers(facts.plan).collect();
-        let shares = ledgers.iter().zip(&order.0);
-        let says = shares.map(|(node, share)| format!("{} {}", node.label, words(share)));
+        let shares = facts.plan.nodes_with::<Settings>().zip(&order.0);
+        let says = shares.map(|((node, own), share)| {
+            let states = states(facts, node.first, own, **number);
+            format!("{} {} ({states})", node.label, words(share))
+        });
         let last = order.0.iter().map(|share| share.at).max();
         Evidence {
             at: last.unwrap_or_default().as_secs(),
@@ -204,6 +217,20 @@ fn check(facts: &Facts<'_>) -> Judgement {
         }
     });
     Judgement::by(says, evidence)
+}
+
+/// The states that an order went through at a ledger: they show where its events crossed.
+fn states(facts: &Facts<'_>, process: u32, own: &Settings, number: u32) -> String {
+    let all = facts.recording.observations.iter();
+    let entered = all.filter_map(|seen| match seen.what {
+        Observed::Order {
+            order,
+            change: Change::Entered(state),
+        } if order == number && seen.process == process => Some(state),
+        _ => None,
+    });
+    let states = std::iter::once(0).chain(entered);
+    listed(states.map(|state| own.states[usize::from(state)].as_str()))
 }
 
 /// An order at a ledger, in a few words.

@@ -9,11 +9,15 @@ declare! {
     /// Takes something for each order that an event tells of, such as money or stock, and gives it back if the order fails. An order is a
     /// client's request; all events that follow from it belong to it.
     pub struct Ledger {
-        /// Topic of the events for which it takes one.
-        takes: String, @fixed;
-        /// Topic of the events without which rules that look at the state of an order take nothing; none if left out.
+        /// States of an order, which begins in the first.
+        states: Vec<String> = Vec::new(), @fixed;
+        /// What events do to an order, in the sequence in which they should come.
+        transitions: Vec<Transition> = Vec::new(), @fixed;
+        /// In place of states and transitions, for the usual order: the topic of the events for which it takes one.
+        takes: Option<String> = None, @fixed;
+        /// With `takes`: the topic of the events without which the rule `state` takes nothing; none if left out.
         confirms: Option<String> = None, @fixed;
-        /// Topics of the events for which it gives back what it took.
+        /// With `takes`: the topics of the events for which it gives back what it took.
         returns: Vec<String> = Vec::new(), @fixed;
         /// How it treats events that come late, early or twice.
         rule: Rule = Rule::Trust;
@@ -39,6 +43,32 @@ declare! {
 }
 
 declare! {
+    /// What an event does to an order.
+    pub struct Transition {
+        /// Topic of the event.
+        on: String, @fixed;
+        /// The guard: the states in which it may happen.
+        from: Vec<String>, @fixed;
+        /// The state after it, also if there was nothing to take.
+        into: String, @fixed;
+        /// Its effect.
+        does: Effect = Effect::Nothing, @fixed;
+    }
+}
+
+choices! {
+    /// What a transition does beside changing the state.
+    pub enum Effect {
+        /// Nothing.
+        Nothing = "nothing",
+        /// It takes one, or refuses.
+        Take = "take",
+        /// It gives back one that was taken.
+        Return = "return",
+    }
+}
+
+declare! {
     /// Events with which a ledger tells what it did. They are written to its disk together with that, and a relay publishes them.
     pub struct Tells {
         /// The broker that has the topics.
@@ -57,13 +87,13 @@ declare! {
 choices! {
     /// How a ledger treats events that come late, early or twice.
     pub enum Rule {
-        /// It does what each says.
+        /// It ignores guards: each event causes the first transition that is for it.
         Trust = "trust",
         /// The same, but it knows events that come again.
         Deduplicate = "deduplicate",
-        /// It waits for the first event of an order before it acts on others (sequence numbers).
+        /// An event whose guard does not hold waits in a buffer until it does (resequencer).
         Sequence = "sequence",
-        /// It remembers the state of each order, and takes only where that allows it (idempotent and guarded).
+        /// An event whose guard does not hold is dropped (idempotent and guarded).
         State = "state",
         /// It keeps all events of an order, and replays them in their sequence when another comes (event sourcing).
         Replay = "replay",

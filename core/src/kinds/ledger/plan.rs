@@ -4,10 +4,11 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::driver::LedgerDriver;
-use super::params::{Ledger, Rule, Tells};
+use super::params::{Effect, Ledger, Rule, Tells};
+use super::states::{States, check_name};
 use crate::driver::{Driver, MachineSettings};
-use crate::events::{self, Change, Meaning};
-use crate::params::{Issues, Path, listed, shorten};
+use crate::events::{self, Change, Transition};
+use crate::params::{Issues, Path};
 use crate::plan::{
     Hosting, NodeKind, NodeSettings, Notice, Op, Program, Resolver, Site, Traits, pool,
 };
@@ -17,8 +18,11 @@ use crate::vocabulary::RequestKind;
 /// The live values of a ledger.
 #[derive(Clone, Debug)]
 pub(super) struct Settings {
-    /// Meaning of each topic.
-    pub(super) meanings: Vec<(RequestKind, Meaning)>,
+    /// The topic of each meaning.
+    pub(super) topics: Vec<RequestKind>,
+    /// Names of the states of an order.
+    pub(super) states: Vec<String>,
+    pub(super) transitions: Vec<Transition>,
     pub(super) rule: events::Rule,
     /// Share of the orders for which there is nothing to take.
     pub(super) refuse: f64,
@@ -42,14 +46,41 @@ impl Tells {
 }
 
 impl Ledger {
-    /// The topics that it listens to, each with its meaning.
-    fn listens(&self) -> impl Iterator<Item = (&str, Meaning)> {
-        let takes = [(self.takes.as_str(), Meaning::Take)];
-        let confirms = self.confirms.iter();
-        let confirms = confirms.map(|topic| (topic.as_str(), Meaning::Confirm));
-        let returns = self.returns.iter();
-        let returns = returns.map(|topic| (topic.as_str(), Meaning::Return));
-        takes.into_iter().chain(confirms).chain(returns)
+    /// The topics of the short form, each with its effect.
+    fn usual(&self) -> impl Iterator<Item = (&str, Effect)> {
+        let takes = self.takes.iter().map(|topic| (topic, Effect::Take));
+        let confirms = self.confirms.iter().map(|topic| (topic, Effect::Nothing));
+        let returns = self.returns.iter().map(|topic| (topic, Effect::Return));
+        let all = takes.chain(confirms).chain(returns);
+        all.map(|(topic, effect)| (topic.as_str(), effect))
+    }
+
+    /// What it does not do for want of an event of the short form.
+    fn without(&self, effect: Effect) -> Option<&'static str> {
+        match effect {
+            Effect::Take => Some("it takes nothing"),
+            Effect::Nothing => (self.rule == Rule::State)
+                .then_some("it waits for one before it takes anything, so it takes nothing"),
+            Effect::Return => Some("what it takes it keeps"),
+        }
+    }
+
+    /// Orders are described in one of two forms.
+    fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        let declares = !self.states.is_empty() || !self.transitions.is_empty();
+        if declares && self.usual().next().is_some() {
+            let problem = "found takes, confirms or returns beside states and transitions, allowed is one of the two forms";
+            issues.add(path, problem);
+        } else if declares {
+            self.check_states(site, path, issues);
+        } else if self.takes.is_none() {
+            let problem =
+                "found nothing that it takes for, allowed is takes, or states and transitions";
+            issues.add(path, problem);
+        }
+        for (topic, _) in self.usual() {
+            check_name("topic", topic, &site.topics(), path, issues);
+        }
     }
 
     fn rule(&self) -> events::Rule {
@@ -57,9 +88,7 @@ impl Ledger {
             Rule::Trust => events::Rule::Trust,
             Rule::Deduplicate => events::Rule::Deduplicate,
             Rule::Sequence => events::Rule::Sequence,
-            Rule::State => events::Rule::State {
-                confirmed: self.confirms.is_some(),
-            },
+            Rule::State => events::Rule::State,
             Rule::Replay => events::Rule::Replay,
         }
     }
@@ -99,32 +128,23 @@ impl NodeKind for Ledger {
 
     /// Events that never come, and what it does not do for want of them.
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        let missing = self.listens().filter(|(topic, _)| !site.hears_of(topic));
-        let notices = missing.filter_map(|(topic, meaning)| {
-            let so = match (meaning, self.rule) {
-                (Meaning::Take, _) => "it takes nothing",
-                (Meaning::Confirm, Rule::State) => {
-                    "it waits for one before it takes anything, so it takes nothing"
-                }
-                (Meaning::Confirm, _) => return None,
-                (Meaning::Return, _) => "what it takes it keeps",
-            };
+        let missing = |topic: &str, so: &str, path: &Path| {
             let problem = format!("no event of {topic} ever comes here: {so}");
             let advice = format!("let {topic} have it among its subscribers");
-            Some(Notice::new(path, problem, advice))
+            (!site.hears_of(topic)).then(|| Notice::new(path, problem, advice))
+        };
+        let usual = self.usual();
+        let usual = usual.filter_map(|(topic, effect)| missing(topic, self.without(effect)?, path));
+        let declared = self.transitions.iter().enumerate();
+        let declared = declared.filter_map(|(index, one)| {
+            let path = path.child("transitions").child(&index.to_string());
+            missing(&one.on, "this transition never happens", &path)
         });
-        notices.collect()
+        usual.chain(declared).collect()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let known = site.topics();
-        for (topic, _) in self.listens() {
-            if !known.contains(&topic) {
-                let (found, known) = (shorten(topic), listed(known.iter().copied()));
-                let problem = format!("found the topic \"{found}\", allowed is one of {known}");
-                issues.add(path, problem);
-            }
-        }
+        self.check_orders(site, path, issues);
         if let Some(tells) = &self.tells {
             let path = path.child("tells");
             for (_, topic) in tells.topics() {
@@ -157,14 +177,14 @@ impl NodeKind for Ledger {
                 handlers.background.push(publish);
             }
         }
-        let meanings = self.listens();
+        let states = States::of(self);
         Ok(NodeSettings {
             pool: pool(self.concurrency, self.queue, &self.queueing),
             handlers,
             machine: Some(Arc::new(Settings {
-                meanings: meanings
-                    .map(|(topic, meaning)| (shape.topic(topic), meaning))
-                    .collect(),
+                topics: states.topics.iter().map(|one| shape.topic(one)).collect(),
+                states: states.names.into_iter().map(str::to_owned).collect(),
+                transitions: states.transitions,
                 rule: self.rule(),
                 refuse: self.refuse.0,
                 told,
