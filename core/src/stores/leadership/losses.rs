@@ -29,7 +29,7 @@ fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     let mut lost = facts.calls_of(node as usize);
     lost.retain(|call| {
         let is_confirmed = call.kind.mutates() && call.outcome == Some(Outcome::Success);
-        is_confirmed && !kept.contains(&call.value)
+        is_confirmed && !kept.contains(&(call.key, call.value))
     });
     since_when(facts, store, lost)
 }
@@ -47,7 +47,8 @@ fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -
             continue;
         };
         let has = values(&replicas, begin.process - store.first);
-        let is_gone = |call: &&StoreCall| call.completed <= seen.at && !has.contains(&call.value);
+        let is_gone =
+            |call: &&StoreCall| call.completed <= seen.at && !has.contains(&(call.key, call.value));
         losses.extend(lost.extract_if(.., |call| is_gone(call)).map(|call| Loss {
             at: seen.at,
             process: begin.process,
@@ -88,8 +89,8 @@ impl Begin {
     }
 }
 
-/// Every value in the log of a replica.
-fn values(replicas: &ReplicaLogs, replica: u32) -> BTreeSet<u32> {
+/// Every value in the log of a replica, with its key: one request may write several keys.
+fn values(replicas: &ReplicaLogs, replica: u32) -> BTreeSet<(u32, u32)> {
     let log = &replicas.all()[replica as usize];
-    log.entries.iter().map(|entry| entry.value).collect()
+    log.entries.iter().map(|one| (one.key, one.value)).collect()
 }
