@@ -81,6 +81,7 @@ pub fn architecture(seed: u64) -> Document {
     faults.extend(made.events());
     faults.extend(made.sourcing());
     faults.extend(made.connections());
+    faults.extend(made.behind_participant());
     labs::document(json!({
         "v": 1,
         "duration": "2s",

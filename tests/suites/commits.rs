@@ -88,3 +88,35 @@ fn every_transfer_ends_whole_or_not_at_all() {
         }
     }
 }
+
+/// Two faults hit the store of a service, which then restarts, and knows only what the store returns.
+#[test]
+fn transfers_are_whole_on_stores_that_keep_what_they_confirm() {
+    let restart = json!({ "fault": "crash", "target": "b", "at": "2500ms", "lasts": "50ms" });
+    for mode in ["single", "quorum", "raft", "paxos", "multi-paxos"] {
+        for fault in [
+            json!({ "fault": "crash", "target": "db" }),
+            json!({ "fault": "cut", "from": ["db/1"] }),
+        ] {
+            for seed in 1..=netsplit_tests::seeds(SEEDS) {
+                let promises = ["atomic", DECIDED, "availability >= 10%"];
+                let mut document = scenario("two-phase", &promises, &fault, seed);
+                let store = json!({ "kind": "store", "replication": { "mode": mode } });
+                for (path, value) in [
+                    ("nodes.db", store),
+                    ("nodes.b.store", json!("db")),
+                    ("calls.b->db", json!({ "timeout": "200ms" })),
+                    ("faults.2", restart.clone()),
+                ] {
+                    document.set(path, value).expect("a place of the scenario");
+                }
+                let run = labs::run(&document, seed);
+                let broken = labs::broken(&run);
+                assert!(
+                    broken.is_empty(),
+                    "{mode} under {fault}, seed {seed}: {broken:?}"
+                );
+            }
+        }
+    }
+}

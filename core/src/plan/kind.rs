@@ -48,6 +48,14 @@ impl<'a> Site<'a> {
         self.scenario.nodes.get(name).map(self.of)
     }
 
+    /// Names of the nodes that call the node of that name.
+    pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
+        self.scenario.nodes.iter().filter_map(move |(name, node)| {
+            let callees = (self.of)(node).callees(Self { name, ..self });
+            callees.iter().any(|one| one == callee).then_some(&**name)
+        })
+    }
+
     /// Topics of events that a node has, if there is one of that name.
     pub fn topics_of(&self, name: &str) -> Vec<&'a str> {
         let node = self.scenario.nodes.get(name);

@@ -76,6 +76,13 @@ pub enum CommitmentChange {
         /// The route to the shard.
         route: u16,
     },
+    /// The store of a participant has not returned a record of a part. The records that are left of it are observed again.
+    Lost {
+        /// The life of the coordinator that began it.
+        life: u16,
+        /// The part.
+        part: u16,
+    },
 }
 
 /// How a saga gets further. All of it is durable when it is observed.

@@ -113,7 +113,7 @@ impl Architecture {
     }
 
     /// Settings of replication: a single process, or a group.
-    fn replication(&mut self) -> Value {
+    pub(super) fn replication(&mut self) -> Value {
         let replicas = self.dice.between(0, 5);
         if replicas < 2 {
             let keys = (replicas == 0).then(|| json!({ "lasts": "200ms" }));

@@ -1,4 +1,4 @@
-//! A database, a lock service, and steps that use them.
+//! A database, a lock service, and steps that use them; what participants stand on.
 
 use serde_json::{Value, json};
 
@@ -36,6 +36,29 @@ impl Architecture {
             "queue": self.queue(),
         });
         self.nodes.insert(LOCKS.to_owned(), locks);
+    }
+
+    /// A participant that promises may get a store and a service. Returns crashes that make it read its log from a store in trouble.
+    pub(super) fn behind_participant(&mut self) -> Vec<Value> {
+        let first = self.nodes.get("saga-0");
+        if first.is_none_or(|node| node["protocol"] == "saga") || self.dice.chance(0.3) {
+            return Vec::new();
+        }
+        let store =
+            json!({ "kind": "store", "replication": self.replication(), "write": self.time() });
+        let service =
+            json!({ "kind": "service", "handlers": { "any": [{ "work": self.time() }] } });
+        for (field, name, node) in [("store", "log", store), ("call", "risk", service)] {
+            self.nodes.insert(name.to_owned(), node);
+            self.nodes["bank-0"][field] = json!(name);
+            self.calls
+                .insert(format!("bank-0->{name}"), json!({ "timeout": "80ms" }));
+        }
+        let crash = |target| {
+            let at = format!("{}ms", self.dice.between(500, 1500));
+            json!({ "fault": "crash", "target": target, "at": at, "lasts": "100ms" })
+        };
+        ["log", "bank-0"].map(crash).to_vec()
     }
 
     /// A transaction, perhaps under a lock.

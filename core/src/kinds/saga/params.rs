@@ -64,7 +64,13 @@ declare! {
         refuse: Share = Share(0.0), in 0.0..=1.0;
         /// Time of work for an order, before what it does is made durable.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time the disk takes to make what was done durable.
+        /// Service that it calls after that work, with a write, before it promises: if the call fails, it votes no. An abort does not undo what
+        /// the service did. Not for sagas.
+        call: Option<String> = None, @fixed;
+        /// Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the
+        /// store returns. A call that fails is made again after the timeout of the coordinator. Not for sagas.
+        store: Option<String> = None, @fixed;
+        /// Time the disk takes to make what was done durable, unless it has a store.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Zone the participant is in, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;

@@ -9,7 +9,7 @@ use super::settings::{OrchestratorSettings, ParticipantSettings};
 use crate::kinds::two_phase::{self, CoordinatorSettings};
 use crate::params::{Issues, Path, listed, shorten};
 use crate::plan::{Hosting, NodeKind, NodeSettings, Op, Program, Resolver, Site, Traits, pool};
-use crate::scenario::{Kind, Node, Scenario};
+use crate::scenario::{Kind, Scenario};
 use crate::vocabulary::MessageKind;
 
 /// The most steps of a saga.
@@ -144,20 +144,21 @@ impl NodeKind for Participant {
         ]
     }
 
-    /// Those that it may have to settle a transaction with. One route joins two of them, from the one whose name comes first.
     fn callees(&self, site: Site<'_>) -> Vec<String> {
-        let settles =
-            orchestrators(site.scenario, site.name).filter(|(_, own)| own.protocol.has_peers());
-        let peers = settles.flat_map(|(_, own)| own.steps.iter().map(SagaStep::participant));
-        peers
-            .filter(|peer| *peer > site.name)
-            .map(str::to_owned)
-            .collect()
+        let own = self.call.iter().chain(&self.store).map(String::as_str);
+        peers(site).chain(own).map(str::to_owned).collect()
     }
 
-    fn check(&self, site: Site<'_>, _: &Path, issues: &mut Issues) {
-        for peer in self.callees(site) {
-            site.check_no_policies(&peer, SETTLES, issues);
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        for peer in peers(site) {
+            site.check_no_policies(peer, SETTLES, issues);
+        }
+        if let Some(service) = &self.call {
+            check_behind(site, service, "service", &path.child("call"), issues);
+        }
+        if let Some(store) = &self.store {
+            check_behind(site, store, "store", &path.child("store"), issues);
+            check_unshared(site, store, &path.child("store"), issues);
         }
     }
 
@@ -202,7 +203,7 @@ impl Orchestrator {
         let mut names = BTreeSet::new();
         for (place, name) in self.shards.iter().enumerate() {
             let path = path.child(&place.to_string());
-            check_participant(site.scenario, name, &path, issues);
+            check_kind(site.scenario, name, "participant", &path, issues);
             if !names.insert(name.as_str()) {
                 issues.add(
                     &path,
@@ -237,6 +238,34 @@ impl Orchestrator {
     }
 }
 
+/// Those that a participant may have to settle a transaction with. One route joins two of them, from the one whose name comes first.
+fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
+    let all = orchestrators(site.scenario, site.name);
+    let settles = all.filter(|(_, own)| own.protocol.has_peers());
+    let peers = settles.flat_map(|(_, own)| own.steps.iter().map(SagaStep::participant));
+    peers.filter(move |peer| *peer > site.name)
+}
+
+/// Reports a node behind a participant that is of another kind, or that would never be called.
+fn check_behind(site: Site<'_>, name: &str, kind: &str, path: &Path, issues: &mut Issues) {
+    check_kind(site.scenario, name, kind, path, issues);
+    if orchestrators(site.scenario, site.name).any(|(_, own)| own.protocol == Protocol::Saga) {
+        let problem =
+            "found it for the protocol saga, allowed are two-phase, cooperative and three-phase";
+        issues.add(path, problem);
+    }
+}
+
+/// Whoever else called the store of a participant would write over its log.
+fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
+    if let Some(other) = site.callers_of(store).find(|name| *name != site.name) {
+        let (found, other) = (shorten(store), shorten(other));
+        let problem =
+            format!("found {found}, which {other} calls too; allowed is a store of its own");
+        issues.add(path, problem);
+    }
+}
+
 /// The orchestrators that order from a participant, by name.
 fn orchestrators<'a>(
     scenario: &'a Scenario,
@@ -263,7 +292,7 @@ fn check_steps(scenario: &Scenario, steps: &[SagaStep], path: &Path, issues: &mu
     }
     for (index, step) in steps.iter().enumerate() {
         let path = path.child(&index.to_string());
-        check_participant(scenario, step.participant(), &path, issues);
+        check_kind(scenario, step.participant(), "participant", &path, issues);
     }
     let count = |moves| steps.iter().filter(|step| step.moves() == moves).count();
     let (debits, credits) = (count(Moves::Debit), count(Moves::Credit));
@@ -277,23 +306,21 @@ fn check_steps(scenario: &Scenario, steps: &[SagaStep], path: &Path, issues: &mu
     }
 }
 
-fn check_participant(scenario: &Scenario, name: &str, path: &Path, issues: &mut Issues) {
+/// Reports a name that is not that of a node of this kind.
+fn check_kind(scenario: &Scenario, name: &str, kind: &str, path: &Path, issues: &mut Issues) {
     let nodes = scenario.nodes.iter();
     let known: Vec<_> = nodes
-        .filter(|(_, node)| matches!(node.kind, Kind::Participant(_)))
+        .filter(|(_, node)| node.kind.word() == kind)
         .map(|(name, _)| name.as_str())
         .collect();
     let allowed = if known.is_empty() {
-        "allowed is a participant, but there is none".to_owned()
+        format!("allowed is a {kind}, but there is none")
     } else {
-        format!("allowed is a participant: {}", listed(known))
+        format!("allowed is a {kind}: {}", listed(known))
     };
     let found = shorten(name);
     match scenario.nodes.get(name) {
-        Some(Node {
-            kind: Kind::Participant(_),
-            ..
-        }) => {}
+        Some(node) if node.kind.word() == kind => {}
         Some(other) => {
             let kind = other.kind.word();
             issues.add(path, format!("found the {kind} {found}, {allowed}"));

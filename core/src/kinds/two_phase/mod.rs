@@ -7,6 +7,8 @@
 //!
 //! A coordinator of several processes has its log on all of them: whoever leads knows what was decided, and the others wait for nobody.
 //!
+//! A participant may stand on ordinary nodes: a store in the place of its disk (`stored`), and a service that it calls before it promises.
+//!
 //! With three phases participants talk to each other, too, and settle what their coordinator has left.
 //!
 //! They are the nodes of [`crate::kinds::saga`] with another protocol: steps, accounts and numbers are the same.
@@ -17,6 +19,7 @@ mod group;
 mod observer;
 mod participant;
 mod settings;
+mod stored;
 #[cfg(test)]
 mod tests;
 

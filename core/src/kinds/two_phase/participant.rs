@@ -4,7 +4,8 @@ use std::collections::VecDeque;
 
 use super::alarms::Alarms;
 use super::settings::ParticipantSettings;
-use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way, begin_sync};
+use super::stored::{AGAIN, Completed, StoredLog, fact};
+use crate::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey, Way};
 use crate::kernel::Disk;
 use crate::kinds::saga::waiting::{Waiting, part};
 use crate::letters::Letter;
@@ -17,7 +18,7 @@ use crate::transactions::two_phase::{
     Answer, BranchRecord, Decision, Key, Order, Participant, ParticipantInput, ParticipantMessage,
     ParticipantOutput, PeerMessage, PeerWord,
 };
-use crate::vocabulary::{CommitmentChange, MessageKind, Observed, Outcome, ReportName};
+use crate::vocabulary::{MessageKind, Outcome, ReportName, Verb, written_by};
 
 /// The timer of a piece of work; those of parts in doubt have another number.
 const WORK: u32 = 0;
@@ -28,6 +29,10 @@ pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
     disk: Disk<BranchRecord, Waiting<ParticipantOutput>>,
+    /// Its log, if that is in a store.
+    stored: Option<StoredLog>,
+    /// True while it reads that log, and so does not know what it has promised.
+    is_reading: bool,
     /// For each part that is in doubt: it asks again when that runs out.
     doubts: Alarms<Key>,
     working: Vec<Taken>,
@@ -70,6 +75,8 @@ impl Caller {
 impl ParticipantDriver {
     pub(super) fn new(settings: ParticipantSettings) -> Self {
         Self {
+            stored: settings.store.map(StoredLog::new),
+            is_reading: false,
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
@@ -80,8 +87,65 @@ impl ParticipantDriver {
         }
     }
 
-    fn take(&mut self, from: Caller, order: Order<Command>, run: &mut dyn Runtime) {
-        let willing = self.is_willing(order.key(), run);
+    /// Its accounts are as they were opened, and then as the log says; what it has promised is locked again.
+    fn replay(&mut self, run: &mut dyn Runtime) {
+        let balance = i64::from(self.settings.balance);
+        let opened: Vec<_> = (0..self.settings.accounts)
+            .map(|account| (account, balance))
+            .collect();
+        let mut doing = Vec::new();
+        let log = self.disk.durable();
+        let returned = self.stored.as_mut().map(|own| own.returned(log, run));
+        let log = returned.as_deref().unwrap_or(log);
+        self.machine = Participant::recover(self.settings.patience, &opened, log, &mut doing);
+        self.is_reading = false;
+        self.perform(doing, run);
+        self.hear_itself(run);
+    }
+
+    /// Begins to make records durable, if there are any and that is not under way.
+    fn sync(&mut self, run: &mut dyn Runtime) {
+        if self.disk.begin_sync() {
+            match &mut self.stored {
+                Some(stored) => stored.write(&self.disk, run),
+                None => run.sync(),
+            }
+        }
+    }
+
+    /// The place of an order among those that are worked on. Work that was lost in a crash is not there any more.
+    fn place(&self, number: u32) -> Option<usize> {
+        self.working
+            .binary_search_by_key(&number, |one| one.number)
+            .ok()
+    }
+
+    /// Its own work on an order is done. That of its service follows, if it has one.
+    fn worked(&mut self, place: usize, run: &mut dyn Runtime) {
+        let Taken { number, order, .. } = self.working[place];
+        match (self.settings.service, order) {
+            (Some(route), Order::Prepare { key, command, .. }) => run.call(&Errand {
+                number,
+                route,
+                task: None,
+                verb: Verb::Write,
+                key: command.change().0,
+                value: written_by(key.transaction as u32),
+            }),
+            _ => self.vote(place, true, run),
+        }
+    }
+
+    /// All work on an order has ended; `able` unless it has failed.
+    fn vote(&mut self, place: usize, able: bool, run: &mut dyn Runtime) {
+        let taken = self.working.remove(place);
+        run.left(taken.arrived);
+        run.note_load();
+        self.take(taken.from, taken.order, able, run);
+    }
+
+    fn take(&mut self, from: Caller, order: Order<Command>, able: bool, run: &mut dyn Runtime) {
+        let willing = able && self.is_willing(order.key(), run);
         let from = from.number();
         let input = ParticipantInput::Received {
             from,
@@ -112,7 +176,7 @@ impl ParticipantDriver {
         for output in part(&mut self.disk, doing, |record| Some(fact(record))) {
             self.perform_one(&output, run);
         }
-        begin_sync(&mut self.disk, run);
+        self.sync(run);
         run.report(&[
             (ReportName::Balance, self.machine.total().cast_unsigned()),
             (ReportName::InDoubt, self.machine.in_doubt().len() as u64),
@@ -179,19 +243,6 @@ impl ParticipantDriver {
     }
 }
 
-/// The fact that a record makes known once it is on disk.
-fn fact(record: &BranchRecord) -> Observed {
-    let key = record.branch.key;
-    Observed::Commitment {
-        transaction: key.transaction,
-        change: CommitmentChange::Part {
-            life: key.life as u16,
-            part: key.part as u16,
-            turn: record.turn,
-        },
-    }
-}
-
 fn answer(to: Caller, message: Answer, run: &mut dyn Runtime) {
     let kind = match message {
         Answer::Yes(_) => MessageKind::Promise,
@@ -209,17 +260,11 @@ fn answer(to: Caller, message: Answer, run: &mut dyn Runtime) {
 }
 
 impl Driver for ParticipantDriver {
-    /// Its accounts are as they were opened, and then as the log says; what it has promised is locked again.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        let balance = i64::from(self.settings.balance);
-        let opened: Vec<_> = (0..self.settings.accounts)
-            .map(|account| (account, balance))
-            .collect();
-        let mut doing = Vec::new();
-        let log = self.disk.durable();
-        self.machine = Participant::recover(self.settings.patience, &opened, log, &mut doing);
-        self.perform(doing, run);
-        self.hear_itself(run);
+        self.is_reading = self.stored.as_mut().is_some_and(|own| own.read(run));
+        if !self.is_reading {
+            self.replay(run);
+        }
     }
 
     /// It takes orders, not requests.
@@ -229,6 +274,9 @@ impl Driver for ParticipantDriver {
 
     /// An order, or what another participant says. A promise takes work, the rest does not.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        if self.is_reading {
+            return run.letters().discard(letter);
+        }
         if let Some(message) = run.letters().open::<PeerMessage>(letter) {
             return self.step(ParticipantInput::Heard(message), run);
         }
@@ -246,7 +294,7 @@ impl Driver for ParticipantDriver {
         }
         match order {
             Order::Commit(_) | Order::Abort(_) | Order::PreCommit(_) | Order::Inquire(_) => {
-                self.take(from, order, run);
+                self.take(from, order, true, run);
             }
             Order::Prepare { .. } => {
                 let work = run.work(key, &self.settings.work);
@@ -268,22 +316,30 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// The work on an order is done, or a part has been in doubt for long. Work that was lost in a crash is not there any more.
+    /// A part has been in doubt for long, the store is to be called again, or the work on an order is done.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if key.timer == DOUBT {
             if let Some(key) = self.doubts.ran_out(key) {
                 self.step(ParticipantInput::TimedOut(key), run);
             }
-            return;
+        } else if let (AGAIN, Some(stored)) = (key.timer, &mut self.stored) {
+            stored.call_again(key.setting, run);
+        } else if let Some(place) = self.place(key.setting) {
+            self.worked(place, run);
         }
-        let mut working = self.working.iter();
-        let Some(index) = working.position(|taken| taken.number == key.setting) else {
-            return;
-        };
-        let taken = self.working.remove(index);
-        run.left(taken.arrived);
-        run.note_load();
-        self.take(taken.from, taken.order, run);
+    }
+
+    /// A call to its service has ended, or one to its store.
+    fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
+        if let Some(place) = self.place(number) {
+            return self.vote(place, outcome.is_success(), run);
+        }
+        let (stored, pause) = (self.stored.as_mut(), self.settings.patience.timeout);
+        match stored.and_then(|own| own.called(number, (outcome, value), pause, run)) {
+            Some(Completed::Write) => self.synced(run),
+            Some(Completed::Reading) => self.replay(run),
+            None => {}
+        }
     }
 
     /// The effects that waited for the disk take place.
@@ -295,13 +351,14 @@ impl Driver for ParticipantDriver {
                 Waiting::Output(output) => self.perform_one(&output, run),
             }
         }
-        begin_sync(&mut self.disk, run);
+        self.sync(run);
         self.hear_itself(run);
     }
 
     /// The orders that it worked on are gone; its disk keeps what it has.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
+        self.stored.iter_mut().for_each(StoredLog::crash);
         self.own.clear();
         self.doubts.clear();
         for taken in std::mem::take(&mut self.working) {
@@ -311,7 +368,9 @@ impl Driver for ParticipantDriver {
     }
 
     fn lose_disk(&mut self) {
-        self.disk = Disk::default();
+        if self.stored.is_none() {
+            self.disk = Disk::default();
+        }
     }
 
     fn records(&self) -> u64 {

@@ -46,6 +46,10 @@ pub(in crate::kinds) struct ParticipantSettings {
     pub(super) refuse: f64,
     /// Work before a promise.
     pub(super) work: Sampler,
+    /// The route to the service that it calls before a promise.
+    pub(super) service: Option<u16>,
+    /// The route to the store that has its log.
+    pub(super) store: Option<u16>,
     /// Number of processes at the other end of each route that leads here.
     pub(super) callers: Vec<(u16, u32)>,
     /// For each coordinator whose transactions participants may settle among themselves, by its node: the way to who has each part. `None` is
@@ -144,7 +148,10 @@ impl ParticipantSettings {
         });
         let routes = (0..).zip(&shape.routes);
         let routes = routes.filter(|(_, route)| route.to == resolver.node);
+        let route = |name: &str| shape.route(resolver.node, name);
         Self {
+            service: node.call.as_deref().and_then(route),
+            store: node.store.as_deref().and_then(route),
             callers: routes
                 .map(|(index, route)| (index, shape.replicas(route.from)))
                 .collect(),

@@ -1,5 +1,7 @@
 //! Commit protocols in whole runs: every moment of a crash, and what is locked when the coordinator is gone.
 
+mod behind;
+
 use serde_json::{Value, json};
 
 use crate::experiment::measured::{check, holds, value};

@@ -22,6 +22,8 @@ pub(super) struct Transaction {
     /// The decision, if its coordinator has made one.
     pub(super) decision: Option<Decision>,
     pub(super) parts: Vec<Part>,
+    /// Times in which parts were in doubt before they were lost.
+    pub(super) earlier: Vec<Doubt>,
 }
 
 /// A part of a transaction at a moment.
@@ -35,6 +37,29 @@ pub(super) struct Part {
     pub(super) ready: Option<Instant>,
     /// Its outcome after that, and the time of it.
     pub(super) end: Option<(Turn, Instant)>,
+    /// Time since which its participant knows nothing of it, although it had promised.
+    pub(super) lost: Option<Instant>,
+}
+
+impl Part {
+    /// A part of which its participant knows nothing.
+    fn at(participant: u32) -> Self {
+        Self {
+            participant,
+            promised: None,
+            ready: None,
+            end: None,
+            lost: None,
+        }
+    }
+
+    /// Its time in doubt, which lasts until then if it has no outcome.
+    fn doubt(&self, until: Instant) -> Option<Doubt> {
+        Some(Doubt {
+            since: self.promised?,
+            until: self.end.map_or(until, |(_, at)| at),
+        })
+    }
 }
 
 /// A time between promise and decision.
@@ -53,12 +78,9 @@ impl Transaction {
 
     /// The times in which a part was in doubt.
     pub(super) fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
-        self.parts.iter().filter_map(|part| {
-            Some(Doubt {
-                since: part.promised?,
-                until: part.end.map_or(Instant::NEVER, |(_, at)| at),
-            })
-        })
+        let parts = self.parts.iter();
+        let doubts = parts.filter_map(|part| part.doubt(Instant::NEVER));
+        doubts.chain(self.earlier.iter().copied())
     }
 
     /// True if that has become of some part.
@@ -69,18 +91,22 @@ impl Transaction {
 
     fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let parts = coordinator(plan, process).map_or(&[][..], |own| &own.parts);
-        let part = |order: &OrderPlan| Part {
-            participant: plan.participant(*order),
-            promised: None,
-            ready: None,
-            end: None,
-        };
+        let part = |order: &OrderPlan| Part::at(plan.participant(*order));
         Self {
             number,
             process,
             begun: at,
             decision: None,
             parts: parts.iter().map(part).collect(),
+            earlier: Vec::new(),
+        }
+    }
+
+    fn lose(&mut self, at: Instant, part: u16) {
+        if let Some(part) = self.parts.get_mut(part as usize) {
+            self.earlier.extend(part.doubt(at));
+            *part = Part::at(part.participant);
+            part.lost = Some(at);
         }
     }
 
@@ -88,6 +114,10 @@ impl Transaction {
         let Some(part) = self.parts.get_mut(part as usize) else {
             return;
         };
+        // Any record of a part has all that was promised.
+        if part.lost.take().is_some() {
+            part.promised = Some(at);
+        }
         match turn {
             // A record that is written again says nothing new.
             Turn::Prepared => {
@@ -142,6 +172,11 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
                     let shard = plan.shape.routes[route as usize].to;
                     own.parts[part as usize].participant =
                         plan.shape.topology.nodes[shard as usize].first;
+                }
+            }
+            CommitmentChange::Lost { life, part } => {
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    own.lose(at, part);
                 }
             }
             CommitmentChange::Ended { .. } => {}

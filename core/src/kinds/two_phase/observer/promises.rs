@@ -33,7 +33,25 @@ fn is_torn(one: &Transaction) -> bool {
             || one.decision == Some(Decision::Aborted))
 }
 
+/// Evidence that a transaction is committed and a part of it lost, if that is so.
+fn loss(plan: &Plan, one: &Transaction) -> Option<Evidence> {
+    let mut parts = one.parts.iter();
+    let (at, participant) = parts.find_map(|part| Some((part.lost?, part.participant)))?;
+    let says = format!(
+        "The transaction of request {} is committed, but {} has lost its part: its store did not return what it had confirmed.",
+        one.request(),
+        label(plan, participant)
+    );
+    (one.decision == Some(Decision::Committed)).then(|| evidence(one, at, says))
+}
+
 fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
+    let mut losses = all.iter().filter_map(|one| loss(plan, one));
+    if let Some(first) = losses.next() {
+        let (count, all) = (losses.count() + 1, all.len());
+        let says = format!("A part that was committed is lost in {count} of {all} transactions.");
+        return Judgement::by(says, Some(first));
+    }
     let torn = all.iter().find(|one| is_torn(one));
     let decided = |decision| all.iter().filter(move |one| one.decision == Some(decision));
     let says = format!(
@@ -116,6 +134,7 @@ mod tests {
             participant: 0,
             promised: promised.then_some(Instant(1)),
             ready: None,
+            lost: None,
             end: end.map(|turn| (turn, Instant(2))),
         }
     }
@@ -127,6 +146,7 @@ mod tests {
             begun: Instant(0),
             decision,
             parts: parts.to_vec(),
+            earlier: Vec::new(),
         }
     }
 

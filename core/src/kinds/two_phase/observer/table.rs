@@ -46,7 +46,7 @@ impl NodeTable for Transactions {
         StateTable {
             title: "Transactions".to_owned(),
             help: "A row is a transaction, a cell a part: P it is promised and its account locked, R it is ready, because everybody has \
-                   promised, C it is carried out, A it is forgotten. What is in doubt comes first, the oldest on top; then what began last."
+                   promised, C it is carried out, A it is forgotten, L it is lost. What is in doubt comes first, the oldest on top; then what began last."
                 .to_owned(),
             rows: own.iter().map(|one| row(moment, one)).collect(),
         }
@@ -87,6 +87,7 @@ fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
             format!("promised at {}, and its account is locked", at(when)),
             Tone::Busy,
         ),
+        (None, None) if part.lost.is_some() => ("L", "lost by its store".to_owned(), Tone::Bad),
         (None, None) => ("", "not promised".to_owned(), Tone::Plain),
     };
     Cell {
