@@ -457,7 +457,7 @@ pub(crate) struct Check {
     /// The history: a file, or - for the standard input.
     #[arg(value_name = "HISTORY|-")]
     pub(crate) source: String,
-    /// Model of a key: register, cas-register, kv or mutex; or a whole workload: list-append, rw-register, multi-register, bank, counter, set or queue. Without
+    /// Model of a key: register, cas-register, kv or mutex; or a whole workload: list-append, rw-register, multi-register, long-fork, bank, counter, set or queue. Without
     /// it, the simplest that has all operations of the history, and kv if reads return the empty text where nobody wrote it.
     #[arg(long, value_name = "MODEL")]
     pub(crate) model: Option<Judge>,

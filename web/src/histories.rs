@@ -121,6 +121,7 @@ fn verdict(judged: &Judged) -> String {
                 of_two(&capital(&level), &format!("Not {level}"))
             }
             Workload::MultiRegister => of_two("Linearizable", "Not linearizable"),
+            Workload::LongFork => of_two("No long fork", "A long fork"),
             Workload::Bank => of_two("The bank adds up", "The bank does not add up"),
             Workload::Counter => of_two("The counter is right", "The counter is wrong"),
             Workload::Set | Workload::Queue => {

@@ -2,7 +2,7 @@
 
 use super::edn::Form;
 use super::record::{self, Record};
-use super::workload::PlainEvent;
+use super::workload::{PlainEvent, UNNAMED};
 use super::{ReadOptions, Value, at_line};
 use crate::params::{Issue, shorten};
 
@@ -28,6 +28,16 @@ pub(super) struct HistoryEvent {
     pub(super) time: Option<u64>,
     /// Place in the order of all events.
     pub(super) index: Option<u64>,
+}
+
+impl HistoryEvent {
+    /// True if it is an invocation with a list of lists.
+    pub(super) fn asks_nested_lists(&self) -> bool {
+        let Some(Form::List(items)) = &self.value else {
+            return false;
+        };
+        self.kind == Kind::Invoke && matches!(items.first(), Some(Form::List(_)))
+    }
 }
 
 /// Type of an event.
@@ -199,9 +209,10 @@ impl<'o> Fields<'o> {
     /// An event of any function, or nothing if the nemesis speaks.
     pub(super) fn plain(mut self) -> Result<Option<PlainEvent>, Issue> {
         let line = self.line;
-        let process = match self.required(Field::Process)? {
-            form if form.name() == Some("nemesis") => return Ok(None),
-            form => process(line, Field::Process, form)?,
+        let process = match self.take(Field::Process) {
+            Some(form) if form.name() == Some("nemesis") => return Ok(None),
+            Some(form) => process(line, Field::Process, form)?,
+            None => UNNAMED.to_owned(),
         };
         let kind = kind(line, &self.required(Field::Type)?)?;
         // Elle needs no function: all of its operations are transactions.

@@ -1,6 +1,6 @@
 //! Formats: reads a history in any notation that is supported.
 
-use super::event::{Entry, Fields};
+use super::event::{Entry, Fields, HistoryEvent};
 use super::keys::{self, Keys};
 use super::{History, LARGEST, at_line, edn_maps, jepsen_log, json, pairing};
 use crate::params::{Issue, shorten};
@@ -21,6 +21,8 @@ pub struct ReadHistory {
     pub history: History,
     /// Place where its keys were found; never [`Keys::Detect`].
     pub keys: Keys,
+    /// True if an operation is invoked with a list of lists, as a transaction is.
+    pub has_nested_lists: bool,
 }
 
 /// Reads a history with the default options.
@@ -93,7 +95,11 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
             }
         }
         let history = pairing::history_of_records(records)?;
-        return Ok(ReadHistory { history, keys });
+        return Ok(ReadHistory {
+            history,
+            keys,
+            has_nested_lists: false,
+        });
     }
     if events.is_empty() {
         return Err(Issue::whole(
@@ -101,8 +107,13 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
         ));
     }
     let keys = keys::place(&mut events, options.keys)?;
+    let has_nested_lists = events.iter().any(HistoryEvent::asks_nested_lists);
     let history = pairing::history(events)?;
-    Ok(ReadHistory { history, keys })
+    Ok(ReadHistory {
+        history,
+        keys,
+        has_nested_lists,
+    })
 }
 
 /// First bytes of files that are not text, each with a name for such files.

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! An operation is an invocation and, later, a completion of the same process, as in histories of registers. What its value means is for
-//! the checker of the workload to say.
+//! the checker of the workload to say. Operations that do not overlap need not name a process.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,6 +15,9 @@ use super::edn::Form;
 use super::event::{Fields, Kind};
 use super::{Value, at_line, format};
 use crate::params::{Issue, shorten};
+
+/// The process of events that name none.
+pub(super) const UNNAMED: &str = "without a name";
 
 /// An operation and what became of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -148,7 +151,11 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
     for (turn, event) in (0..).zip(events) {
         let end = match event.kind {
             Kind::Invoke => {
-                open.insert(event.process.clone(), steps.len());
+                let overlaps = open.insert(event.process.clone(), steps.len()).is_some();
+                if overlaps && event.process == UNNAMED {
+                    let problem = "found no process, required is one where operations overlap";
+                    return Err(at_line(event.line, problem));
+                }
                 steps.push(Step::begun(event, turn));
                 continue;
             }

@@ -7,7 +7,7 @@ use super::isolation::{LEVELS, Level};
 use super::linearizability::{Finding, Model, Options};
 use super::workloads::{self, Judgement, Workload};
 use crate::history::workload::Step;
-use crate::history::{self, Call, History, Keys, ReadOptions};
+use crate::history::{self, History, Keys, ReadOptions};
 use crate::params::{Issue, listed, shorten};
 use crate::summary::Holds;
 
@@ -164,7 +164,7 @@ pub fn judge(
     }
     let read = history::read_with(bytes, &question.reading);
     // A history that has other operations than those on keys may be a workload.
-    let is_plain = read.as_ref().is_ok_and(|read| !writes_lists(&read.history));
+    let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
     if !is_plain
         && question.judge.is_none()
         && let Ok(steps) = history::workload::read(bytes)
@@ -173,15 +173,6 @@ pub fn judge(
         return judge_workload(workload, steps, question, begins);
     }
     read.and_then(|read| judge_keys(read.history, read.keys, question, begins))
-}
-
-/// True if the first write has a list of lists as its value, as a transaction has.
-fn writes_lists(history: &History) -> bool {
-    let mut written = history.operations.iter().filter_map(|one| match &one.call {
-        Call::Write(value) => Some(value.to_string()),
-        _ => None,
-    });
-    written.next().is_some_and(|value| value.starts_with("[["))
 }
 
 fn judge_workload(
@@ -312,6 +303,7 @@ mod tests {
     fn transactions_are_known_by_their_values_too() {
         assert_eq!(called_for(&[("write", "[[:w 1 1]]")]), "rw-register");
         assert_eq!(called_for(&[("write", "[[1 2] [3 4]]")]), "register");
+        assert_eq!(called_for(&[("read", "[[:r 1 1]]")]), "long-fork");
         let unnamed = judged("{:process 0, :type :invoke, :value [[:append :x 1]]}");
         assert_eq!(unnamed.unwrap().judge().name(), "list-append");
     }

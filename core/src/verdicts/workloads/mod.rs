@@ -6,6 +6,7 @@
 mod appends;
 mod bank;
 mod counter;
+mod long_fork;
 mod multi_register;
 mod queue;
 mod registers;
@@ -31,6 +32,8 @@ pub enum Workload {
     RwRegister,
     /// Transactions that write and read registers, and must be linearizable; values may repeat.
     MultiRegister,
+    /// Reads of groups of keys, each of which is written once.
+    LongFork,
     /// Transfers between accounts, and reads of all balances.
     Bank,
     /// Additions to a number, and reads of it.
@@ -42,10 +45,11 @@ pub enum Workload {
 }
 
 /// All workloads and their names.
-pub const WORKLOADS: [(Workload, &str); 7] = [
+pub const WORKLOADS: [(Workload, &str); 8] = [
     (Workload::ListAppend, "list-append"),
     (Workload::RwRegister, "rw-register"),
     (Workload::MultiRegister, "multi-register"),
+    (Workload::LongFork, "long-fork"),
     (Workload::Bank, "bank"),
     (Workload::Counter, "counter"),
     (Workload::Set, "set"),
@@ -61,13 +65,14 @@ impl Workload {
 
     /// The workload that has such operations, if there is one.
     pub fn of(steps: &[Step]) -> Option<Self> {
-        steps.iter().find_map(|step| match step.function.as_str() {
+        let found = steps.iter().find_map(|step| match step.function.as_str() {
             "transfer" => Some(Self::Bank),
             "enqueue" | "dequeue" | "drain" => Some(Self::Queue),
             "add" => Some(Self::of_additions(steps)),
             "txn" | "write" => transactions::workload(step),
             _ => None,
-        })
+        });
+        found.or_else(|| long_fork::only_reads(steps).then_some(Self::LongFork))
     }
 
     /// Reads tell where things are added: to a number, or to a set.
@@ -190,6 +195,7 @@ pub fn check(
         Workload::ListAppend => appends::check(steps, level),
         Workload::RwRegister => registers::check(steps, level),
         Workload::MultiRegister => multi_register::check(steps, options),
+        Workload::LongFork => long_fork::check(steps),
         Workload::Bank => bank::check(steps),
         Workload::Counter => counter::check(steps),
         Workload::Set => set::check(steps),

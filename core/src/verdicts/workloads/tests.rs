@@ -321,3 +321,54 @@ fn options_say_what_registers_begin_with_and_how_long_to_search() {
     options.steps = 0;
     assert_eq!(holds(&options), Holds::Undecided);
 }
+
+#[test]
+fn each_key_is_a_set_of_its_own() {
+    let holds = |end, told| {
+        let operations = [
+            ("add", "[0 5]", "ok", "[0 5]"),
+            ("add", "[1 6]", "ok", "[1 6]"),
+            ("read", "[0 nil]", "ok", "[0 #{5}]"),
+            ("read", "[1 nil]", end, told),
+        ];
+        judged(Workload::Set, &operations).holds
+    };
+    assert_eq!(holds("ok", "[1 #{6}]"), Holds::Yes);
+    assert_eq!(holds("ok", "[6]"), Holds::Yes);
+    assert_eq!(holds("ok", "[1 #{}]"), Holds::No);
+    assert_eq!(holds("ok", "[1 #{5 6}]"), Holds::No);
+    assert_eq!(holds("fail", "[1 nil]"), Holds::Undecided);
+}
+
+#[test]
+fn a_set_keeps_what_was_known_before_its_last_read() {
+    let holds = |operations: &[_]| judged(Workload::Set, operations).holds;
+    let [added, unsure] = ["ok", "info"].map(|end| ("add", "1", end, "1"));
+    let [full, empty] = ["#{1}", "#{}"].map(|told| ("read", "nil", "ok", told));
+    assert_eq!(holds(&[unsure, empty]), Holds::Yes);
+    assert_eq!(holds(&[unsure, full, empty]), Holds::No);
+    assert_eq!(holds(&[added, empty, full]), Holds::Yes);
+    assert_eq!(holds(&[empty, added]), Holds::Yes);
+    assert_eq!(holds(&[full, empty]), Holds::No);
+}
+
+#[test]
+fn reads_alone_show_a_long_fork() {
+    let holds = |last| {
+        let steps = transactions(&["[[:r 0 1] [:r 1 nil]]", "[[:r 0 1] [:r 1 1]]", last]);
+        long_fork::check(&steps).ok().map(|found| found.holds)
+    };
+    assert_eq!(holds("[[:r 1 1] [:r 0 nil]]"), Some(Holds::No));
+    assert_eq!(holds("[[:r 1 nil] [:r 0 nil]]"), Some(Holds::Yes));
+    assert_eq!(holds("[[:r 2 1] [:r 3 nil]]"), Some(Holds::Yes));
+    assert_eq!(holds("[[:w 0 2]]"), None);
+}
+
+#[test]
+fn only_operations_that_overlap_need_a_process() {
+    let (begins, ends) = ("{:type :invoke, :f :read}\n", "{:type :ok, :f :read}\n");
+    let read = |events: [&str; 4]| workload::read(events.concat().as_bytes());
+    assert_eq!(read([begins, ends, begins, ends]).unwrap().len(), 2);
+    let refused = read([begins, begins, ends, ends]).unwrap_err().to_string();
+    assert!(refused.starts_with("line 2: found no process"), "{refused}");
+}
