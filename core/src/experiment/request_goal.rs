@@ -3,7 +3,6 @@
 use crate::params::shorten;
 use crate::recording::{ClientRequest, Recording};
 use crate::time::Span;
-use crate::vocabulary::Outcome;
 
 /// A goal for one request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,7 +43,25 @@ impl RequestGoal {
     pub(super) fn is_missed(self, recording: &Recording) -> bool {
         self.find(recording).is_some_and(|own| {
             let is_late = |within| own.completed - own.arrived > within;
-            !own.outcome.is_some_and(Outcome::is_success) || self.within.is_some_and(is_late)
+            !own.is_success() || self.within.is_some_and(is_late)
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::vocabulary::Outcome;
+    use crate::{experiment, presets};
+
+    #[test]
+    fn a_request_that_is_declined_has_not_failed() {
+        let lab = presets::all().iter().find(|lab| lab.id == "double-spend");
+        let run = experiment::run(&lab.unwrap().document(), 1).unwrap();
+        let mut all = run.recording.operations.iter();
+        let declined = all.position(|one| one.outcome == Some(Outcome::Declined));
+        let (request, within) = (declined.unwrap() as u32, None);
+        assert!(!RequestGoal { request, within }.is_missed(&run.recording));
+        assert!(!experiment::waterfall(&run, 1, request).unwrap().failed);
     }
 }

@@ -8,7 +8,6 @@ use crate::recording::Step;
 use crate::time::Instant;
 use crate::topology::Topology;
 use crate::views::Viewer;
-use crate::vocabulary::Outcome;
 
 /// Most rows: a request may call thousands.
 const ROWS: usize = 80;
@@ -32,12 +31,11 @@ impl Viewer {
         let more = rows.len().saturating_sub(ROWS) as u32;
         rows.truncate(ROWS);
         let (from, to) = followed.span(request);
-        let outcome = self.recording.operations[request as usize].outcome;
         Some(Waterfall {
             request,
             from: from.as_secs(),
             to: to.as_secs(),
-            failed: !outcome.is_some_and(Outcome::is_success),
+            failed: !self.recording.operations[request as usize].is_success(),
             says: self.bar(None, request).says,
             rows,
             more,
