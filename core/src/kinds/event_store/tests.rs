@@ -156,6 +156,11 @@ fn a_projection_that_is_cut_off_shows_less() {
     let run = shop(&json!({}), &json!({}), &cut);
     assert!(!holds(&run, "projections-whole"));
     assert!(value(&run, "projection_lag") > 5.0);
+    let is_missed = |at: f64| (10.0..run.plan.window.1.as_secs()).contains(&at);
+    let all = run.recording.operations.iter();
+    let missed = all.filter(|one| one.kind.mutates() && is_missed(one.arrived.as_secs()));
+    let share = value(&run, "projection_behind") / missed.count() as f64;
+    assert!((0.98..1.05).contains(&share), "{share}");
 }
 
 #[test]

@@ -43,6 +43,18 @@ pub(in crate::kinds) const PROJECTIONS: Observer = Observer {
             note: no_note,
         },
         MetricDefinition {
+            id: "projection_behind",
+            name: "Projection lag, in events",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: Some(("projections", "most")),
+            text: "The most events that a process of a projection did not show when its event store had got another one, in the measured window.",
+            applies: has_projections,
+            measure: most_behind,
+            note: no_note,
+        },
+        MetricDefinition {
             id: "rebuilt",
             name: "Projection rebuilt in",
             unit: Unit::Seconds,
@@ -162,6 +174,18 @@ fn waits(facts: &Facts<'_>) -> Vec<Span> {
         measured.map(wait).collect::<Vec<_>>()
     };
     views.followers.iter().flat_map(of_follower).collect()
+}
+
+fn most_behind(facts: &Facts<'_>) -> Option<f64> {
+    let ((from, to), views) = (facts.window(), facts.get::<Views>());
+    let of_follower = |own: &Follower| {
+        let appended = (1_u32..).zip(&views.appended[own.store]);
+        let measured = appended.filter(|(_, at)| (from..to).contains(*at));
+        let behind = measured.map(|(events, at)| events.saturating_sub(own.at(*at)));
+        behind.max()
+    };
+    let most = views.followers.iter().filter_map(of_follower).max();
+    most.map(f64::from)
 }
 
 /// Events that the process does not show that is furthest behind, at each moment.
