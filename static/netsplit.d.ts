@@ -71,6 +71,11 @@ export interface Options {
   seed?: number;
   /** Values of controls or of paths, as one would type them: `{ rate: "300/s", "nodes.app.replicas": 5 }`. */
   set?: Record<string, string | number | boolean>;
+  /**
+   * Keeps one request in so many, so that a system of 100,000 requests a second fits into memory; verdicts, which need all, are not
+   * given. Such a run has no limit of events and may take minutes: call it in a worker.
+   */
+  sample?: number;
 }
 
 /** What a link says. */
@@ -1520,7 +1525,7 @@ export type Scenario = {
   } | {
     /** Events that it works on at once. From 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Topic of the events without which rules that look at the state of an order take nothing; none if left out. */
+    /** With `takes`: the topic of the events without which the rule `state` takes nothing; none if left out. */
     confirms?: string | null;
     /** Time the disk takes to make changes durable; those that come meanwhile share the next time. Default: `"1ms"`. */
     fsync?: string;
@@ -1552,12 +1557,14 @@ export type Scenario = {
     };
     /** Share of the orders for which it has nothing to take. From 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** Topics of the events for which it gives back what it took. */
+    /** With `takes`: the topics of the events for which it gives back what it took. */
     returns?: string[];
     /** How it treats events that come late, early or twice. Default: `"trust"`. */
     rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
-    /** Topic of the events for which it takes one. */
-    takes: string;
+    /** States of an order, which begins in the first. */
+    states?: string[];
+    /** In place of states and transitions, for the usual order: the topic of the events for which it takes one. */
+    takes?: string | null;
     /** Events with which it tells what it did; none if left out. */
     tells?: {
       /** Pause before the relay looks for new events, or tries again. From 100us to 3600s. Default: `"10ms"`. */
@@ -1571,6 +1578,17 @@ export type Scenario = {
       /** The broker that has the topics. */
       to: string;
     } | null;
+    /** What events do to an order, in the sequence in which they should come. */
+    transitions?: {
+      /** Its effect. Default: `"nothing"`. */
+      does?: "nothing" | "take" | "return";
+      /** The guard: the states in which it may happen. */
+      from: string[];
+      /** The state after it, also if there was nothing to take. */
+      into: string;
+      /** Topic of the event. */
+      on: string;
+    }[];
     /** Time of work for an event. Default: `"5ms"`. */
     work?: string;
     /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
@@ -1738,7 +1756,9 @@ export type Scenario = {
     accounts?: number;
     /** Balance of each account at the start, in dollars. A debit without cover is refused. From 0 to 1000000000. Default: `1000000`. */
     balance?: number;
-    /** Time the disk takes to make what was done durable. Default: `"1ms"`. */
+    /** Service that it calls after that work, with a write, before it promises: if the call fails, it votes no. An abort does not undo what the service did. Not for sagas. */
+    call?: string | null;
+    /** Time the disk takes to make what was done durable, unless it has a store. Default: `"1ms"`. */
     fsync?: string;
     kind: "participant";
     /** The name shown in the diagram; the name of the node if left out. */
@@ -1754,6 +1774,8 @@ export type Scenario = {
     price?: string;
     /** Share of the sagas whose action it refuses though the account would allow it. From 0% to 100%. Default: `"0%"`. */
     refuse?: string;
+    /** Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the store returns. A call that fails is made again after the timeout of the coordinator. Not for sagas. */
+    store?: string | null;
     /** Time of work for an order, before what it does is made durable. Default: `"1ms"`. */
     work?: string;
     /** Zone the participant is in, written `region/zone`. Default: `"home/a"`. */

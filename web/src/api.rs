@@ -15,10 +15,10 @@ use crate::labs::{self, Absence};
 use crate::protocol::{plain, set};
 
 /// Names of the options of [`run`].
-const OPTIONS: [&str; 2] = ["seed", "set"];
+const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
 
-/// Runs a scenario to its end: an object, JSON text, the name of a lab, or a link. Options are a `seed`, and `set`: values of
-/// controls or paths, by name.
+/// Runs a scenario to its end: an object, JSON text, the name of a lab, or a link. Options are a `seed`; `set`: values of
+/// controls or paths, by name; and `sample`: one request in so many is kept.
 ///
 /// A lab is fetched from `home`, the address of the site. The promise is refused with an `Error` that has every issue, if
 /// the scenario or an option is refused.
@@ -70,13 +70,17 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
 
 async fn summary(scenario: &JsValue, options: &JsValue, home: &str) -> Result<Summary, Issues> {
     let mut link = open(scenario, home).await?;
+    let mut sample = None;
     if let Some(options) = options_of(options)? {
         if let Some(seed) = given(&options, "seed") {
             link.seed = seed_of(&seed)?;
         }
+        if let Some(of) = given(&options, "sample") {
+            sample = Some(sample_of(&of)?);
+        }
         scenario::change(&mut link.document, &settings(&options)?)?;
     }
-    let run = experiment::run(&link.document, link.seed)?;
+    let run = experiment::run_sampled(&link.document, link.seed, sample)?;
     Ok(Summary {
         digest: Some(run.recording.digest().to_string()),
         ..run.summary
@@ -128,14 +132,14 @@ fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
     if options.is_undefined() {
         return Ok(None);
     }
-    let allowed = "an object with seed, set or both";
+    let allowed = "an object with seed, set or sample";
     let object = object(options).ok_or_else(|| refused("options", options, allowed))?;
     for name in Object::keys(&object)
         .iter()
         .filter_map(|name| name.as_string())
     {
         if !OPTIONS.contains(&name.as_str()) {
-            return Err(refused("options", &name.into(), "seed and set"));
+            return Err(refused("options", &name.into(), "seed, set and sample"));
         }
     }
     Ok(Some(object))
@@ -151,12 +155,19 @@ fn given(options: &Object, name: &str) -> Option<JsValue> {
     (!value.is_undefined()).then_some(value)
 }
 
+fn whole(value: &JsValue) -> Option<u32> {
+    let number = value.as_f64()?;
+    (number == f64::from(number as u32)).then_some(number as u32)
+}
+
 fn seed_of(value: &JsValue) -> Result<u32, Issues> {
-    let seed = value
-        .as_f64()
-        .filter(|seed| *seed == f64::from(*seed as u32));
-    seed.map(|seed| seed as u32)
-        .ok_or_else(|| refused("options.seed", value, "a whole number up to 4294967295"))
+    whole(value).ok_or_else(|| refused("options.seed", value, "a whole number up to 4294967295"))
+}
+
+fn sample_of(value: &JsValue) -> Result<u32, Issues> {
+    let allowed = "a whole number from 1 to 4294967295";
+    let sample = whole(value).filter(|of| *of > 0);
+    sample.ok_or_else(|| refused("options.sample", value, allowed))
 }
 
 /// The values to set, as one would type them.

@@ -4,11 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use netsplit_core::experiment::{self, judge};
-use netsplit_core::luck::Seed;
 use netsplit_core::nodes::{self, Simulation};
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
-use netsplit_core::recording::{Digest, Level};
+use netsplit_core::recording::Digest;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::unit::Unit;
 
@@ -28,13 +27,7 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let scenario = link.document.scenario()?;
     let limit = run.max_seconds.map(Duration::from_secs);
     let plan = Arc::new(experiment::plan(&link.document)?);
-    let seed = Seed(u64::from(link.seed));
-    let simulation = match run.sample {
-        None => Simulation::new(Arc::clone(&plan), seed),
-        Some(of) => {
-            Simulation::at_level(Arc::clone(&plan), seed, Level::Sample(of)).with_budget(u64::MAX)
-        }
-    };
+    let simulation = experiment::simulation(&plan, link.seed, run.sample);
     let (summary, digest) = simulate(&plan, simulation, limit);
     let report = Report {
         title: scenario.title.clone(),

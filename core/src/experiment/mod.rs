@@ -78,14 +78,31 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
 /// # Errors
 /// All problems of the scenario.
 pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
+    run_sampled(document, seed, None)
+}
+
+/// The same, keeping only one request in `sample` if that is given.
+///
+/// # Errors
+/// All problems of the scenario.
+pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Result<Run, Issues> {
     let plan = Arc::new(plan(document)?);
-    let recording = record(&plan, seed, Level::Full);
+    let recording = simulation(&plan, seed, sample).run();
     let summary = judge(&plan, &recording);
     Ok(Run {
         plan,
         recording: Arc::new(recording),
         summary,
     })
+}
+
+/// The simulation of a plan. One that keeps only one request in `sample` is meant to be large, so it has no budget of events.
+pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulation {
+    let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
+    match sample {
+        None => Simulation::new(plan, seed),
+        Some(of) => Simulation::at_level(plan, seed, Level::Sample(of)).with_budget(u64::MAX),
+    }
 }
 
 /// Runs a scenario for its summary alone: no trace is kept, and in the end nothing but the summary.

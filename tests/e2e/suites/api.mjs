@@ -103,7 +103,8 @@ export const tests = {
       [["run", {}], "v", "found no version, allowed is"],
       [["run", "{"], "", "this is not JSON"],
       [["run", { v: 1, nodes: { a: { kind: "shop" } }, workload: {} }], "nodes.a.kind", 'found "shop", allowed is one of client'],
-      [["run", "start", { sed: 1 }], "options", 'found "sed", allowed is seed and set'],
+      [["run", "start", { sed: 1 }], "options", 'found "sed", allowed is seed, set and sample'],
+      [["run", "start", { sample: 0 }], "options.sample", "allowed is a whole number from 1"],
       [["run", "start", { seed: -1 }], "options.seed", "allowed is a whole number"],
       [["run", "start", { set: { rate: "9999/s" } }], "rate", "allowed is 10/s to 600/s"],
     ];
