@@ -90,9 +90,9 @@ mod tests {
     use netsplit_core::presets;
     use netsplit_core::scenario::Document;
 
-    fn simulated(document: &Document, seed: u64, limit: Option<Duration>) -> (Summary, Digest) {
+    fn simulated(document: &Document, seed: u32, limit: Option<Duration>) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
-        simulate(&plan, Simulation::new(Arc::clone(&plan), Seed(seed)), limit)
+        simulate(&plan, experiment::simulation(&plan, seed, None), limit)
     }
 
     #[test]
