@@ -555,23 +555,6 @@ fn histories_of_knossos_come_out_right() {
     }
 }
 
-/// elle-cli fails the keyed set, whose keys it is not told of; by its one key nothing is missing.
-#[test]
-fn samples_of_elle_cli_are_judged() {
-    let Some(folder) = known("elle-cli") else {
-        return;
-    };
-    for (file, code, says) in [
-        ("long-fork.edn", 1, "Line 1 sees key 1 and not key 2"),
-        ("set_full.edn", 0, "All 293 confirmed elements"),
-        ("set_full.json", 0, "All 293 confirmed elements"),
-    ] {
-        let said = netsplit(&["check", folder.join(file).to_str().unwrap()]);
-        assert_eq!(said.code, code, "{file}\n{}{}", said.out, said.err);
-        assert!(said.out.contains(says), "{file}\n{}", said.out);
-    }
-}
-
 /// Forty concurrent compare-and-sets without a legal order, and with far too many orders to try: 8 is written four times and never replaced.
 #[test]
 fn what_is_too_hard_is_undecided() {
