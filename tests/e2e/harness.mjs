@@ -74,6 +74,9 @@ export async function serve(site = SITE) {
   return { origin: own.origin, blog: blog.origin, close };
 }
 
+/** Serves any folder at an origin of its own. */
+export const host = (folder) => listen((request, response) => answer(folder, { url: PREFIX + request.url.slice(1) }, response));
+
 function listen(handler) {
   const server = createServer(handler);
   return new Promise((resolve) => {

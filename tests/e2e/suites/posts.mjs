@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import ghost from "@tryghost/kg-markdown-html-renderer";
-import { installed } from "../harness.mjs";
+import { host, installed } from "../harness.mjs";
 import { BUTTON, button, dialog } from "../page.mjs";
 
 /** For each program: the files of a site with one post, and the command that writes that site into `public`. */
@@ -21,7 +21,7 @@ const GENERATORS = {
       "hugo.toml": "",
       "layouts/index.html": "<!doctype html>{{ .Content }}",
       "layouts/shortcodes/html.html": "{{ .Inner | safeHTML }}",
-      "content/_index.md": `{{< html >}}${post}{{< /html >}}`,
+      "content/_index.md": `---\ntitle: A post\n---\n{{< html >}}${post}{{< /html >}}`,
     }),
     command: ["hugo"],
   },
@@ -55,13 +55,11 @@ async function generate({ files, prepare, command }, post, folder) {
   if (command) await promisify(execFile)(command[0], command.slice(1), { cwd: folder });
 }
 
-async function read(world, site) {
+async function read(world, origin) {
   const page = await world.fresh({ viewport: { width: 1280, height: 1400 } });
-  await page.route(`${world.blog}/**`, (route) => {
-    const file = new URL(route.request().url()).pathname.replace(/\/$/, "/index.html");
-    return route.fulfill({ path: path.join(site, file) });
-  });
-  await page.goto(world.blog);
+  world.blog = origin;
+  world.absent = /favicon/;
+  await page.goto(origin);
   for (const frame of ["iframe[loading]", "netsplit-lab iframe"]) {
     const ready = page.frameLocator(frame).locator('html[data-state="ready"]');
     assert.equal(await ready.locator('[data-control="attempts"] input[type=text]').inputValue(), "2");
@@ -71,10 +69,12 @@ async function read(world, site) {
 function through(generator) {
   const test = async (world) => {
     const folder = mkdtempSync(path.join(tmpdir(), "netsplit-post-"));
+    const blog = await host(path.join(folder, "public"));
     try {
       await generate(generator, await written(world), folder);
-      await read(world, path.join(folder, "public"));
+      await read(world, blog.origin);
     } finally {
+      blog.server.close();
       rmSync(folder, { recursive: true });
     }
   };
