@@ -132,7 +132,21 @@ fn candidates(curve: &Curve) -> Vec<Candidate> {
             }),
         );
     }
+    all.extend([-1.0, 1.0, -2.0, 2.0].map(|heights| Candidate {
+        tag: upright(curve, heights),
+        share: 0.5,
+        at_box: false,
+    }));
     all
+}
+
+/// A place straight above or below the middle: beside a steep curve between close layers it would reach into a box.
+fn upright(curve: &Curve, heights: f64) -> Tag {
+    let middle = curve.at(0.5).shifted(0.0, heights * SIZE.1);
+    Tag {
+        rect: Rect::around(middle, SIZE.0, SIZE.1),
+        towards: (0.0, -heights.signum()),
+    }
 }
 
 /// The place right before a box, with the words next to the box.

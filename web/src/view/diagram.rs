@@ -35,7 +35,7 @@ pub struct DiagramProps {
 /// No picture is enlarged by more than this.
 const LARGEST: f64 = 1.15;
 
-/// A picture that would be smaller than this is shown in part at first, to be scrolled. Any that would be smaller than it is can be.
+/// A picture that would have to shrink to less than this is shown in part at first, to be scrolled.
 const SMALLEST: f64 = 0.7;
 
 /// Places narrower than this are laid out from top to bottom.
@@ -86,15 +86,15 @@ pub fn Diagram(props: &DiagramProps) -> Html {
         }
         _ => walk(&event, "[data-diagram] [role=button]"),
     });
-    // It grows with what stands in it and never shrinks: nothing below may jump while a slider moves. Another size is asked for.
-    let grown = use_mut_ref(|| (None, 0.0_f64));
-    let (of_whole, before) = *grown.borrow();
-    let height = if of_whole == *whole {
+    // It grows with what stands in it and never shrinks: nothing below may jump while a slider moves. Another size begins anew.
+    let grown = use_mut_ref(|| ((None, 0.0), 0.0_f64));
+    let (of_size, before) = *grown.borrow();
+    let height = if of_size == (*whole, width) {
         fit.height.max(before)
     } else {
         fit.height
     };
-    grown.replace((*whole, height));
+    grown.replace(((*whole, width), height));
     let most = fit.part.then(|| format!("max-height:{height:.0}px"));
     html! {
         <div class="diagram-place">
