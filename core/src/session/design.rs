@@ -51,6 +51,15 @@ impl Design {
         &self.text
     }
 
+    /// The same without what tools have read of it, which is many times its text.
+    #[must_use]
+    pub fn unread(&self) -> Self {
+        Self {
+            read: OnceLock::new(),
+            ..self.clone()
+        }
+    }
+
     /// The document, for tools that look into it; it is read when the first one does.
     ///
     /// # Panics

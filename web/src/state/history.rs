@@ -65,7 +65,11 @@ impl History {
     pub(super) fn edit(&mut self, edit: Edit, gesture: Option<&str>) {
         let continues = gesture.is_some() && self.gesture.as_deref() == gesture;
         if !continues {
-            self.past.push(self.now.clone());
+            let design = Shared::new(self.now.design.unread());
+            self.past.push(Edit {
+                design,
+                ..self.now.clone()
+            });
             if self.past.len() > KEPT {
                 self.past.remove(0);
             }

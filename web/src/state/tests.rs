@@ -535,7 +535,7 @@ fn the_diagram_changes_and_every_change_can_be_taken_back() {
     let refused = after.after(add("nothing", "app"));
     assert!(refused.editing.as_ref().unwrap()[0].contains("allowed is one of client"));
     let back = refused.after(Action::Undo);
-    assert_eq!(back.design(), before.design());
+    assert_eq!(back.design().text(), before.design().text());
     assert!(back.after(Action::Editor(false)).editing.is_none());
 }
 
