@@ -11,11 +11,12 @@ const PARTS: [&str; 3] = ["_bg.wasm", "_engine.wasm", "_rest.wasm"];
 
 /// Names, in part, of functions that the page does without: the ways into the worker and into scenarios.
 const ENGINE: &[&str] = &[
-    "netsplit_core::plan",
+    "core::ptr::drop_in_place::<netsplit_core::scenario::document",
     "netsplit_core::scenario::Scenario",
     "netsplit_core::scenario::document",
     "netsplit_core::session::request::Reading>::answer",
     "netsplit_web::references",
+    "netsplit_web::sampler",
     "netsplit_web::worker",
     "serde_json",
     "startWorker",
@@ -305,7 +306,11 @@ fn earliest(function: &str, is_small: bool) -> usize {
     if FOR_SCRIPTS.contains(&function) || !is_small && among(LATE) && !among(NEEDED) {
         2
     } else {
-        usize::from(among(ENGINE))
+        // Small generic functions with the same code are merged under the name of any one of them, so only a path of its own counts.
+        let is_own = ENGINE
+            .iter()
+            .any(|path| name.trim_start_matches('<').starts_with(path));
+        usize::from(is_own || !is_small && among(ENGINE))
     }
 }
 
@@ -337,6 +342,12 @@ mod tests {
         let plain = "<[u8] as core::A<netsplit_core::kinds::B>>::f";
         assert_eq!(without_hashes(name), plain);
         assert_eq!(earliest(name, false), 2);
+    }
+
+    #[test]
+    fn a_small_function_does_not_go_with_a_type_in_its_name() {
+        assert_eq!(earliest("<netsplit_web::worker::Desk>::wake", true), 1);
+        assert_eq!(earliest("<RawVec<serde_json::Value>>::grow_one", true), 0);
     }
 
     #[test]
