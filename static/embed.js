@@ -1,4 +1,4 @@
-// <netsplit-lab lab="start" rate="300/s">: a lab in any page.
+// <netsplit-lab lab="start" rate="300/s"> in any page.
 {
   // A module would need CORS; in older snippets it is one.
   const script = document.currentScript ?? document.querySelector('script[src$="embed.js"]');
@@ -13,7 +13,7 @@
         if (!own.includes(name) && !name.startsWith("data-")) url.searchParams.set(name, value);
       }
       const way = { href: url, textContent: this.title || "Open in Netsplit" };
-      // React expects its children unchanged.
+      // React wants its children unchanged.
       this.attachShadow({ mode: "open" }).append(this.firstElementChild ? make("slot") : make("a", way));
       url.searchParams.set("embed", "1");
       const height = parseFloat(this.getAttribute("height"));
