@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 
 use super::settings::RouterSettings;
+use super::transfers::Transfers;
 use crate::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::luck::{DrawKey, Purpose};
 use crate::packet::{Packet, Request};
+use crate::time::Span;
 use crate::traffic::{Asked, Directory, Move};
 use crate::vocabulary::{Observed, Outcome, ReportName, Verb};
 
@@ -18,6 +20,7 @@ pub(super) struct RouterDriver {
     /// The place of each key, as the disk has it.
     noted: Vec<u16>,
     disk: Disk<Move, Move>,
+    transfers: Transfers,
     /// Purpose of each call, by its number.
     calls: BTreeMap<u32, Aim>,
     /// Queries to several shards that have not all answered.
@@ -73,6 +76,7 @@ impl RouterDriver {
             directory: Directory::new(Vec::new()),
             noted: Vec::new(),
             disk: Disk::default(),
+            transfers: Transfers::default(),
             calls: BTreeMap::new(),
             queries: BTreeMap::new(),
             numbers: 0,
@@ -196,7 +200,7 @@ impl RouterDriver {
         for request in waiting {
             self.ask(request, run);
         }
-        self.start_moving(run);
+        self.start_moving(Span::ZERO, run);
     }
 
     /// Keys should be where the settings say.
@@ -212,7 +216,7 @@ impl RouterDriver {
         self.is_outdated = false;
         self.directory.want(places);
         self.settle(run);
-        self.start_moving(run);
+        self.start_moving(Span::ZERO, run);
         self.report(run);
     }
 
@@ -224,7 +228,7 @@ impl RouterDriver {
     }
 
     /// Lets the next key move after a while, if one must.
-    fn start_moving(&mut self, run: &mut dyn Runtime) {
+    fn start_moving(&mut self, least: Span, run: &mut dyn Runtime) {
         if self.directory.is_unsettled() && !self.runs {
             self.runs = true;
             self.timer += 1;
@@ -232,7 +236,7 @@ impl RouterDriver {
                 timer: 0,
                 setting: self.timer,
             };
-            run.wake_after(self.settings.gap, key);
+            run.wake_after(self.settings.gap.max(least), key);
         }
     }
 
@@ -286,6 +290,10 @@ impl Driver for RouterDriver {
                 let waiting = self.directory.stay(next.key);
                 self.ask_again(waiting, run);
             }
+            Aim::Read(next) if self.settings.transfer > Span::ZERO => {
+                self.transfers
+                    .add((next, value), self.settings.transfer, run);
+            }
             // A key without a value is looked up at its new shard.
             Aim::Read(next) => self.copy(next.to, Aim::Write(next), (next.key, value), run),
             Aim::Write(next) => {
@@ -298,16 +306,19 @@ impl Driver for RouterDriver {
 
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
 
-    /// The next key moves.
+    /// The data of a key has reached its new shard, or the next key moves.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if key.setting != self.timer || !self.runs {
+        if let Some((next, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
+            return self.copy(next.to, Aim::Write(next), (next.key, value), run);
+        }
+        if key.timer != 0 || key.setting != self.timer || !self.runs {
             return;
         }
         self.runs = false;
         if let Some(next) = self.directory.choose() {
             self.begin(next, run);
         }
-        self.start_moving(run);
+        self.start_moving(self.settings.transfer, run);
         self.report(run);
     }
 
@@ -326,6 +337,7 @@ impl Driver for RouterDriver {
 
     fn crash(&mut self, _: &mut dyn Runtime) {
         self.disk.crash();
+        self.transfers.crash();
         self.calls.clear();
         self.queries.clear();
         self.runs = false;

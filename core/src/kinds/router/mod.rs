@@ -14,5 +14,6 @@ mod plan;
 mod settings;
 #[cfg(test)]
 mod tests;
+mod transfers;
 
 pub(super) use observer::ROUTERS;

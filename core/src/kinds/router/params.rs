@@ -1,7 +1,7 @@
 //! Parameters of a router.
 
 use crate::luck::Distribution;
-use crate::params::{Money, Rate, choices, declare};
+use crate::params::{Bytes, Money, Rate, choices, declare};
 use crate::time::Span;
 
 declare! {
@@ -22,8 +22,12 @@ declare! {
         borders: Vec<u32> = Vec::new();
         /// Number of keys, from 0 on. A request for any other key is told that it does not exist.
         keys: u32 = 1000, in 1.0..=100_000.0, @fixed;
-        /// Keys that begin to move a second, while there are any that must.
+        /// Keys that begin to move a second, while there are any that must; fewer if `bandwidth` does not carry so many.
         pace: Rate = Rate(100.0), in 0.1..=1e5;
+        /// Bytes a second for all keys that move, which are sent one after the other; without limit if left out.
+        bandwidth: Option<Bytes> = None, in 1e3..=1e12;
+        /// Size of the data of a key. With `bandwidth` it says how long a key is on its way, while requests for it wait.
+        key_size: Bytes = Bytes(1_000_000), in 1.0..=1e10;
         /// Types of requests that are for no single key, such as a search: they ask every shard that has keys.
         everywhere: Vec<String> = Vec::new(), @fixed;
         /// Types of requests for a key and its neighbours, such as a list: one shard has them by ranges, else every shard is asked.

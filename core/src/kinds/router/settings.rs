@@ -5,7 +5,7 @@ use std::any::Any;
 use super::driver::RouterDriver;
 use super::params::{Division, Router};
 use crate::driver::{Driver, MachineSettings};
-use crate::params::Rate;
+use crate::params::{Bytes, Rate};
 use crate::plan::{Plan, Resolver, Shape};
 use crate::time::Span;
 use crate::topology::NodeShape;
@@ -22,6 +22,8 @@ pub(super) struct RouterSettings {
     pub(super) keys: u32,
     /// Time between two keys that begin to move.
     pub(super) gap: Span,
+    /// Time to send the data of one key.
+    pub(super) transfer: Span,
     by: Division,
     points: u32,
     bound: Option<f64>,
@@ -34,6 +36,7 @@ impl RouterSettings {
         let shards = node.shards.iter();
         let routes: Vec<_> = shards.filter_map(|shard| shape.route(own, shard)).collect();
         let (abroad, Rate(pace)) = (node.by != Division::Region, node.pace);
+        let transfer = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
         let gets_keys = |route: &u16| abroad || is_near(shape, *route);
         let places = (0..).zip(&routes).take(node.in_use());
         Self {
@@ -44,6 +47,7 @@ impl RouterSettings {
             routes,
             keys: node.keys,
             gap: Span::from_secs(1.0 / pace),
+            transfer: node.bandwidth.map_or(Span::ZERO, transfer),
             by: node.by,
             points: node.points,
             bound: node.bound,

@@ -208,3 +208,43 @@ fn other_luck_moves_no_key() {
     };
     assert_eq!(trial.run(), ["keys_moved >= 1%"]);
 }
+
+/// 450 keys of 1 MB move.
+fn with_bandwidth(bandwidth: &str, fault: Option<Value>) -> Run {
+    let join = json!({ "fault": "set", "at": "1s", "path": "nodes.router.active", "value": 4 });
+    let run = shards(&[
+        ("nodes.router.by", json!("modulo")),
+        ("nodes.router.bandwidth", json!(bandwidth)),
+        ("faults", [join].into_iter().chain(fault).collect()),
+    ])
+    .unwrap();
+    check(&run, bandwidth);
+    run
+}
+
+#[test]
+fn data_moves_as_fast_as_both_bandwidth_and_pace_allow() {
+    for (bandwidth, expected) in [("50MB", 9.0), ("100MB", 4.5), ("10GB", 2.25)] {
+        let took = value(&with_bandwidth(bandwidth, None), "rebalancing");
+        assert!(
+            (expected..expected + 0.1).contains(&took),
+            "{bandwidth}: {took} s"
+        );
+    }
+}
+
+#[test]
+fn a_key_is_not_available_while_its_data_is_on_its_way() {
+    // 10 s for one key, and users wait for 2 s.
+    let availability = value(&with_bandwidth("100KB", None), "availability");
+    assert!((0.99..1.0).contains(&availability), "{availability}");
+}
+
+#[test]
+fn transfers_go_on_after_a_crash_or_a_pause() {
+    for fault in ["crash", "pause"] {
+        let fault = json!({ "fault": fault, "at": "2s", "lasts": "1s", "target": "router" });
+        let took = value(&with_bandwidth("100MB", Some(fault)), "rebalancing");
+        assert!((5.4..6.0).contains(&took), "{took} s");
+    }
+}

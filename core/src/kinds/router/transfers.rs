@@ -1,0 +1,55 @@
+//! The data of keys on its way between shards. All share one bandwidth, so one is sent after the other.
+
+use std::collections::VecDeque;
+
+use crate::driver::{Runtime, TimerKey};
+use crate::time::Span;
+use crate::traffic::Move;
+
+/// Keys that were read at their old shards and have not reached the new ones.
+#[derive(Default)]
+pub(super) struct Transfers {
+    /// Each with its value. The first is being sent.
+    queue: VecDeque<(Move, u32)>,
+    /// Transfers that have begun, of all lives.
+    begun: u32,
+}
+
+impl Transfers {
+    /// The router's own timer has the number 0.
+    const TIMER: u32 = 1;
+
+    pub(super) fn add(&mut self, data: (Move, u32), takes: Span, run: &mut dyn Runtime) {
+        self.queue.push_back(data);
+        if self.queue.len() == 1 {
+            self.begin(takes, run);
+        }
+    }
+
+    /// The key that has arrived, if that is what a timer says.
+    pub(super) fn arrived(
+        &mut self,
+        key: TimerKey,
+        takes: Span,
+        run: &mut dyn Runtime,
+    ) -> Option<(Move, u32)> {
+        if (key.timer, key.setting) != (Self::TIMER, self.begun) {
+            return None;
+        }
+        let arrived = self.queue.pop_front();
+        if !self.queue.is_empty() {
+            self.begin(takes, run);
+        }
+        arrived
+    }
+
+    pub(super) fn crash(&mut self) {
+        self.queue.clear();
+    }
+
+    fn begin(&mut self, takes: Span, run: &mut dyn Runtime) {
+        self.begun += 1;
+        let (timer, setting) = (Self::TIMER, self.begun);
+        run.wake_after(takes, TimerKey { timer, setting });
+    }
+}
