@@ -79,7 +79,7 @@ pub enum SourceChange {
         /// Number of events.
         events: u32,
     },
-    /// A projection that had begun with the first event again answers reads from now on.
+    /// A projection that had begun anew answers reads from now on.
     Rebuilt {
         /// Duration.
         took: Took,

@@ -24,6 +24,7 @@ pub(super) struct ProjectionDriver {
     seen: BTreeSet<u32>,
     /// The events that it works on.
     batch: Vec<EntityEvent>,
+    checkpoint: Option<Checkpoint>,
     readiness: Readiness,
     /// Time at which it began to read all events anew, if it does.
     since: Option<Instant>,
@@ -35,11 +36,19 @@ pub(super) struct ProjectionDriver {
     timers: u32,
 }
 
+/// The state of a projection at one moment, on its disk.
+#[derive(Clone, Default)]
+struct Checkpoint {
+    position: u32,
+    newest: BTreeMap<u32, u32>,
+    seen: BTreeSet<u32>,
+}
+
 /// Readiness of a projection to answer reads.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Readiness {
     Ready,
-    /// It begins with the first event, and does not know how many there are.
+    /// It begins anew, and does not know how many events there are.
     Begins,
     /// It has to see so many events first.
     Until(u32),
@@ -54,6 +63,7 @@ impl ProjectionDriver {
             newest: BTreeMap::new(),
             seen: BTreeSet::new(),
             batch: Vec::new(),
+            checkpoint: None,
             readiness: Readiness::Ready,
             since: None,
             waiting: BTreeMap::new(),
@@ -81,14 +91,30 @@ impl ProjectionDriver {
             Some(ReaderOutput::Sleep) => self.wake_after(self.settings.poll, run),
         }
         self.note_readiness(run);
+        self.save_if_due(run.now());
+    }
+
+    fn save_if_due(&mut self, now: Instant) {
+        let is_due = self.settings.checkpoint.is_some_and(|at| at <= now);
+        if is_due && self.checkpoint.is_none() && self.readiness == Readiness::Ready {
+            self.checkpoint = Some(Checkpoint {
+                position: self.reader.position(),
+                newest: self.newest.clone(),
+                seen: self.seen.clone(),
+            });
+        }
     }
 
     fn note_readiness(&mut self, run: &mut dyn Runtime) {
         if self.readiness == Readiness::Ready {
             return;
         }
-        let since = *self.since.get_or_insert(run.now());
         let position = self.reader.position();
+        if self.since.is_none() {
+            // It shows less than before, even if no event ever comes again.
+            run.observe(Observed::Source(SourceChange::Shown { events: position }));
+        }
+        let since = *self.since.get_or_insert(run.now());
         if matches!(self.readiness, Readiness::Until(all) if position >= all) {
             self.readiness = Readiness::Ready;
             self.since = None;
@@ -165,11 +191,11 @@ impl ProjectionDriver {
         run.reply(task, Outcome::Success, newest.unwrap_or(0));
     }
 
-    /// Drops its state, and begins with the first event again.
+    /// Drops its state, and begins again with its checkpoint, or else with the first event.
     fn begin_anew(&mut self) {
-        self.reader = LogReader::default();
-        self.newest.clear();
-        self.seen.clear();
+        let saved = self.checkpoint.clone().unwrap_or_default();
+        self.reader = LogReader::at(saved.position);
+        (self.newest, self.seen) = (saved.newest, saved.seen);
         self.batch.clear();
         self.readiness = Readiness::Begins;
         self.since = None;
@@ -203,7 +229,7 @@ impl Driver for ProjectionDriver {
         }
     }
 
-    /// Everything is shown anew, from the first event on.
+    /// Everything is shown anew.
     fn flush(&mut self) {
         self.begin_anew();
     }
@@ -252,11 +278,14 @@ impl Driver for ProjectionDriver {
     }
 
     fn lose_disk(&mut self) {
+        self.checkpoint = None;
         self.begin_anew();
     }
 
     fn records(&self) -> u64 {
-        (self.newest.len() + self.seen.len()) as u64
+        let saved = self.checkpoint.as_ref();
+        let saved = saved.map_or(0, |own| own.newest.len() + own.seen.len());
+        (self.newest.len() + self.seen.len() + saved) as u64
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {

@@ -68,6 +68,9 @@ declare! {
         apply: Distribution = Distribution::Constant(Span(100_000));
         /// Storage of its state.
         keeps: Keeps = Keeps::Disk;
+        /// Moment of the run from which it is rebuilt after a flush, or a crash that takes its state: at its first look from then on it saves
+        /// its state and position to its disk, and later replays only the events after them. From the first event if left out.
+        checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;
         /// Time of work for a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Requests that one process works on at once.
@@ -88,7 +91,7 @@ choices! {
     pub enum Keeps {
         /// On disk, with its position among the events: after a restart it goes on from there.
         Disk = "disk",
-        /// In memory: after a restart it begins with the first event, and answers nobody until it has seen them all.
+        /// In memory: after a restart it begins with its checkpoint or the first event, and answers nobody until it has seen them all.
         Memory = "memory",
     }
 }

@@ -13,7 +13,7 @@ use crate::plan::{
     Handlers, Hosting, NodeKind, NodeSettings, Op, Program, Resolver, Site, Traits, pool,
 };
 use crate::scenario::Kind;
-use crate::time::Span;
+use crate::time::{Instant, Span};
 use crate::vocabulary::MessageKind;
 
 /// The live values of an event store.
@@ -44,6 +44,8 @@ pub(super) struct ProjectionSettings {
     pub(super) apply: Sampler,
     /// True if a crash takes what it shows.
     pub(super) forgets: bool,
+    /// Moment at which it saves what it shows.
+    pub(super) checkpoint: Option<Instant>,
 }
 
 fn program(work: &Distribution) -> Program {
@@ -188,6 +190,7 @@ impl NodeKind for Projection {
                 timeout: self.timeout,
                 apply: self.apply.sampler(),
                 forgets: self.keeps == Keeps::Memory,
+                checkpoint: self.checkpoint.map(|since| Instant(since.0)),
             })),
             ..NodeSettings::default()
         })

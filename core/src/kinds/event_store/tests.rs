@@ -189,3 +189,31 @@ fn what_no_projection_can_follow_is_refused() {
     );
     assert!(says.contains("by its own timeout"), "{says}");
 }
+
+#[test]
+fn a_projection_is_rebuilt_from_any_moment_that_has_passed() {
+    let flush = json!([{ "fault": "flush", "at": "10s", "target": "view" }]);
+    for fault in [crash("view"), flush] {
+        let rebuilt = |checkpoint: Option<&str>| {
+            let view =
+                json!({ "keeps": "memory", "apply": "1ms", "batch": 10, "checkpoint": checkpoint });
+            let run = shop(&json!({ "tokens": true }), &view, &fault);
+            assert!(holds(&run, "projections-whole") && holds(&run, "read-your-writes"));
+            value(&run, "rebuilt")
+        };
+        let all = rebuilt(None);
+        for (moment, expected) in [("3s", 0.7), ("8s", 0.2), ("15s", 1.0)] {
+            let share = rebuilt(Some(moment)) / all;
+            assert!((share - expected).abs() < 0.1, "{moment}: {share}");
+        }
+    }
+}
+
+#[test]
+fn a_projection_that_cannot_be_rebuilt_is_behind_by_all_events() {
+    let faults = json!([
+        { "fault": "cut", "at": "17s", "from": ["view"], "to": ["orders"] },
+        { "fault": "flush", "at": "17s", "target": "view" }
+    ]);
+    assert!(value(&shop(&json!({}), &json!({}), &faults), "projection_behind") > 1500.0);
+}

@@ -61,7 +61,7 @@ pub(in crate::kinds) const PROJECTIONS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "The longest time that a projection took to show all events again, from the first one on. It answers nobody meanwhile. Nothing if it never had to.",
+            text: "The longest time that a projection took to show all events again, from its checkpoint or the first one on. It answers nobody meanwhile. Nothing if it never had to.",
             applies: has_projections,
             measure: |facts| {
                 let all = facts.recording.observations.iter();
