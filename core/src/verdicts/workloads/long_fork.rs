@@ -45,11 +45,29 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     // Without a fork each read of a group sees all that the one before it in this order does.
     sort::by_key(&mut reads, |one| (&one.keys, one.seen.len()));
     let pairs = reads.windows(2).filter(|two| two[0].keys == two[1].keys);
+    let forks: Vec<_> = pairs.filter_map(|two| fork(two[0], two[1])).collect();
+    if forks.is_empty()
+        && let Some(says) = overlap(&reads)
+    {
+        return Ok(Judgement::undecided(&says));
+    }
     Ok(Judgement::of(
         format!("All {} reads agree on the order of writes.", reads.len()),
         "Reads disagree on the order of writes.".to_owned(),
-        pairs.filter_map(|two| fork(two[0], two[1])).collect(),
+        forks,
     ))
+}
+
+/// Tells of two groups that share a key, if there are such: a fork between them would not be seen. The reads are sorted by their groups.
+fn overlap(reads: &[&Read<'_>]) -> Option<String> {
+    let groups = reads.chunk_by(|one, other| one.keys == other.keys);
+    let groups = groups.map(|all| all[0]).filter(|one| one.keys.len() > 1);
+    let mut keys = groups.flat_map(|one| one.keys.iter().map(|key| (key, one.step.line)));
+    let mut lines = BTreeMap::new();
+    keys.find_map(|(key, line)| {
+let other = lines.insert(key, line)?;
+Some(format!("Lines {other} and {line} read key {key} with different keys, and only reads of the same keys are compared."))
+})
 }
 
 impl<'a> Read<'a> {

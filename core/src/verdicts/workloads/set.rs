@@ -37,6 +37,11 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     let known: usize = sets.values().map(|set| set.known.len()).sum();
     let well = match sets.values().flat_map(Set::missing).count() {
         0 => format!("All {known} confirmed elements are there."),
+        late if late == known && evidence.is_empty() => {
+            return Ok(Judgement::undecided(
+                "No read began after an element was confirmed.",
+            ));
+        }
         late => format!(
             "Nothing is lost, but {late} of {known} elements came too late for the last read."
         ),

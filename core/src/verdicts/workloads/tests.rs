@@ -348,7 +348,8 @@ fn a_set_keeps_what_was_known_before_its_last_read() {
     assert_eq!(holds(&[unsure, empty]), Holds::Yes);
     assert_eq!(holds(&[unsure, full, empty]), Holds::No);
     assert_eq!(holds(&[added, empty, full]), Holds::Yes);
-    assert_eq!(holds(&[empty, added]), Holds::Yes);
+    assert_eq!(holds(&[empty, added]), Holds::Undecided);
+    assert_eq!(holds(&[added, full, ("add", "2", "ok", "2")]), Holds::Yes);
     assert_eq!(holds(&[full, empty]), Holds::No);
 }
 
@@ -361,6 +362,10 @@ fn reads_alone_show_a_long_fork() {
     assert_eq!(holds("[[:r 1 1] [:r 0 nil]]"), Some(Holds::No));
     assert_eq!(holds("[[:r 1 nil] [:r 0 nil]]"), Some(Holds::Yes));
     assert_eq!(holds("[[:r 2 1] [:r 3 nil]]"), Some(Holds::Yes));
+    assert_eq!(
+        holds("[[:r 0 nil] [:r 1 1] [:r 2 nil]]"),
+        Some(Holds::Undecided)
+    );
     assert_eq!(holds("[[:w 0 2]]"), None);
 }
 
