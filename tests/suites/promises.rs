@@ -31,8 +31,15 @@ enum Promise {
 
 use Promise::{Broken, Keeps, Linearizable, Unsaid};
 
-/// No user sees an effect without its cause.
-const CAUSAL: Promise = Keeps(&["causal-reads", "monotonic-reads", "read-your-writes"]);
+/// No user sees an effect without its cause, and one log explains what all of them see.
+const CAUSAL: Promise = Keeps(&[
+    "sequential",
+    "causal-reads",
+    "monotonic-reads",
+    "read-your-writes",
+    "monotonic-writes",
+    "writes-follow-reads",
+]);
 
 /// No read misses a write that is older than the bound.
 const BOUNDED: Promise = Keeps(&["bounded-staleness"]);
@@ -40,11 +47,19 @@ const BOUNDED: Promise = Keeps(&["bounded-staleness"]);
 /// Users see their own writes, and never less than before.
 const SESSION: Promise = Keeps(&["read-your-writes", "monotonic-reads"]);
 
+/// All four guarantees of a session.
+const FOUR: Promise = Keeps(&[
+    "read-your-writes",
+    "monotonic-reads",
+    "monotonic-writes",
+    "writes-follow-reads",
+]);
+
 /// Counters and sets hold what their updates come to.
 const CRDT: Promise = Keeps(&["updates-kept"]);
 
 /// Modes of a store, in the order of the columns: name, replication, and attempts of a caller.
-const MODES: [(&str, &str, u32); 26] = [
+const MODES: [(&str, &str, u32); 28] = [
     ("fsync", r#"{ "mode": "single", "durability": "fsync" }"#, 1),
     (
         "fsync, retried",
@@ -167,6 +182,16 @@ const MODES: [(&str, &str, u32); 26] = [
         r#"{ "mode": "single", "idempotency": {} }"#,
         3,
     ),
+    (
+        "quorum, dependencies",
+        r#"{ "mode": "quorum", "replicas": 3, "write": 1, "read": 1, "dependencies": true, "timeout": "250ms" }"#,
+        1,
+    ),
+    (
+        "leaders, dependencies",
+        r#"{ "mode": "multi-leader", "replicas": 3, "dependencies": true, "wait": "250ms", "exchange": "100ms" }"#,
+        1,
+    ),
 ];
 
 /// Promises by kind of fault (row) and mode (column).
@@ -181,14 +206,14 @@ const MODES: [(&str, &str, u32); 26] = [
 /// replicas that are told what a user has seen, unless clocks make a write older than what it replaces.
 #[rustfmt::skip]
 const TABLE: [(Faults, [Promise; MODES.len()]); 7] = [
-    //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets  keys
-    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
-    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL,       Unsaid,   CRDT,     CRDT, Linearizable]),
-    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
-    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
-    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
-    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
-    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable]),
+    //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets  keys  dependencies
+    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR]),
+    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL,       Unsaid,   CRDT,     CRDT, Linearizable, Unsaid, Unsaid]),
+    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR]),
+    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR]),
+    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR]),
+    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR]),
+    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR]),
 ];
 
 /// Kinds of faults.
@@ -338,4 +363,21 @@ fn every_store_keeps_what_its_mode_promises() {
     });
     let wrong: Vec<_> = cells.collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn what_sessions_do_not_promise_is_seen_broken() {
+    let across_keys = ["monotonic-writes", "writes-follow-reads", "sequential"];
+    for (kind, ids) in [
+        ("sessions", &across_keys[..]),
+        ("dependencies", &["sequential"]),
+    ] {
+        for mode in MODES.into_iter().filter(|mode| mode.0.ends_with(kind)) {
+            for id in ids {
+                let is_broken =
+                    |seed| promised(&run(mode, Faults::Partition, seed), id).holds == Holds::No;
+                assert!((1..=SEEDS_TO_SHOW).any(is_broken), "{}: {id}", mode.0);
+            }
+        }
+    }
 }

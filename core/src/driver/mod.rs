@@ -282,6 +282,8 @@ pub enum ReadPromise {
     OwnWrites,
     /// Users see their own writes, and never less than before.
     Session,
+    /// The same, and with a write what its author had written and read before.
+    Dependencies,
     /// The same, and no effect without its cause.
     Causal,
     /// Nobody misses a write that was confirmed so long ago, nor more than so many versions of a key.

@@ -184,7 +184,7 @@ impl Simulation {
                 },
             );
         }
-        self.keep_versions((client, user), &context, outcome);
+        self.keep_versions((client, user), &context, outcome, value);
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.left(self.now, process, arrived);
         self.count_open(client, -1);

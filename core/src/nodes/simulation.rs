@@ -6,7 +6,7 @@ use std::sync::Arc;
 use slotmap::SlotMap;
 
 use super::budget::EVENTS;
-use super::call::{Call, Caller, Cancelling, ErrandEnd, Learned, Versions, has_sessions};
+use super::call::{Call, Caller, Cancelling, ErrandEnd, Learned, Versions};
 use super::client::User;
 use super::connections::Connections;
 use super::drive::Machine;
@@ -167,7 +167,7 @@ impl Simulation {
             gaps: gaps.collect(),
             open_requests: vec![0; shape.traits.len()],
             users: vec![Vec::new(); shape.traits.len()],
-            versions: has_sessions(&plan).then(Versions::default),
+            versions: Versions::of_plan(&plan),
             load_balancers: shape.load_balancers().map(LoadBalancer::new).collect(),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
             learned: shape.load_balancers().map(|_| Learned::default()).collect(),

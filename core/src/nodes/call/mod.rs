@@ -32,7 +32,7 @@ use crate::vocabulary::{NO_REQUEST, Outcome, Verb, written_by};
 pub(super) use cancel::Cancelling;
 pub(super) use errand::ErrandEnd;
 use gates::{AtGate, Tickets};
-pub(super) use session::{Versions, has_sessions};
+pub(super) use session::Versions;
 
 /// A call that somebody waits for.
 #[derive(Clone, Copy, Debug)]

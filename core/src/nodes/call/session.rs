@@ -9,6 +9,8 @@
 //!
 //! Stores without such a log go by versions of single keys, which travel in the same way.
 
+mod dependencies;
+
 use std::collections::BTreeMap;
 
 use super::{CallContext, Caller};
@@ -17,12 +19,13 @@ use crate::nodes::simulation::Simulation;
 use crate::packet::CallId;
 use crate::plan::Plan;
 use crate::vocabulary::Outcome;
+use dependencies::Dependencies;
 
-/// True if a store tells users which version of a key they have seen.
-pub(in crate::nodes) fn has_sessions(plan: &Plan) -> bool {
+/// True if a store makes a promise at any time.
+fn promises(plan: &Plan, promise: ReadPromise) -> bool {
     let nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
     let mut machines = nodes.filter_map(|node| node.machine.as_ref());
-    machines.any(|machine| machine.read_promise() == ReadPromise::Session)
+    machines.any(|machine| machine.read_promise() == promise)
 }
 
 /// Versions of single keys that users have seen, each as its store says it. Packets have no room for them, so they are kept here, under the
@@ -33,9 +36,20 @@ pub(in crate::nodes) struct Versions {
     seen: BTreeMap<(u16, u32, u32, u16), u64>,
     /// By request under way: what its user had seen of the key, and what stores have shown to it, each with the store.
     brought: BTreeMap<u32, Vec<(u16, u64)>>,
+    /// Kept only if a store promises them.
+    dependencies: Option<Dependencies>,
 }
 
 impl Versions {
+    /// Nothing unless a store tells users which version of a key they have seen.
+    pub(in crate::nodes) fn of_plan(plan: &Plan) -> Option<Self> {
+        let dependencies = promises(plan, ReadPromise::Dependencies).then(Dependencies::default);
+        (dependencies.is_some() || promises(plan, ReadPromise::Session)).then(|| Self {
+            dependencies,
+            ..Self::default()
+        })
+    }
+
     /// A store shows a version to a request. One that has ended is of no interest any more.
     fn show(&mut self, request: u32, store: u16, version: u64) {
         let Some(brought) = self.brought.get_mut(&request) else {
@@ -89,6 +103,11 @@ impl Simulation {
             let brought = seen.map(|((.., store), version)| (*store, *version));
             let brought = brought.collect();
             versions.brought.insert(request, brought);
+            if let Some(dependencies) = &mut versions.dependencies {
+                for (store, version) in dependencies.begin(request, user, key) {
+                    versions.show(request, store, version);
+                }
+            }
         }
     }
 
@@ -98,6 +117,7 @@ impl Simulation {
         (client, user): (u16, u32),
         context: &CallContext,
         outcome: Outcome,
+        value: u32,
     ) {
         let Some(versions) = &mut self.versions else {
             return;
@@ -108,6 +128,9 @@ impl Simulation {
             .flatten()
             .filter(|_| outcome.is_success())
         {
+            if let Some(dependencies) = &mut versions.dependencies {
+                dependencies.see(((client, user), context.key, store), version, value);
+            }
             let place = (client, user, context.key, store);
             let newest = versions.seen.entry(place).or_default();
             *newest = version.max(*newest);

@@ -33,6 +33,7 @@ fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
         ReadPromise::Unsaid
         | ReadPromise::OwnWrites
         | ReadPromise::Session
+        | ReadPromise::Dependencies
         | ReadPromise::Causal => None,
     })
 }

@@ -179,7 +179,10 @@ fn gaps(operations: &[ClientRequest]) -> (u32, Vec<Gap>) {
     (judged, gaps)
 }
 
-fn undecided(says: String) -> Judgement {
+/// Why nothing can be said of sessions.
+pub(super) const NOBODY_CAME_BACK: &str = "No user came back: in an open loop each request comes from somebody new, unless it has `users`.";
+
+pub(super) fn undecided(says: String) -> Judgement {
     Judgement {
         holds: Holds::Undecided,
         says,
@@ -196,7 +199,7 @@ fn judge(operations: &[ClientRequest]) -> Judgement {
     }
     let (judged, gaps) = gaps(operations);
     if judged == 0 {
-        return undecided("No user came back: in an open loop each request comes from somebody new, unless it has `users`.".to_owned());
+        return undecided(NOBODY_CAME_BACK.to_owned());
     }
     let Some(first) = gaps.first() else {
         return Judgement::by(
@@ -223,7 +226,7 @@ fn judge(operations: &[ClientRequest]) -> Judgement {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
     use crate::time::Instant;
     use crate::vocabulary::{Outcome, Verb};
@@ -244,7 +247,7 @@ mod tests {
     }
 
     /// Requests, of which the writes get the values of their places.
-    fn holds(requests: &[(u32, Verb, u32, u32)]) -> Holds {
+    pub(in crate::observers) fn requests(requests: &[(u32, Verb, u32, u32)]) -> Vec<ClientRequest> {
         let made = (0..)
             .zip(requests)
             .map(|(place, (user, verb, key, value))| {
@@ -255,7 +258,11 @@ mod tests {
                 };
                 request(*user, 10 * u64::from(place), *verb, *key, value)
             });
-        judge(&made.collect::<Vec<_>>()).holds
+        made.collect()
+    }
+
+    fn holds(asked: &[(u32, Verb, u32, u32)]) -> Holds {
+        judge(&requests(asked)).holds
     }
 
     use Verb::{Read, Write};

@@ -2,10 +2,12 @@
 
 mod bounded;
 mod causal;
+mod dependencies;
 mod freshness;
 mod linearizable;
 mod load;
 mod ribbon;
+mod sequential;
 mod sessions;
 mod settled;
 mod staleness;
@@ -38,15 +40,40 @@ pub(super) const STORES: Observer = Observer {
     ..Observer::NONE
 };
 
-const VERDICTS: [VerdictDefinition; 5] = [
+/// Promises of stores that keep sessions. Every guarantee of a session is judged there, to show which of them it gives.
+const SESSIONS: [ReadPromise; 3] = [
+    ReadPromise::Session,
+    ReadPromise::Dependencies,
+    ReadPromise::Causal,
+];
+
+const VERDICTS: [VerdictDefinition; 8] = [
     VerdictDefinition {
         id: "linearizable",
         name: "Linearizable",
         applies: has_stores,
         check: |facts| facts.get::<linearizable::Judged>().0.clone(),
     },
+    VerdictDefinition {
+        id: "sequential",
+        name: "Sequentially consistent",
+        applies: |plan| has_promise(plan, "sequential", &SESSIONS),
+        check: sequential::check,
+    },
     sessions::READ_YOUR_WRITES,
     sessions::MONOTONIC_READS,
+    VerdictDefinition {
+        id: "monotonic-writes",
+        name: "Writes are seen in order",
+        applies: |plan| has_promise(plan, "monotonic-writes", &SESSIONS),
+        check: dependencies::monotonic_writes,
+    },
+    VerdictDefinition {
+        id: "writes-follow-reads",
+        name: "Writes follow reads",
+        applies: |plan| has_promise(plan, "writes-follow-reads", &SESSIONS),
+        check: dependencies::writes_follow_reads,
+    },
     causal::CAUSAL_READS,
     bounded::BOUNDED_STALENESS,
 ];

@@ -11,7 +11,7 @@
 
 use std::collections::BTreeMap;
 
-use super::has_promise;
+use super::{SESSIONS, has_promise};
 use crate::driver::ReadPromise;
 use crate::observer::{Derived, Facts, Judgement, VerdictDefinition};
 use crate::recording::ClientRequest;
@@ -27,6 +27,7 @@ pub(super) const READ_YOUR_WRITES: VerdictDefinition = VerdictDefinition {
         let kept = [
             ReadPromise::OwnWrites,
             ReadPromise::Session,
+            ReadPromise::Dependencies,
             ReadPromise::Causal,
         ];
         has_promise(plan, "read-your-writes", &kept)
@@ -38,10 +39,7 @@ pub(super) const READ_YOUR_WRITES: VerdictDefinition = VerdictDefinition {
 pub(super) const MONOTONIC_READS: VerdictDefinition = VerdictDefinition {
     id: "monotonic-reads",
     name: "Nobody reads backwards",
-    applies: |plan| {
-        let kept = [ReadPromise::Session, ReadPromise::Causal];
-        has_promise(plan, "monotonic-reads", &kept)
-    },
+    applies: |plan| has_promise(plan, "monotonic-reads", &SESSIONS),
     check: |facts| facts.get::<Sessions>().judge(Verb::Read),
 };
 
@@ -124,9 +122,15 @@ pub(super) fn writer(operations: &[ClientRequest], value: u32) -> Option<&Client
     operations.get(request as usize)
 }
 
+/// Number of the request that wrote the value of a request, if that is a write of the same key.
+pub(super) fn source(operations: &[ClientRequest], own: &ClientRequest) -> Option<u32> {
+    let write = writer(operations, own.value)?;
+    (write.kind.mutates() && write.key == own.key).then(|| own.value - written_by(0))
+}
+
 /// True if a value is older for sure than a write that began then: it was confirmed before, or there is none at all. A write that nobody
 /// confirmed may have come later.
-fn is_older(operations: &[ClientRequest], value: u32, began: Instant) -> bool {
+pub(super) fn is_older(operations: &[ClientRequest], value: u32, began: Instant) -> bool {
     let written = writer(operations, value);
     value == 0 || written.is_some_and(|write| write.is_full() && write.completed < began)
 }

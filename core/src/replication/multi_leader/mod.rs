@@ -72,6 +72,10 @@ pub enum Conflicts {
 
 /// Settings of a store with several leaders.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is a switch of the scenario"
+)]
 pub struct MultiLeaderSettings {
     /// Replicas. Default: 3.
     pub replicas: u32,
@@ -85,6 +89,8 @@ pub struct MultiLeaderSettings {
     pub causal: bool,
     /// Users are told which version they have seen, and say so when they come back. Default: no.
     pub sessions: bool,
+    /// What they say includes what the writes that they have read depend on. Default: no.
+    pub dependencies: bool,
     /// Time that a read waits for what its user has seen, before it is refused. Default: 1 s.
     pub wait: Span,
     /// Time that a write waits before it is sent to the others. Default: none.
@@ -102,6 +108,7 @@ impl Default for MultiLeaderSettings {
             hybrid_clock: false,
             causal: false,
             sessions: false,
+            dependencies: false,
             wait: Span::from_millis(1_000),
             lag: Span::ZERO,
             exchange: Span::from_millis(1_000),

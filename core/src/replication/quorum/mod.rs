@@ -98,6 +98,8 @@ pub struct QuorumSettings {
     pub read_before_write: bool,
     /// Users are told which version they have seen, and say so when they come back. Default: no.
     pub sessions: bool,
+    /// What they say includes what the writes that they have read depend on. Default: no.
+    pub dependencies: bool,
     /// Time to wait for a quorum, by the local clock. Default: 1 s.
     pub timeout: Span,
     /// Processes beside the replicas that stand in for those that are away. Default: none.
@@ -122,6 +124,7 @@ impl Default for QuorumSettings {
             write_back: false,
             read_before_write: false,
             sessions: false,
+            dependencies: false,
             timeout: Span::from_millis(1_000),
             spares: 0,
             patience: Span::from_millis(100),

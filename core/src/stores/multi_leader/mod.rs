@@ -89,7 +89,8 @@ impl StoreMode for MultiLeader {
             },
             hybrid_clock: self.hybrid_clock,
             causal: self.causal,
-            sessions: self.sessions,
+            sessions: self.sessions || self.dependencies,
+            dependencies: self.dependencies,
             wait: self.wait,
             lag: self.lag,
             exchange: self.exchange,
@@ -108,7 +109,9 @@ impl MachineSettings for MultiLeaderSettings {
     }
 
     fn read_promise(&self) -> ReadPromise {
-        if self.sessions {
+        if self.dependencies {
+            ReadPromise::Dependencies
+        } else if self.sessions {
             ReadPromise::Session
         } else {
             ReadPromise::Unsaid

@@ -120,7 +120,8 @@ impl StoreMode for Quorum {
             read_repair: self.read_repair,
             write_back: self.write_back,
             read_before_write: self.read_before_write,
-            sessions: self.sessions,
+            sessions: self.sessions || self.dependencies,
+            dependencies: self.dependencies,
             timeout: self.timeout,
             spares: self.spares,
             patience: self.patience,
@@ -210,7 +211,9 @@ impl MachineSettings for QuorumSettings {
     }
 
     fn read_promise(&self) -> ReadPromise {
-        if self.sessions {
+        if self.dependencies {
+            ReadPromise::Dependencies
+        } else if self.sessions {
             ReadPromise::Session
         } else {
             ReadPromise::Unsaid

@@ -1,0 +1,230 @@
+//! The search for one order of all requests. It follows the run, and learns from each dead end.
+//!
+//! ```text
+//! a request waits for   the earlier requests of its user
+//! a read                the write of its value
+//! a write               all reads of the value that it would replace
+//! ```
+//!
+//! Only the last depends on a choice: which of two writes of a key came first. If requests wait for each other in a cycle, the choices in
+//! it cannot all be right. That is noted, and the latest of them is undone. A cycle without a choice proves that there is no order.
+//!
+//! Source: Dechter 1990, "Enhancement schemes for constraint processing: backjumping, learning, and cutset decomposition".
+
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The place of a node that is not in the order yet: after all others.
+const UNPLACED: usize = usize::MAX;
+
+/// Something that needs a place in the order.
+#[derive(Clone, Default)]
+pub(super) struct Node {
+    /// Nodes that must come before it.
+    pub(super) after: [Option<usize>; 2],
+    /// Of a write: its key, as the node that stands for the key's initial value.
+    pub(super) key: Option<usize>,
+    /// Of a write or an initial value: its reads, in ascending order.
+    pub(super) reads: Vec<usize>,
+}
+
+/// Why a search has found no order.
+pub(super) enum Failure {
+    /// These nodes have none.
+    Cycle(BTreeSet<usize>),
+    /// Its steps are used up.
+    Exhausted,
+}
+
+/// Choices that cannot all be right.
+#[derive(Default)]
+struct Nogood {
+    /// Pairs of writes, of which the first comes before the second.
+    choices: BTreeSet<(usize, usize)>,
+    /// The nodes that show it.
+    nodes: BTreeSet<usize>,
+}
+
+/// What a node waits for.
+enum Wait<'a> {
+    /// A node that comes first in every order.
+    Node(usize),
+    /// A read of the write that it would replace.
+    Read { read: usize, write: usize },
+    /// Any of the writes that a nogood has after it.
+    Learned(&'a Nogood),
+}
+
+impl Wait<'_> {
+    /// The nodes of which one must come before the node that waits.
+    fn nodes(&self, waits: usize) -> Vec<usize> {
+        match self {
+            Self::Node(node) | Self::Read { read: node, .. } => vec![*node],
+            Self::Learned(nogood) => {
+                let own = nogood.choices.range((waits, 0)..(waits + 1, 0));
+                own.map(|(_, other)| *other).collect()
+            }
+        }
+    }
+}
+
+struct Search<'a> {
+    nodes: &'a [Node],
+    steps: &'a mut usize,
+    /// The order so far: each node, and the number of goals that were reached before it.
+    order: Vec<(usize, usize)>,
+    places: Vec<usize>,
+    /// The writes of each key in that order.
+    writes: BTreeMap<usize, Vec<usize>>,
+    /// Of each value: so many of its first reads are placed.
+    read: Vec<usize>,
+    /// By the write that was undone for them.
+    learned: BTreeMap<usize, Vec<Nogood>>,
+    reached: usize,
+}
+
+/// Places the goals, one after the other, each with all that it waits for. The second of a read's `after` is its value.
+pub(super) fn order(nodes: &[Node], goals: &[usize], steps: &mut usize) -> Result<(), Failure> {
+    let mut search = Search {
+        nodes,
+        steps,
+        order: Vec::new(),
+        places: vec![UNPLACED; nodes.len()],
+        writes: BTreeMap::new(),
+        read: vec![0; nodes.len()],
+        learned: BTreeMap::new(),
+        reached: 0,
+    };
+    search.spend(nodes.len())?;
+    while let Some(goal) = goals.get(search.reached) {
+        search.spend(1)?;
+        if search.is_placed(*goal) {
+            search.reached += 1;
+        } else {
+            search.pursue(*goal)?;
+        }
+    }
+    Ok(())
+}
+
+impl Search<'_> {
+    fn spend(&mut self, steps: usize) -> Result<(), Failure> {
+        *self.steps = self.steps.checked_sub(steps).ok_or(Failure::Exhausted)?;
+        Ok(())
+    }
+
+    fn is_placed(&self, node: usize) -> bool {
+        self.places[node] != UNPLACED
+    }
+
+    /// Follows what a goal waits for, until it is placed or a cycle is met.
+    fn pursue(&mut self, goal: usize) -> Result<(), Failure> {
+        let (mut path, mut met) = (vec![goal], BTreeSet::from([goal]));
+        while let Some(&node) = path.last() {
+            self.spend(1 + self.learned.get(&node).map_or(0, Vec::len))?;
+            match self.wait(node).map(|wait| wait.nodes(node)[0]) {
+                Some(next) if met.insert(next) => path.push(next),
+                Some(next) => return self.resolve(next),
+                None => {
+                    self.place(node)?;
+                    path.pop();
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn wait(&self, node: usize) -> Option<Wait<'_>> {
+        let mut before = self.nodes[node].after.into_iter().flatten();
+        if let Some(other) = before.find(|other| !self.is_placed(*other)) {
+            return Some(Wait::Node(other));
+        }
+        let key = self.nodes[node].key?;
+        let mut learned = self.learned.get(&node).into_iter().flatten();
+        if let Some(nogood) = learned.find(|nogood| self.would_repeat(nogood, node)) {
+            return Some(Wait::Learned(nogood));
+        }
+        let last = self.writes.get(&key).and_then(|all| all.last().copied());
+        let value = last.unwrap_or(key);
+        let read = *self.nodes[value].reads.get(self.read[value])?;
+        Some(last.map_or(Wait::Node(read), |write| Wait::Read { read, write }))
+    }
+
+    /// True if all choices of a nogood would be made with that write as the next.
+    fn would_repeat(&self, nogood: &Nogood, write: usize) -> bool {
+        nogood.choices.iter().all(|&(first, second)| {
+            self.places[first] < self.places[second] || first == write && !self.is_placed(second)
+        })
+    }
+
+    fn place(&mut self, node: usize) -> Result<(), Failure> {
+        self.places[node] = self.order.len();
+        self.order.push((node, self.reached));
+        if let Some(key) = self.nodes[node].key {
+            self.writes.entry(key).or_default().push(node);
+        }
+        let Some(value) = self.nodes[node].after[1] else {
+            return Ok(());
+        };
+        let rest = self.nodes[value].reads[self.read[value]..].iter();
+        let placed = rest.take_while(|read| self.is_placed(**read)).count();
+        self.read[value] += placed;
+        self.spend(placed)
+    }
+
+    /// Looks at all that a node of a cycle waits for: one of them can be placed, or there is something to learn.
+    fn resolve(&mut self, start: usize) -> Result<(), Failure> {
+        let mut found = Nogood::default();
+        let (mut open, mut met) = (vec![start], BTreeSet::from([start]));
+        while let Some(node) = open.pop() {
+            let Some(wait) = self.wait(node) else {
+                return self.place(node);
+            };
+            open.extend(wait.nodes(node).into_iter().filter(|one| met.insert(*one)));
+            let steps = found.add(node, &wait);
+            self.spend(steps)?;
+        }
+        let chosen = found.choices.iter().map(|(first, _)| *first);
+        let Some(latest) = chosen.max_by_key(|write| self.places[*write]) else {
+            return Err(Failure::Cycle(found.nodes));
+        };
+        self.learned.entry(latest).or_default().push(found);
+        self.undo(self.places[latest]);
+        Ok(())
+    }
+
+    /// Takes back the order from a place on.
+    fn undo(&mut self, place: usize) {
+        self.reached = self.order[place].1;
+        for (node, _) in self.order.drain(place..) {
+            self.places[node] = UNPLACED;
+            if let Some(key) = self.nodes[node].key {
+                self.writes.entry(key).or_default().pop();
+            }
+            if let Some(value) = self.nodes[node].after[1]
+                && let Ok(read) = self.nodes[value].reads.binary_search(&node)
+            {
+                self.read[value] = self.read[value].min(read);
+            }
+        }
+    }
+}
+
+impl Nogood {
+    /// Adds why a node waits. Returns the steps that this took.
+    fn add(&mut self, node: usize, wait: &Wait<'_>) -> usize {
+        self.nodes.insert(node);
+        match wait {
+            Wait::Node(_) => 1,
+            Wait::Read { write, .. } => {
+                self.choices.insert((*write, node));
+                1
+            }
+            Wait::Learned(other) => {
+                let others = other.choices.iter().filter(|(first, _)| *first != node);
+                self.choices.extend(others);
+                self.nodes.extend(&other.nodes);
+                other.nodes.len()
+            }
+        }
+    }
+}
