@@ -26,6 +26,7 @@ pub use relay::{Outgoing, Relay};
 pub use replica::{Effect, Protocol, Replica};
 pub use timers::Timers;
 
+use crate::events::Sequences;
 use crate::kernel::Disk;
 use crate::letters::{Letter, Letters};
 use crate::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
@@ -184,6 +185,9 @@ pub trait Runtime {
 
     /// The newest version of the key that this node has shown to the user of a request; 0 if none.
     fn version_seen(&self, task: TaskId) -> u64;
+
+    /// The sequence numbers that events carry: packets have no room for them.
+    fn sequences(&mut self) -> &mut Sequences;
 
     /// Frees the slot of a request that waits for others; it goes on without one.
     fn park(&mut self, task: TaskId);

@@ -12,9 +12,9 @@
 //! "Resequencer"), to know repetitions ("Idempotent Receiver"), to act by the state of the order, or to keep all events and replay
 //! them in their sequence (Fowler 2005, "Event Sourcing", "Retroactive events").
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Meaning of an event for a ledger: the place of its kind in the sequence of the events of an order.
+/// Meaning of an event for a ledger: the number of its kind.
 pub type Meaning = u8;
 
 /// What a transition does beside changing the state.
@@ -46,7 +46,7 @@ pub enum Rule {
     Trust,
     /// The same, but an event that it knows changes nothing.
     Deduplicate,
-    /// An event whose guard does not hold waits until it does.
+    /// An event waits in a buffer until all of its order with lower sequence numbers have come, and then until its guard holds.
     Sequence,
     /// An event whose guard does not hold is dropped.
     State,
@@ -71,6 +71,8 @@ pub enum Change {
 #[derive(Clone, Debug, Default)]
 pub struct Ledger {
     orders: BTreeMap<u32, Order>,
+    taken: u64,
+    buffered: u64,
 }
 
 /// An order, as a ledger knows it.
@@ -79,45 +81,85 @@ struct Order {
     state: u8,
     taken: u32,
     is_refused: bool,
-    /// Events that it has heard of.
-    heard: Vec<(Meaning, u32)>,
+    /// Events that it has heard of, by their sequence numbers.
+    heard: BTreeMap<u32, Meaning>,
+    /// The number up to which none of them is missing.
+    complete: u32,
+    /// Those of them that wait behind a gap.
+    buffered: BTreeSet<u32>,
     /// Those of them that wait for their guard.
     waiting: Vec<Meaning>,
+    /// Number of events of the last replay.
+    replayed: usize,
 }
 
 impl Ledger {
     /// Number of pieces taken in all.
     pub fn taken(&self) -> u64 {
-        let orders = self.orders.values();
-        orders.map(|order| u64::from(order.taken)).sum()
+        self.taken
     }
 
-    /// An event comes for an order. `willing`: there is one to be taken. Returns what changes, in order.
+    /// Number of events that wait for one with a lower sequence number.
+    pub fn buffered(&self) -> u64 {
+        self.buffered
+    }
+
+    /// An event comes for an order, with its sequence number, from 1. `willing`: there is one to be taken. Returns what changes, in order.
     pub fn hear(
         &mut self,
         order: u32,
-        (meaning, event): (Meaning, u32),
+        event: (Meaning, u32),
         willing: bool,
         rule: Rule,
         transitions: &[Transition],
     ) -> Vec<Change> {
         let own = self.orders.entry(order).or_default();
-        let is_known = own.heard.contains(&(meaning, event));
-        if is_known && rule != Rule::Trust {
-            return Vec::new();
-        }
-        own.heard.push((meaning, event));
-        let next = match rule {
-            Rule::Trust | Rule::Deduplicate => transitions.iter().find(|one| one.on == meaning),
-            Rule::State => own.allowed(meaning, transitions),
-            Rule::Sequence => return own.in_sequence(meaning, willing, transitions),
-            Rule::Replay => return own.replay(willing, transitions),
-        };
-        next.map_or_else(Vec::new, |next| own.pass(*next, willing))
+        self.taken -= u64::from(own.taken);
+        self.buffered -= own.buffered.len() as u64;
+        let mut changes = own.hear(event, willing, rule, transitions);
+        changes.extend(own.release(willing, transitions));
+        self.taken += u64::from(own.taken);
+        self.buffered += own.buffered.len() as u64;
+        changes
     }
 }
 
 impl Order {
+    fn hear(
+        &mut self,
+        (meaning, number): (Meaning, u32),
+        willing: bool,
+        rule: Rule,
+        all: &[Transition],
+    ) -> Vec<Change> {
+        let is_known = self.heard.insert(number, meaning).is_some();
+        if is_known && rule != Rule::Trust {
+            return Vec::new();
+        }
+        let next = match rule {
+            Rule::Trust | Rule::Deduplicate => all.iter().find(|one| one.on == meaning),
+            Rule::State => self.allowed(meaning, all),
+            Rule::Sequence => {
+                self.buffered.insert(number);
+                None
+            }
+            Rule::Replay => return self.replay(number, willing, all),
+        };
+        next.map_or_else(Vec::new, |next| self.pass(*next, willing))
+    }
+
+    /// Events before which none is missing leave the buffer.
+    fn release(&mut self, willing: bool, all: &[Transition]) -> Vec<Change> {
+        let mut changes = Vec::new();
+        while let Some(&meaning) = self.heard.get(&(self.complete + 1)) {
+            self.complete += 1;
+            if self.buffered.remove(&self.complete) {
+                changes.extend(self.when_allowed(meaning, willing, all));
+            }
+        }
+        changes
+    }
+
     /// The transition for an event whose guard holds, if there is one.
     fn allowed<'a>(&self, meaning: Meaning, all: &'a [Transition]) -> Option<&'a Transition> {
         let holds = |one: &&Transition| one.on == meaning && one.from & 1 << self.state != 0;
@@ -150,7 +192,7 @@ impl Order {
     }
 
     /// An event joins those that wait. Each transition may be the one that an earlier event has waited for.
-    fn in_sequence(&mut self, meaning: Meaning, willing: bool, all: &[Transition]) -> Vec<Change> {
+    fn when_allowed(&mut self, meaning: Meaning, willing: bool, all: &[Transition]) -> Vec<Change> {
         self.waiting.push(meaning);
         let mut changes = Vec::new();
         while let Some((place, next)) = self.due(all) {
@@ -167,13 +209,27 @@ impl Order {
     }
 
     /// Begins anew with all events in their sequence. Only the difference is a change.
-    fn replay(&mut self, willing: bool, all: &[Transition]) -> Vec<Change> {
-        let mut before = std::mem::take(self);
-        before.heard.sort_unstable();
-        for (meaning, _) in &before.heard {
-            self.in_sequence(*meaning, willing, all);
+    fn replay(&mut self, number: u32, willing: bool, all: &[Transition]) -> Vec<Change> {
+        let before = Self {
+            state: self.state,
+            taken: self.taken,
+            is_refused: self.is_refused,
+            ..Self::default()
+        };
+        let heard = std::mem::take(&mut self.heard);
+        // After the last replay, an event that comes in its turn needs no other.
+        let goes_on = self.replayed + 1 == heard.len() && heard.keys().next_back() == Some(&number);
+        if !goes_on {
+            *self = Self::default();
         }
-        self.heard = before.heard;
+        for (_, meaning) in heard.range(if goes_on { number } else { 0 }..) {
+            self.when_allowed(*meaning, willing, all);
+        }
+        (self.replayed, self.heard) = (heard.len(), heard);
+        self.since(&before)
+    }
+
+    fn since(&self, before: &Self) -> Vec<Change> {
         let counts = [
             (
                 Change::Entered(self.state),
@@ -259,7 +315,7 @@ mod tests {
 
     #[test]
     fn only_a_guard_stops_an_event_that_was_published_twice() {
-        let left = RULES.map(|rule| changes(rule, &[CREATED, (0, 9)], true).1);
+        let left = RULES.map(|rule| changes(rule, &[CREATED, (0, 2)], true).1);
         assert_eq!(left, [2, 2, 1, 1, 1]);
     }
 
@@ -267,6 +323,12 @@ mod tests {
     fn a_sequence_waits_for_ever_for_an_event_that_is_lost() {
         let found = changes(Rule::Sequence, &[CREATED, REFUNDED], true);
         assert_eq!(found, (vec![Entered(1), Taken], 1));
+    }
+
+    #[test]
+    fn a_gap_stalls_even_an_event_whose_guard_holds() {
+        let left = RULES.map(|rule| changes(rule, &[(0, 2)], true).1);
+        assert_eq!(left, [1, 1, 0, 1, 1]);
     }
 
     #[test]

@@ -6,6 +6,7 @@ mod group;
 mod ledger;
 mod log_reader;
 mod outbox;
+mod sequences;
 mod subscription;
 
 pub use change::{EventChange, SourceChange, Took};
@@ -14,4 +15,5 @@ pub use group::{Group, GroupChange, Rebalance};
 pub use ledger::{Change, Effect, Ledger, Meaning, Rule, Transition};
 pub use log_reader::{LogReader, ReaderInput, ReaderOutput};
 pub use outbox::{Outbox, OutboxInput, OutboxOutput};
+pub use sequences::Sequences;
 pub use subscription::{End, Input, Order, Output, Subscription, SubscriptionSettings};

@@ -3,6 +3,7 @@
 use super::event::Event;
 use super::simulation::{Process, Simulation};
 use crate::driver::{Conversation, Driver, Errand, Runtime, TaskId, TimerKey, Way};
+use crate::events::Sequences;
 use crate::letters::{Letter, Letters};
 use crate::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
 use crate::packet::{Body, Packet, Request};
@@ -276,6 +277,10 @@ impl Runtime for Context<'_> {
 
     fn version_seen(&self, task: TaskId) -> u64 {
         self.run.version_seen(self.process, task)
+    }
+
+    fn sequences(&mut self) -> &mut Sequences {
+        &mut self.run.sequences
     }
 
     fn park(&mut self, task: TaskId) {

@@ -18,6 +18,7 @@ use super::startup::Startup;
 use super::task::Task;
 use super::timers::Timers;
 use crate::driver::{Conversation, TaskId};
+use crate::events::Sequences;
 use crate::gate::{GATES, Gate};
 use crate::kernel::{ActiveEffects, Class, Clock, Conditions, Network, Queue};
 use crate::letters::Letters;
@@ -59,6 +60,8 @@ pub struct Simulation {
     pub(super) users: Vec<Vec<User>>,
     /// Versions of keys that they have seen, if any store goes by them.
     pub(super) versions: Option<Versions>,
+    /// Sequence numbers of events, if anybody goes by them.
+    pub(super) sequences: Sequences,
     pub(super) load_balancers: Vec<LoadBalancer>,
     /// The gates of each calling process of each route, made when they are first asked; places as in `load_balancers`.
     pub(super) gates: Vec<[Option<Box<dyn Gate>>; GATES]>,
@@ -168,6 +171,7 @@ impl Simulation {
             open_requests: vec![0; shape.traits.len()],
             users: vec![Vec::new(); shape.traits.len()],
             versions: Versions::of_plan(&plan),
+            sequences: Sequences::default(),
             load_balancers: shape.load_balancers().map(LoadBalancer::new).collect(),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
             learned: shape.load_balancers().map(|_| Learned::default()).collect(),

@@ -64,6 +64,8 @@ words! {
         Snapshot = "snapshot up to entry",
         /// Writes that a process keeps for others that are away.
         Hints = "writes kept for others",
+        /// Events that wait for one with a lower sequence number.
+        Buffered = "events behind a gap",
     }
 }
 
@@ -103,6 +105,7 @@ impl ReportName {
             | Self::Taken
             | Self::Members
             | Self::Listed
+            | Self::Buffered
             | Self::Hints => value.to_string(),
         }
     }

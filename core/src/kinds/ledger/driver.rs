@@ -1,12 +1,13 @@
 //! The process of a ledger: events in, changes on disk, events out.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::plan::Settings;
 use crate::driver::{
     Driver, MachineSettings, Outgoing, Relay, Runtime, TaskId, TimerKey, begin_sync,
 };
-use crate::events::{Change, Ledger, Meaning};
+use crate::events::{Change, Ledger, Meaning, Rule};
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::luck::{DrawKey, Purpose};
@@ -15,7 +16,7 @@ use crate::vocabulary::{Observed, Outcome, ReportName};
 
 /// A ledger with its disk, and the events that tell of its changes.
 pub(super) struct LedgerDriver {
-    settings: Settings,
+    settings: Arc<Settings>,
     ledger: Ledger,
     relay: Relay,
     disk: Disk<Record, Waiting>,
@@ -30,6 +31,8 @@ enum Record {
     Heard {
         request: Request,
         willing: bool,
+        /// Those of that time: another rule must not change what was done.
+        settings: Arc<Settings>,
         told: Vec<(u32, Outgoing)>,
     },
     /// An event was told.
@@ -47,7 +50,7 @@ struct Waiting {
 impl LedgerDriver {
     pub(super) fn new(settings: Settings) -> Self {
         Self {
-            settings,
+            settings: Arc::new(settings),
             ledger: Ledger::default(),
             relay: Relay::default(),
             disk: Disk::default(),
@@ -56,16 +59,25 @@ impl LedgerDriver {
     }
 
     /// Lets the machine hear an event.
-    fn hear(&mut self, request: &Request, willing: bool) -> Vec<Change> {
+    fn hear(
+        &mut self,
+        request: &Request,
+        willing: bool,
+        settings: &Settings,
+        run: &mut dyn Runtime,
+    ) -> Vec<Change> {
         let Some(event) = request.event() else {
             return Vec::new();
         };
-        let mut topics = self.settings.topics.iter();
+        let mut topics = settings.topics.iter();
         let Some(meaning) = topics.position(|topic| *topic == event.topic()) else {
             return Vec::new();
         };
-        let event = (meaning as Meaning, event.number());
-        let (rule, all) = (self.settings.rule, &self.settings.transitions);
+        let number = run
+            .sequences()
+            .number(settings.node, request.request, event.0);
+        let event = (meaning as Meaning, number);
+        let (rule, all) = (settings.rule, &settings.transitions);
         self.ledger.hear(request.request, event, willing, rule, all)
     }
 
@@ -95,21 +107,28 @@ impl LedgerDriver {
 
     fn report(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Taken, self.ledger.taken())]);
+        if self.settings.rule == Rule::Sequence {
+            run.report(&[(ReportName::Buffered, self.ledger.buffered())]);
+        }
     }
 }
 
 impl Driver for LedgerDriver {
     /// All that was heard is heard again, and what was not told is told.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        for topic in &self.settings.subscribed {
+            run.sequences().follow(self.settings.node, topic.0);
+        }
         let mut waiting = BTreeMap::new();
         for record in self.disk.durable().to_vec() {
             match record {
                 Record::Heard {
                     request,
                     willing,
+                    settings,
                     told,
                 } => {
-                    self.hear(&request, willing);
+                    self.hear(&request, willing, &settings, run);
                     waiting.extend(told);
                 }
                 Record::Relayed(event) => {
@@ -126,11 +145,13 @@ impl Driver for LedgerDriver {
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         let key = DrawKey::ordinal(u64::from(request.request));
         let willing = !run.draw(Purpose::Refusal, key).chance(self.settings.refuse);
-        let changes = self.hear(request, willing);
+        let settings = Arc::clone(&self.settings);
+        let changes = self.hear(request, willing, &settings, run);
         let told = self.tell(request, &changes);
         self.disk.append(Record::Heard {
             request: *request,
             willing,
+            settings,
             told: told.clone(),
         });
         // It cannot be durable yet.
@@ -192,7 +213,7 @@ impl Driver for LedgerDriver {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
-            self.settings = settings.clone();
+            self.settings = Arc::new(settings.clone());
         }
     }
 }

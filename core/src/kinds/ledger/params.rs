@@ -11,7 +11,7 @@ declare! {
     pub struct Ledger {
         /// States of an order, which begins in the first.
         states: Vec<String> = Vec::new(), @fixed;
-        /// What events do to an order, in the sequence in which they should come.
+        /// What events do to an order.
         transitions: Vec<Transition> = Vec::new(), @fixed;
         /// In place of states and transitions, for the usual order: the topic of the events for which it takes one.
         takes: Option<String> = None, @fixed;
@@ -91,7 +91,8 @@ choices! {
         Trust = "trust",
         /// The same, but it knows events that come again.
         Deduplicate = "deduplicate",
-        /// An event whose guard does not hold waits in a buffer until it does (resequencer).
+        /// An event waits in a buffer until all of its order with lower sequence numbers have come, and then until its guard holds
+        /// (resequencer). Events are numbered as brokers accept them.
         Sequence = "sequence",
         /// An event whose guard does not hold is dropped (idempotent and guarded).
         State = "state",

@@ -20,6 +20,10 @@ use crate::vocabulary::RequestKind;
 pub(super) struct Settings {
     /// The topic of each meaning.
     pub(super) topics: Vec<RequestKind>,
+    /// Those of them that it subscribes to.
+    pub(super) subscribed: Vec<RequestKind>,
+    /// Index of its node.
+    pub(super) node: u16,
     /// Names of the states of an order.
     pub(super) states: Vec<String>,
     pub(super) transitions: Vec<Transition>,
@@ -178,11 +182,17 @@ impl NodeKind for Ledger {
             }
         }
         let states = States::of(self);
+        let subscribed = states
+            .topics
+            .iter()
+            .filter(|one| resolver.site.hears_of(one));
         Ok(NodeSettings {
             pool: pool(self.concurrency, self.queue, &self.queueing),
             handlers,
             machine: Some(Arc::new(Settings {
                 topics: states.topics.iter().map(|one| shape.topic(one)).collect(),
+                subscribed: subscribed.map(|one| shape.topic(one)).collect(),
+                node: resolver.node,
                 states: states.names.into_iter().map(str::to_owned).collect(),
                 transitions: states.transitions,
                 rule: self.rule(),

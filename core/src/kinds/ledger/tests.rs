@@ -1,10 +1,14 @@
 //! Ledgers in whole systems: services that react to each other's events, and events that cross.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
+use crate::events::Change;
 use crate::experiment::measured::{holds, value, verdict};
 use crate::experiment::{self, Run};
 use crate::scenario::Document;
+use crate::vocabulary::Observed;
 
 /// Payment and inventory both listen for orders, and each gives back what it took if the other refuses.
 fn document(rule: &str, faults: &Value) -> Document {
@@ -155,5 +159,36 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
     ] {
         let refused = experiment::plan(&declared("state", &[(path, value)])).unwrap_err();
         assert!(refused.to_string().contains(says), "{refused}");
+    }
+}
+
+#[test]
+fn a_restart_under_another_rule_keeps_what_was_done() {
+    // By the rule `state` the stock takes nothing before the payment, which is down. By `trust` it would have, and would give that back.
+    let faults = json!([
+        { "fault": "crash", "at": "5s", "lasts": "4s", "target": "payment" },
+        { "fault": "set", "at": "7s", "path": "nodes.stock.rule", "value": "trust" },
+        { "fault": "crash", "at": "7s", "lasts": "100ms", "target": "stock" }
+    ]);
+    let mut document = document("state", &faults);
+    document.set("nodes.stock.confirms", json!("paid")).unwrap();
+    let run = experiment::run(&document, 1).unwrap();
+    let mut taken = BTreeSet::new();
+    for seen in &run.recording.observations {
+        if let Observed::Order { order, change } = seen.what {
+            taken.extend((change == Change::Taken).then_some((seen.process, order)));
+            assert!(change != Change::Returned || taken.contains(&(seen.process, order)));
+        }
+    }
+}
+
+#[test]
+fn sequence_numbers_outlast_crashes() {
+    for target in ["payment", "stock", "events"] {
+        let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
+        assert!(
+            holds(&system("sequence", &crash), "orders-whole"),
+            "{target}"
+        );
     }
 }

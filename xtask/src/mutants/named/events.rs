@@ -56,7 +56,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a ledger does not know what it has heard",
         file: "events/ledger.rs",
-        from: "own.heard.contains(&(meaning, event))",
+        from: "is_known && rule != Rule::Trust",
         to: "false",
         seen_by: Claims("out-of-order-events"),
     },

@@ -34,7 +34,9 @@ impl BrokerDriver {
 
     /// A subscription needs an event: it is work beside the slots until its end.
     pub(super) fn keep(&mut self, event: &Request, run: &mut dyn Runtime) {
-        let kept = self.events.entry(EventId(event.value).number());
+        let id = EventId(event.value);
+        run.sequences().accept(id.topic().0, event.request, id.0);
+        let kept = self.events.entry(id.number());
         let fresh = Kept {
             request: *event,
             needed: 0,

@@ -1,0 +1,70 @@
+//! Sequence numbers: the events of each entity are numbered from 1, as brokers accept them.
+//!
+//! ```text
+//! order 7   created: 1   paid: 2
+//! order 8        created: 1   failed: 2        who gets 2 first knows that one is missing
+//! ```
+//!
+//! Each reader has numbers of its own, so that topics which it does not follow leave no gaps.
+//!
+//! Source: Hohpe and Woolf 2003, "Enterprise Integration Patterns", "Message Sequence" and "Resequencer".
+
+use std::collections::BTreeMap;
+
+/// The sequence numbers of all events that somebody follows.
+#[derive(Clone, Debug, Default)]
+pub struct Sequences {
+    /// Pairs of a reader and a topic.
+    followed: Vec<(u16, u8)>,
+    /// By reader, entity and event; without an event, the last number of the entity.
+    numbers: BTreeMap<(u16, u32, Option<u32>), u32>,
+}
+
+impl Sequences {
+    /// From now on the events of a topic are numbered for a reader.
+    pub fn follow(&mut self, reader: u16, topic: u8) {
+        if !self.followed.contains(&(reader, topic)) {
+            self.followed.push((reader, topic));
+        }
+    }
+
+    /// A broker has accepted an event of an entity.
+    pub fn accept(&mut self, topic: u8, entity: u32, event: u32) {
+        for place in 0..self.followed.len() {
+            let (reader, followed) = self.followed[place];
+            if followed == topic {
+                self.number(reader, entity, event);
+            }
+        }
+    }
+
+    /// The number of an event for a reader: the next of its entity, unless it has one.
+    pub fn number(&mut self, reader: u16, entity: u32, event: u32) -> u32 {
+        let last = self
+            .numbers
+            .get(&(reader, entity, None))
+            .map_or(0, |last| *last);
+        let number = *self
+            .numbers
+            .entry((reader, entity, Some(event)))
+            .or_insert(last + 1);
+        self.numbers
+            .insert((reader, entity, None), last.max(number));
+        number
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_topics_other_entities_and_repetitions_leave_no_gap() {
+        let mut all = Sequences::default();
+        all.follow(0, 1);
+        for (topic, entity, event) in [(1, 7, 10), (2, 7, 11), (1, 8, 12), (1, 7, 10), (1, 7, 13)] {
+            all.accept(topic, entity, event);
+        }
+        assert_eq!([13, 10].map(|event| all.number(0, 7, event)), [2, 1]);
+    }
+}
