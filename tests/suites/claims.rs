@@ -10,8 +10,8 @@ use rayon::prelude::*;
 /// Seeds for each claim, unless the environment says otherwise.
 const FEW: u32 = 10;
 
-/// The labs whose claims are tested: all, unless the environment names one.
-fn labs() -> Vec<Preset> {
+/// The labs that are tested: all, unless the environment names one.
+pub(super) fn labs() -> Vec<Preset> {
     let only = std::env::var("NETSPLIT_LAB").ok();
     let wanted = |preset: &&Preset| only.as_ref().is_none_or(|id| *id == preset.id);
     let labs: Vec<_> = presets::all().iter().filter(wanted).copied().collect();

@@ -34,7 +34,7 @@ fn changed(document: &Document, name: &str, text: &str) -> Document {
 
 #[test]
 fn every_control_changes_a_metric_or_a_verdict() {
-    for preset in presets::all() {
+    for preset in crate::claims::labs() {
         let document = preset.document();
         for control in controls(&document, &document) {
             let texts = settings(&control);

@@ -72,7 +72,7 @@ fn check(name: &str, document: &Document, before: &Summary, one: &Try) {
 
 #[test]
 fn what_a_try_says_it_changes_changes() {
-    for preset in presets::all() {
+    for preset in crate::claims::labs() {
         let document = preset.document();
         validate_tries(&document).unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
         let before = labs::run(&document, 1).summary;
