@@ -1197,6 +1197,8 @@ export type Scenario = {
       anti_entropy?: string | null;
       /** Processes beside them that keep no data and coordinate what callers ask; without any, the replicas do that themselves. Their zones follow on those of the replicas. From 0 to 9. Default: `0`. */
       coordinators?: number;
+      /** Sessions in which writes are monotonic and follow reads, too: a write carries the versions of all keys that its user has written and read, and whoever reads it waits for them from then on. Default: `false`. */
+      dependencies?: boolean;
       /** Time between two attempts of a spare to hand a replica the writes that it took in its place (hinted handoff). Without it, it keeps them. From 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
       /** Only replicas in the region of the coordinator count for W and R (`LOCAL_QUORUM`). Nobody waits for another region, and users of one miss for a while what was confirmed in another. Default: `false`. */
@@ -1251,6 +1253,8 @@ export type Scenario = {
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       /** Type of the content of keys. Default: `"register"`. */
       data?: "register" | "counter" | "set";
+      /** Sessions in which writes are monotonic and follow reads, too: a write carries the versions of all keys that its user has written and read, and whoever reads it waits for them from then on. Default: `false`. */
+      dependencies?: boolean;
       /** Time after which a replica tells the others again which writes it has, and gets those that it lacks (anti-entropy). From 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
       /** Timestamps exceed all that their replica has seen, whatever its clock says. Without it, a write by a clock that is behind may lose to an older one. Default: `false`. */
@@ -1302,6 +1306,8 @@ export type Scenario = {
   } | {
     /** Number of shards in use, the first ones. If left out, as many as there are ranges, or all. From 1 to 50. */
     active?: number | null;
+    /** Bytes a second for all keys that move, which are sent one after the other; without limit if left out. From 1KB to 1000GB. */
+    bandwidth?: string | null;
     /** Borders of the ranges, if keys are divided by them: the first key of each shard in use but the first. Equal ranges if empty. */
     borders?: number[];
     /** The most keys of a shard on the ring, as a multiple of the mean (bounded loads); no bound if left out. From 1 to 100. */
@@ -1312,6 +1318,8 @@ export type Scenario = {
     everywhere?: string[];
     /** Time the disk takes to note where a key is. Default: `"1ms"`. */
     fsync?: string;
+    /** Size of the data of a key. With `bandwidth` it says how long a key is on its way, while requests for it wait. From 1B to 10GB. Default: `"1MB"`. */
+    key_size?: string;
     /** Number of keys, from 0 on. A request for any other key is told that it does not exist. From 1 to 100000. Default: `1000`. */
     keys?: number;
     kind: "router";
@@ -1319,7 +1327,7 @@ export type Scenario = {
     label?: string | null;
     /** Types of requests for a key and its neighbours, such as a list: one shard has them by ranges, else every shard is asked. */
     neighbours?: string[];
-    /** Keys that begin to move a second, while there are any that must. From 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Keys that begin to move a second, while there are any that must; fewer if `bandwidth` does not carry so many. From 0.1/s to 100000/s. Default: `"100/s"`. */
     pace?: string;
     /** Place of the node in the diagram; chosen automatically if left out. */
     place?: {
@@ -1578,7 +1586,7 @@ export type Scenario = {
       /** The broker that has the topics. */
       to: string;
     } | null;
-    /** What events do to an order, in the sequence in which they should come. */
+    /** What events do to an order. */
     transitions?: {
       /** Its effect. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";
@@ -1774,7 +1782,7 @@ export type Scenario = {
     price?: string;
     /** Share of the sagas whose action it refuses though the account would allow it. From 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the store returns. A call that fails is made again after the timeout of the coordinator. Not for sagas. */
+    /** Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the store returns. A call that fails is made again after the timeout of the coordinator; one without a timeout of its own waits for ever for a host that was down. Not for sagas. */
     store?: string | null;
     /** Time of work for an order, before what it does is made durable. Default: `"1ms"`. */
     work?: string;
@@ -1932,6 +1940,8 @@ export type Scenario = {
     apply?: string;
     /** Events that it asks for at once. From 1 to 100000. Default: `100`. */
     batch?: number;
+    /** Moment of the run from which it is rebuilt after a flush, or a crash that takes its state: at its first look from then on it saves its state and position to its disk, and later replays only the events after them. From the first event if left out. From 0s to 86400s. */
+    checkpoint?: string | null;
     /** Requests that one process works on at once. From 1 to 100000. Default: `32`. */
     concurrency?: number;
     /** The event store. */

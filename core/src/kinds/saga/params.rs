@@ -68,7 +68,8 @@ declare! {
         /// the service did. Not for sagas.
         call: Option<String> = None, @fixed;
         /// Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the
-        /// store returns. A call that fails is made again after the timeout of the coordinator. Not for sagas.
+        /// store returns. A call that fails is made again after the timeout of the coordinator; one without a timeout of its own waits for
+        /// ever for a host that was down. Not for sagas.
         store: Option<String> = None, @fixed;
         /// Time the disk takes to make what was done durable, unless it has a store.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
