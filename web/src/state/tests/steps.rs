@@ -1,0 +1,82 @@
+//! The page and a worker that takes its time.
+
+use super::*;
+
+#[test]
+fn steps_keep_their_order_while_the_worker_is_busy() {
+    let steps = || {
+        [
+            set("rate", "200/s", false),
+            Action::Seed(4),
+            set("attempts", "3", false),
+            Action::Undo,
+            set("latency", "soon", false),
+        ]
+    };
+    let slow = steps().into_iter().fold(opened(), Reducible::reduce);
+    assert!(slow.is_changing() && !slow.is_changed());
+    let (slow, quick) = (
+        slow.served(),
+        steps().into_iter().fold(opened(), Served::after),
+    );
+    assert_eq!(
+        (slow.design().text(), slow.seed()),
+        (quick.design().text(), 4)
+    );
+    assert_eq!((&*slow.entries, slow.entries.len()), (&*quick.entries, 1));
+    assert_eq!(
+        [value(&slow, "rate"), value(&slow, "attempts")],
+        ["200/s", "1"]
+    );
+}
+
+#[test]
+fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
+    let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set("rate", rate, true));
+    let state = moves.into_iter().fold(opened(), Reducible::reduce);
+    let first = state.question().unwrap().answer();
+    let state = state.reduce(Action::Answered(Box::new(first)));
+    assert_eq!(value(&state, "rate"), "200/s");
+    assert_eq!(Entry::find(&state.entries, "rate").unwrap().text, "500/s");
+    let state = state.served();
+    assert_eq!((value(&state, "rate").as_str(), state.asked), ("500/s", 2));
+    assert!(state.entries.is_empty());
+}
+
+#[test]
+fn a_text_that_cannot_be_run_stays_even_if_it_is_left_before_the_answer() {
+    let state = opened()
+        .reduce(Action::Write("{".to_owned()))
+        .after(Action::Settle);
+    let draft = state.draft.clone().unwrap();
+    assert_eq!((draft.text.as_str(), draft.issues.0.len()), ("{", 1));
+    let mended = state.design().text().replace("150/s", "20/s");
+    let state = state.reduce(Action::Write(mended)).after(Action::Settle);
+    assert!(state.draft.is_none() && state.is_changed());
+}
+
+#[test]
+fn a_file_opens_or_says_why_not() {
+    let file = |text: &str| {
+        let (name, text) = ("mine.json".to_owned(), text.to_owned());
+        opened().after(Action::Open(Source::File { name, text }, Manner::Own))
+    };
+    let text = netsplit_core::presets::first().text;
+    assert!(file(text).lab.is_none() && file(text).visited.is_some());
+    let nowhere = text.replace("\"db\": {", "\"other\": {");
+    for wrong in ["{}", r#"{"v":1,"nodes":5}"#, &nowhere] {
+        let state = file(wrong);
+        assert!(state.lab.is_some() && state.problems[0].starts_with("mine.json: "));
+    }
+}
+
+#[test]
+fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
+    for preset in netsplit_core::presets::all() {
+        let sent = Opened::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
+        let came: Opened = postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
+        assert_eq!(came.original.controls, sent.original.controls);
+        assert_eq!(came.original.outline, sent.original.outline);
+        assert_eq!(*came.original.document(), preset.document());
+    }
+}
