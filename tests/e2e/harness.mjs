@@ -120,8 +120,20 @@ function fileFor(site, pathname) {
   return existsSync(found) ? found : null;
 }
 
-/** The file of a program, if it is installed. */
-export const installed = (program) => process.env.PATH.split(path.delimiter).map((folder) => path.join(folder, program)).find(existsSync);
+/** The reason why a test cannot be made here. */
+export class Skipped extends Error {}
+
+/** The file of a program; a test that needs one that is not installed is skipped. */
+export function installed(program) {
+  const file = process.env.PATH.split(path.delimiter).map((folder) => path.join(folder, program)).find(existsSync);
+  if (!file) throw new Skipped(`${program} is not installed`);
+  return file;
+}
+
+/** Skips a test in Firefox, whose driver cannot do something. */
+export function firefoxCannot(what) {
+  if (process.env.FIREFOX) throw new Skipped(`the driver of Firefox cannot ${what}`);
+}
 
 /** Starts the browser: Chromium, or the Firefox that FIREFOX names, as it comes. */
 export function launch() {
@@ -153,6 +165,8 @@ export class World {
 
   /** A page in a profile of its own; `options` are the browser context's: viewport, colorScheme... */
   async fresh(options = {}) {
+    if (options.hasTouch) firefoxCannot("tap");
+    if (options.javaScriptEnabled === false) firefoxCannot("turn scripts off");
     const context = await this.browser.newContext({ ...PERMISSIONS, ...options });
     this.contexts.push(context);
     // What a service worker answers no test could hold up or take away.

@@ -3,13 +3,13 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
-import { PATIENCE, RESULTS, World, installed, launch, serve } from "./harness.mjs";
+import { PATIENCE, RESULTS, Skipped, World, launch, serve } from "./harness.mjs";
 
 /** No test may take longer; those that visit every lab say how long they need by a `minutes` of their own. */
 const LIMIT = 3 * PATIENCE;
 
-/** Tests at once: each waits for its browser most of the time. */
-const LANES = 2;
+/** Tests at once: each waits for its browser most of the time. In Firefox only one window has the focus. */
+const LANES = process.env.FIREFOX ? 1 : 2;
 
 const only = process.argv[2]?.toLowerCase() ?? "";
 
@@ -19,18 +19,10 @@ async function collect() {
   for (const file of readdirSync(folder).sort()) {
     const { tests } = await import(new URL(file, folder));
     for (const [name, test] of Object.entries(tests)) {
-      if (test.notInFirefox && process.env.FIREFOX) continue;
       all.push({ name: `${file.replace(".mjs", "")}: ${name}`, test });
     }
   }
-  return all.filter(({ name }) => name.toLowerCase().includes(only)).filter(isPossible);
-}
-
-/** A test may name a program that it `needs`; where that is missing, it says so. */
-function isPossible({ name, test: { needs } }) {
-  if (!needs || installed(needs)) return true;
-  console.log(`skipped ${name}: ${needs} is not installed`);
-  return false;
+  return all.filter(({ name }) => name.toLowerCase().includes(only));
 }
 
 async function within(limit, work) {
@@ -53,11 +45,15 @@ async function attempt({ name, test }, browser, site) {
     await within(test.minutes ? test.minutes * 60_000 : LIMIT, test(world));
     if (world.complaints.length) throw new Error(world.complaints.join("\n"));
     console.log(`ok      ${name} (${((performance.now() - start) / 1000).toFixed(1)} s)`);
-    return true;
+    return "passed";
   } catch (error) {
+    if (error instanceof Skipped) {
+      console.log(`skipped ${name}: ${error.message}`);
+      return "skipped";
+    }
     report(name, error, world);
     await world.picture(name.replaceAll(/\W+/g, "-")).catch(() => {});
-    return false;
+    return "failed";
   } finally {
     await world.close().catch(() => {});
   }
@@ -75,19 +71,20 @@ async function main() {
   const tests = await collect();
   const site = await serve();
   const browser = await launch();
-  let passed = 0;
+  const count = { passed: 0, failed: 0, skipped: 0 };
   const waiting = [...tests];
   const lane = async () => {
     for (let test = waiting.shift(); test; test = waiting.shift()) {
-      if (await attempt(test, browser, site)) passed += 1;
+      const outcome = await attempt(test, browser, site);
+      count[outcome] += 1;
     }
   };
   await Promise.all(Array.from({ length: LANES }, lane));
   await browser.close();
   site.close();
-  console.log(`\n${passed} passed, ${tests.length - passed} failed`);
+  console.log(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped`);
   // No test at all is a mistake in the name, not a success.
-  process.exitCode = passed === tests.length && passed > 0 ? 0 : 1;
+  process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;
 }
 
 await main().catch((error) => {

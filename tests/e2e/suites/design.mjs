@@ -10,6 +10,9 @@ const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const add = (page, title) => editor(page).getByRole("button", { name: title, exact: true });
 const told = (page) => editor(page).getByRole("status");
 
+/** Replaces a text at once; the driver of Firefox would type it letter by letter. */
+const paste = (field, text) => field.evaluate((own, value) => Object.assign(own, { value }).dispatchEvent(new InputEvent("input", { bubbles: true })), text);
+
 /** All calls of the diagram. */
 const calls = (page) =>
   page.locator("[data-call]").evaluateAll((all) => [...new Set(all.map((call) => call.dataset.call))].sort());
@@ -58,14 +61,17 @@ export const tests = {
     const press = (target) => target.click();
     await begin(page, press);
     const drawn = async (from, to) => {
-      await button(page, "Show all").click();
       const [start, end] = [await node(page, from).boundingBox(), await node(page, to).boundingBox()];
       await page.mouse.move(start.x + start.width / 2, start.y + 12);
       await page.mouse.down();
       await page.mouse.move(end.x + end.width / 2, end.y + 12, { steps: 5 });
       await page.mouse.up();
     };
-    await draw(page, { press, select: (name) => node(page, name).click({ position: { x: 20, y: 12 } }), connect: drawn });
+    const select = async (name) => {
+      if (await button(page, "Show all").isVisible()) await button(page, "Show all").click();
+      await node(page, name).click({ position: { x: 20, y: 12 } });
+    };
+    await draw(page, { press, select, connect: drawn });
     await page.reload();
     await settled(page);
     assert.deepEqual(await calls(page), WANTED, "a reload keeps it");
@@ -146,12 +152,12 @@ export const tests = {
     const text = editor(page).getByRole("textbox", { name: "The scenario as JSON" });
     const scenario = JSON.parse(await text.inputValue());
     scenario.nodes.db.colour = "red";
-    await text.fill(JSON.stringify(scenario, null, 2));
+    await paste(text, JSON.stringify(scenario, null, 2));
     const line = (await text.inputValue()).split("\n").findIndex((line) => line.includes("colour")) + 1;
     assert.match(await told(page).textContent(), new RegExp(`Line ${line}: nodes.db.colour`));
     delete scenario.nodes.db.colour;
     scenario.nodes.db.label = "Ledger";
-    await afterRun(page, () => text.fill(JSON.stringify(scenario)));
+    await afterRun(page, () => paste(text, JSON.stringify(scenario)));
     assert.match(await node(page, "db").textContent(), /Ledger/);
   },
 

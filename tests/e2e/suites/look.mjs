@@ -1,6 +1,7 @@
 // Viewports and themes.
 
 import assert from "node:assert/strict";
+import { firefoxCannot } from "../harness.mjs";
 import { BUTTON, LAB, button, diagram, tab, timeline, whole } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
@@ -12,13 +13,12 @@ function brightness(colour) {
 }
 
 async function followsSystem(world) {
+  firefoxCannot("set the colours of the system");
   const light = await world.open(`?lab=${LAB}`, { colorScheme: "light" });
   const dark = await world.open(`?lab=${LAB}`, { colorScheme: "dark" });
   assert.ok(brightness(await background(light)) > 128, "light is bright");
   assert.ok(brightness(await background(dark)) < 128, "dark is not");
 }
-// Firefox cannot be told from outside which theme the system has.
-followsSystem.notInFirefox = true;
 
 export const tests = {
   "a phone needs no scrolling sideways": async (world) => {

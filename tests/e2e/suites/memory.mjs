@@ -1,11 +1,13 @@
 // Memory: what a change leaves behind is what the next one uses.
 
 import assert from "node:assert/strict";
+import { firefoxCannot } from "../harness.mjs";
 import { drag, edit, editing, memory } from "../page.mjs";
 
 const PAGE_OF_WASM = 65_536;
 
 async function staysFlat(page, change) {
+  firefoxCannot("ask a worker what it holds");
   await change(page, 100);
   const before = await memory(page);
   await change(page, 200);
@@ -18,8 +20,7 @@ async function staysFlat(page, change) {
   assert.ok(after.listeners < before.listeners * 1.2 + 50, `listeners grew from ${before.listeners} to ${after.listeners}`);
 }
 
-// A worker of Firefox cannot be asked from outside what it holds.
-const long = (test) => Object.assign(test, { minutes: 6, notInFirefox: true });
+const long = (test) => Object.assign(test, { minutes: 6 });
 
 export const tests = {
   "two hundred moves of a slider leave nothing behind": long(async (world) => staysFlat(await world.open(), (page, moves) => drag(page, moves, 1))),

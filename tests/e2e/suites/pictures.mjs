@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { firefoxCannot } from "../harness.mjs";
 import { BUTTON, CONTROL, LAB, afterRun, button, slider, violations, whole } from "../page.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
@@ -11,6 +12,7 @@ const dialog = (page) => page.getByRole("dialog");
 
 /** The bytes of the file that a press saves. */
 async function saved(page, name) {
+  firefoxCannot("see that a blob is saved");
   const [download] = await Promise.all([page.waitForEvent("download"), dialog(page).getByRole("button", { name, exact: true }).click()]);
   return { name: download.suggestedFilename(), bytes: readFileSync(await download.path()) };
 }

@@ -67,7 +67,8 @@ async function read(world, origin) {
 }
 
 function through(generator) {
-  const test = async (world) => {
+  return async (world) => {
+    if (generator.command) installed(generator.command[0]);
     const folder = mkdtempSync(path.join(tmpdir(), "netsplit-post-"));
     const blog = await host(path.join(folder, "public"));
     try {
@@ -78,7 +79,6 @@ function through(generator) {
       rmSync(folder, { recursive: true });
     }
   };
-  return Object.assign(test, { needs: generator.command?.[0] });
 }
 
 export const tests = Object.fromEntries(Object.entries(GENERATORS).map(([name, one]) => [`frame and element run in ${name}`, through(one)]));
