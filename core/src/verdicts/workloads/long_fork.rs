@@ -64,10 +64,11 @@ fn overlap(reads: &[&Read<'_>]) -> Option<String> {
     let groups = groups.map(|all| all[0]).filter(|one| one.keys.len() > 1);
     let mut keys = groups.flat_map(|one| one.keys.iter().map(|key| (key, one.step.line)));
     let mut lines = BTreeMap::new();
-    keys.find_map(|(key, line)| {
-let other = lines.insert(key, line)?;
-Some(format!("Lines {other} and {line} read key {key} with different keys, and only reads of the same keys are compared."))
-})
+    let (key, other, line) =
+        keys.find_map(|(key, line)| Some((key, lines.insert(key, line)?, line)))?;
+    Some(format!(
+        "Lines {other} and {line} read key {key} with different keys, and only reads of the same keys are compared."
+    ))
 }
 
 impl<'a> Read<'a> {
