@@ -176,7 +176,7 @@ impl Layout {
         };
         let (mut grid, mut boxes) = measured(Spacing::Wide);
         let mut room = width - 2.0 * MARGIN;
-        if grid.least_width() > 2.0 * room {
+        if grid.least_width() > 2.0 * room.max(SCREEN - 2.0 * MARGIN) {
             room = f64::INFINITY;
         } else if direction == Direction::Across && grid.least_width() > room {
             (grid, boxes) = measured(Spacing::Close);
