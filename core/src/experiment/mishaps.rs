@@ -9,7 +9,8 @@ use crate::scenario::{ControlState, Document, Editor, Fault, FaultKind, apply, p
 /// Everything that can go wrong with a part (a node, one of its processes, or a call), each as a fault with its defaults that begins at once.
 pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
     let kinds = FaultKind::WORDS.iter();
-    let possible = kinds.filter_map(|kind| mishap(document, part, kind));
+    let setting = setting(document, part);
+    let possible = kinds.filter_map(|kind| mishap(part, kind, setting.clone()));
     let runs = |fault: &Value| {
         let mut changed = document.clone();
         changed.intervene(fault.clone());
@@ -19,7 +20,7 @@ pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
 }
 
 /// A fault of a kind that hits a part, whatever that kind calls its targets.
-fn mishap(document: &Document, part: &str, kind: &str) -> Option<Value> {
+fn mishap(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Value> {
     let mut fault = match part.split_once("->") {
         Some((from, to)) => {
             json!({ "fault": kind, "at": "0s", "lasts": "5s", "from": [from], "to": [to] })
@@ -29,11 +30,9 @@ fn mishap(document: &Document, part: &str, kind: &str) -> Option<Value> {
         }
     };
     let map = fault.as_object_mut()?;
-    if let Some(state) = parameter(document, part) {
-        let mut own = document.clone();
-        apply(&mut own, &state.name, &state.text).ok()?;
-        map.insert("value".to_owned(), own.get(&state.name).cloned()?);
-        map.insert("path".to_owned(), state.name.into());
+    if let Some((path, value)) = setting {
+        map.insert("value".to_owned(), value);
+        map.insert("path".to_owned(), path.into());
     }
     let mut issues = Issues::default();
     // Only the issues matter: fields that this kind does not have.
@@ -44,6 +43,15 @@ fn mishap(document: &Document, part: &str, kind: &str) -> Option<Value> {
         .iter()
         .all(|issue| map.remove(&issue.path).is_some());
     is_cured.then_some(fault)
+}
+
+/// Path and present value of a parameter that a fault could set.
+fn setting(document: &Document, part: &str) -> Option<(String, Value)> {
+    let state = parameter(document, part)?;
+    let mut own = document.clone();
+    apply(&mut own, &state.name, &state.text).ok()?;
+    let value = own.get(&state.name).cloned()?;
+    Some((state.name, value))
 }
 
 /// The first number of a part that may change in the middle of a run.
