@@ -253,6 +253,7 @@ const NEEDED: &[&str] = &[
     "netsplit_core::kinds::store",
     "netsplit_core::observers::losses::may_lose",
     "netsplit_core::policies::breaker::observer::rows",
+    "Option<netsplit_core::nodes::call::session",
     "Option<netsplit_core::policies::",
     "netsplit_core::policies::gates",
     "netsplit_core::replication::single",
