@@ -75,6 +75,13 @@ fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
         Some(cut) => ("p-bad", format!("{rate}, {cut}")),
         None => ("", rate),
     };
+    // The numbers matter more than the words between them.
+    let fits = Face::Detail.width(&says) <= told.width;
+    let says = if fits {
+        says
+    } else {
+        says.replace(" between them", "")
+    };
     let says = Face::Detail.fit(&says, told.width).into_owned();
     let width = Face::Detail.width(&says) + 12.0;
     let at = told.center().shifted(0.0, 4.0);
