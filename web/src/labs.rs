@@ -5,7 +5,7 @@ use std::cell::Cell;
 use js_sys::futures::spawn_local;
 use js_sys::{Function, Promise, Reflect};
 use netsplit_core::link::{DEFAULT_LAB, Link};
-use netsplit_core::params::Issue;
+use netsplit_core::params::{Issue, shorten};
 use netsplit_core::presets::{self, Listed};
 use netsplit_core::scenario::Document;
 use netsplit_core::session::{self, Amended, Intention, Opened, Reading, Request, Source};
@@ -116,7 +116,10 @@ async fn source(query: String, fragment: String) -> Result<Source, Missing> {
         None => None,
         Some(id) => match text(&id, &address::base()).await {
             Ok(text) => Some(Ok(text)),
-            Err(Absence::Unknown(says)) => Some(Err(says)),
+            Err(Absence::Unknown(_)) => Some(Err(format!(
+                "there is no lab called \"{}\". Browse them under Labs.",
+                shorten(&id)
+            ))),
             Err(Absence::Unreachable(says)) => {
                 return Err(Missing {
                     says,
@@ -163,7 +166,7 @@ async fn text(id: &str, home: &str) -> Result<String, Absence> {
 }
 
 fn unreachable(id: &str, cause: &str) -> Absence {
-    let id = netsplit_core::params::shorten(id);
+    let id = shorten(id);
     Absence::Unreachable(format!("the lab \"{id}\" could not be fetched: {cause}"))
 }
 
