@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Meaning of an event for a ledger: the number of its kind.
 pub type Meaning = u8;
 
-/// What a transition does beside changing the state.
+/// The effect of a transition, beside its change of state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Effect {
     /// One is taken, if there is one.

@@ -50,7 +50,7 @@ struct Segment {
     is_lost: bool,
 }
 
-/// What the answer of the store has completed.
+/// The work that an answer of the store has completed.
 pub(super) enum Completed {
     /// The segment is durable.
     Write,

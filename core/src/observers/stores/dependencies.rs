@@ -53,7 +53,7 @@ fn judge(operations: &[ClientRequest]) -> [Judgement; 2] {
 
 type User = (u16, u32);
 
-/// What users know so far. A write is named by its request, so one that began later has a higher number.
+/// The knowledge of users so far. A write is named by its request, so one that began later has a higher number.
 #[derive(Default)]
 struct Known<'a> {
     operations: &'a [ClientRequest],

@@ -72,7 +72,7 @@ fn overlap(reads: &[&Read<'_>]) -> Option<String> {
 }
 
 impl<'a> Read<'a> {
-    /// What a transaction has read. `values` has the value of each key so far.
+    /// The reads of a transaction. `values` has the value of each key so far.
     fn of(step: &'a Step, values: &mut BTreeMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
         let (mut keys, mut seen) = (Vec::new(), Vec::new());
         for (word, key, value) in parts(step)? {

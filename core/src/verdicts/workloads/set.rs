@@ -10,7 +10,7 @@ use crate::history::Value;
 use crate::history::workload::End;
 use crate::params::Issue;
 
-/// What was done to one set.
+/// The operations on one set.
 #[derive(Default)]
 struct Set<'a> {
     /// Elements whose addition has not failed.

@@ -20,7 +20,7 @@ type User = (u16, u32);
 /// Ever newer versions of a key, each after the last request that had begun when it was seen.
 type History = Vec<(u32, u64)>;
 
-/// What the writes of all users depend on.
+/// The dependencies of the writes of all users.
 #[derive(Default)]
 pub(super) struct Dependencies {
     /// The user of each request.

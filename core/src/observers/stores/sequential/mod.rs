@@ -43,7 +43,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     facts.get::<Judged>().0.clone()
 }
 
-/// What must come before what. The first nodes are the requests; the others are initial values, and the ends of requests.
+/// The constraints on the order. The first nodes are the requests; the others are initial values, and the ends of requests.
 struct Graph {
     nodes: Vec<Node>,
     /// The successful requests, as they ended. Any other write needs a place only if somebody has read it.

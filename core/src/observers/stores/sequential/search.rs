@@ -44,7 +44,7 @@ struct Nogood {
     nodes: BTreeSet<usize>,
 }
 
-/// What a node waits for.
+/// The reason why a node waits.
 enum Wait<'a> {
     /// A node that comes first in every order.
     Node(usize),
