@@ -298,11 +298,11 @@ fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element>
     vec![
         Element::stroke("p-failed", curve, 2.0),
         Element::path("p-head p-tip p-way-failure", tip),
-        Element::circle("p-sign is-bad", at, 8.0),
+        Element::circle("p-sign is-bad", at, 9.5),
         Element::words(
             "p-sign-letter",
-            Face::Tiny,
-            at.shifted(0.0, 3.4),
+            Face::Digit,
+            at.shifted(0.0, 4.3),
             Anchor::Middle,
             words,
         ),

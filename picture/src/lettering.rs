@@ -21,10 +21,8 @@ pub enum Face {
     Notice,
     /// Words at an axis.
     Small,
-    /// The number of a process.
+    /// A number or a letter in a circle, a cell or a badge.
     Digit,
-    /// A number in a badge or in a cell.
-    Tiny,
 }
 
 impl Face {
@@ -35,7 +33,6 @@ impl Face {
             Self::Name => 13.5,
             Self::Detail | Self::Notice | Self::Digit => 12.0,
             Self::Small => 11.0,
-            Self::Tiny => 9.5,
         }
     }
 
@@ -48,14 +45,13 @@ impl Face {
             Self::Notice => "p-notice",
             Self::Small => "p-small",
             Self::Digit => "p-digit",
-            Self::Tiny => "p-tiny",
         }
     }
 
     /// Its width relative to that of the regular weight.
     fn stretch(self) -> f64 {
         match self {
-            Self::Title | Self::Name | Self::Notice | Self::Digit | Self::Tiny => 1.12,
+            Self::Title | Self::Name | Self::Notice | Self::Digit => 1.12,
             Self::Detail | Self::Small => 1.0,
         }
     }

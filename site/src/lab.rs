@@ -80,3 +80,30 @@ impl Lab {
         svg::in_both_themes(&self.scene(Direction::Across))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Widths of the diagram's card on screens of 1440, 1024 and 390 pixels.
+    const CARDS: [(Direction, f64); 3] = [
+        (Direction::Across, 856.0),
+        (Direction::Across, 706.0),
+        (Direction::Down, 364.0),
+    ];
+
+    #[test]
+    fn no_diagram_of_a_lab_has_to_shrink() {
+        let mut shrunk = Vec::new();
+        for preset in netsplit_core::presets::all() {
+            let plan = experiment::plan(&preset.document()).unwrap();
+            for (direction, card) in CARDS {
+                let Layout { width, .. } = Layout::within(&plan.shape.topology, direction, card);
+                if width > card + 1.0 {
+                    shrunk.push(format!("{}: {width:.0} in {card}", preset.id));
+                }
+            }
+        }
+        assert!(shrunk.is_empty(), "{shrunk:#?}");
+    }
+}

@@ -68,7 +68,7 @@ fn lone(view: &View<'_>, seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     let mut all = disc(seat.center, state);
     let kind = view.kind_of(seat.process);
     let sign = glyph(state, seat.center, 4.8).or_else(|| icon(kind, seat.center));
-    all.push(sign.unwrap_or_else(|| number(seat, Face::Digit, 4.0)));
+    all.push(sign.unwrap_or_else(|| number(seat, 4.0)));
     all.extend(badge(seat.center, state));
     all.extend(mark(seat.center, state));
     all.extend(impaired(seat.center, state));
@@ -95,12 +95,12 @@ pub(super) fn sample(status: &str, at: Point) -> Vec<Element> {
 fn circle(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     let center = seat.center;
     let mut all = disc(center, state);
-    match glyph(state, center.shifted(0.0, -3.5), 4.0) {
+    match glyph(state, center.shifted(0.0, -5.5), 3.5) {
         Some(glyph) => {
             all.push(glyph);
-            all.push(number(seat, Face::Tiny, 10.5));
+            all.push(number(seat, 10.0));
         }
-        None => all.push(number(seat, Face::Digit, 4.0)),
+        None => all.push(number(seat, 4.0)),
     }
     all.extend(badge(center, state));
     all.extend(mark(center, state));
@@ -133,11 +133,11 @@ fn disc(center: Point, state: &ProcessFrame) -> Vec<Element> {
     all
 }
 
-fn number(seat: &Seat, face: Face, below: f64) -> Element {
+fn number(seat: &Seat, below: f64) -> Element {
     let at = seat.center.shifted(0.0, below);
     Element::words(
         "p-number",
-        face,
+        Face::Digit,
         at,
         Anchor::Middle,
         seat.number.to_string(),
@@ -195,14 +195,14 @@ fn badge(center: Point, state: &ProcessFrame) -> Vec<Element> {
     }
     let words = words::brief(u64::from(state.queued));
     let center = center.shifted(RADIUS - 3.0, 2.0 - RADIUS);
-    let width = (Face::Tiny.width(&words) + 7.0).max(13.0);
-    let rect = Rect::around(center, width, 13.0);
+    let width = (Face::Digit.width(&words) + 5.0).max(14.0);
+    let rect = Rect::around(center, width, 14.0);
     vec![
-        Element::rect("p-badge", rect, 6.5),
+        Element::rect("p-badge", rect, 7.0),
         Element::words(
             "p-queue",
-            Face::Tiny,
-            center.shifted(0.0, 3.4),
+            Face::Digit,
+            center.shifted(0.0, 4.2),
             Anchor::Middle,
             words,
         ),
@@ -220,21 +220,17 @@ fn cell(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     let glyph = glyph(state, seat.center, 4.0);
     // A cell has no room for a sign beside its number, so the letter takes its place.
     let letter = state.mark.as_ref().map(|mark| {
-        let at = seat.center.shifted(0.0, 3.5);
+        let at = seat.center.shifted(0.0, 4.2);
         let letter = sign::letter(mark);
         Element::words(
             "p-number p-lettered",
-            Face::Tiny,
+            Face::Digit,
             at,
             Anchor::Middle,
             letter,
         )
     });
-    all.push(
-        glyph
-            .or(letter)
-            .unwrap_or_else(|| number(seat, Face::Tiny, 3.5)),
-    );
+    all.push(glyph.or(letter).unwrap_or_else(|| number(seat, 4.2)));
     if state.queued > 0 {
         let corner = Point::new(rect.right() - 1.5, rect.y + 1.5);
         all.push(Element::circle("p-badge", corner, 3.0));

@@ -14,7 +14,7 @@ use crate::number::print;
 use crate::scene::{Anchor, Element};
 
 /// Radius of a sign.
-pub(super) const REACH: f64 = 8.5;
+pub(super) const REACH: f64 = 9.0;
 
 /// The sign of a mark at a place.
 pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
@@ -25,8 +25,8 @@ pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
         Tone::Bad => Element::path("p-sign is-bad", polygon(center, 8, 0.5, REACH)),
         Tone::Plain => Element::path("p-sign", polygon(center, 4, 0.5, REACH + 1.5)),
     };
-    let base = center.shifted(0.0, 3.6);
-    let words = Element::words("p-sign-letter", Face::Tiny, base, Anchor::Middle, letter);
+    let base = center.shifted(0.0, 4.3);
+    let words = Element::words("p-sign-letter", Face::Digit, base, Anchor::Middle, letter);
     vec![body, words]
 }
 

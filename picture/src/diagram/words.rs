@@ -134,11 +134,13 @@ pub(super) fn live(node: &NodeShape, load: &Load) -> Vec<String> {
         (Some(_), _) => vec![
             format!("{busy} busy, {waiting} waiting"),
             format!("{busy}, {waiting} waiting"),
+            format!("{waiting} waiting"),
         ],
         (None, 0) => vec![format!("{busy} in progress"), busy],
         (None, _) => vec![
             format!("{busy} in progress, {waiting} waiting"),
             format!("{busy}, {waiting} waiting"),
+            format!("{waiting} waiting"),
         ],
     }
 }

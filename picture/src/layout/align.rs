@@ -9,6 +9,8 @@ use crate::steps;
 
 /// Sweeps over all layers.
 const SWEEPS: usize = 24;
+/// Space between two boxes that a straight line joins, with its words.
+const STACKED: f64 = 54.0;
 /// Space between a passage and its neighbour.
 const BESIDE_PASSAGE: f64 = 12.0;
 
@@ -64,8 +66,10 @@ fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
     for (place, item) in items.iter().enumerate() {
         let own = &grid.items[*item];
         if place > 0 {
-            let both = own.solid && grid.items[items[place - 1]].solid;
-            end += if both {
+            let above = &grid.items[items[place - 1]];
+            end += if above.below.is_some() {
+                STACKED
+            } else if own.solid && above.solid {
                 space_between(grid.direction)
             } else {
                 BESIDE_PASSAGE

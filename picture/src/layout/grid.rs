@@ -9,14 +9,18 @@ use netsplit_core::sort;
 use netsplit_core::topology::Topology;
 
 use super::neighbours::Neighbours;
-use super::{Direction, NodeBox, measure, rank};
+use super::{Direction, NodeBox, is_inside, measure, rank};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
 /// Extent across the way of the requests that a phone has room for.
-pub(super) const DOWN_WIDTH: f64 = 348.0;
+pub(super) const DOWN_WIDTH: f64 = 346.0;
 /// Shortest layer that is worth splitting on a wide screen.
 const LEAST_SPLIT: f64 = 620.0;
+/// Longest layer that two others may be folded into.
+const LONGEST_FOLD: f64 = 680.0;
+/// Length that layers on a phone lose with each step of pressure, which leaves room for passages.
+const SHORTER: f64 = 24.0;
 /// Desired ratio of width to height of a layout on a wide screen.
 const ASPECT: f64 = 1.9;
 /// Least space between layers on a wide screen: the words at a call just fit.
@@ -56,6 +60,8 @@ pub(super) struct Item {
     pub(super) middle: f64,
     /// Row where the author placed it.
     pub(super) row: Option<f64>,
+    /// The next box of its layer, if a straight line joins them.
+    pub(super) below: Option<usize>,
 }
 
 /// A layer: its items in order, and its start and end along the way of the requests.
@@ -67,17 +73,18 @@ pub(super) struct Layer {
 }
 
 impl Grid {
+    /// Each step of `pressure` makes it narrower: by a layer on a wide screen, by shorter layers on a phone.
     pub(super) fn of(
         topology: &Topology,
         boxes: &[NodeBox],
         calls: &[(usize, usize)],
         direction: Direction,
+        pressure: u32,
     ) -> Self {
-        let gap = gap(direction);
         let items = items(topology, boxes, direction);
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
-        let split = split(&groups, &items, direction, gap);
-        let whole = split.len() == groups.len();
+        let split = split(&groups, &items, direction, pressure);
+        let whole = pressure == 0 && split.len() == groups.len();
         let mut grid = Self {
             direction,
             items,
@@ -107,6 +114,27 @@ impl Grid {
                 ..Layer::default()
             });
         }
+    }
+
+    /// True if a call within the last layer has a curve.
+    pub(super) fn swings_out(&self, topology: &Topology, boxes: &[NodeBox]) -> bool {
+        let is_last = |node: u32| {
+            self.items
+                .get(node as usize)
+                .is_some_and(|item| item.layer + 1 == self.layers.len())
+        };
+        topology.routes.iter().any(|route| {
+            let call = (route.from as usize, route.to as usize);
+            is_last(route.from)
+                && is_last(route.to)
+                && !is_inside(route, boxes)
+                && !self.is_stacked(call)
+        })
+    }
+
+    /// True if the ends of a call stand right above each other.
+    pub(super) fn is_stacked(&self, (from, to): (usize, usize)) -> bool {
+        self.items[from].below == Some(to) || self.items[to].below == Some(from)
     }
 
     /// Most layers that a call may cross, so that the passages of all such calls stay in proportion to the picture.
@@ -161,6 +189,7 @@ impl Grid {
             cross: PASSAGE,
             middle: 0.0,
             row: None,
+            below: None,
         });
         self.layers[layer].items.push(index);
         self.passages.insert((layer, upper), index);
@@ -304,6 +333,7 @@ fn items(topology: &Topology, boxes: &[NodeBox], direction: Direction) -> Vec<It
             cross,
             middle: 0.0,
             row,
+            below: None,
         }
     };
     let rows = topology.nodes.iter().map(|node| {
@@ -347,17 +377,37 @@ fn groups(ranks: &[usize], calls: &[(usize, usize)], items: &[Item]) -> Vec<Vec<
     groups
 }
 
-/// Splits the groups that are longer than there is room.
-fn split(groups: &[Vec<usize>], items: &[Item], direction: Direction, gap: f64) -> Vec<Vec<usize>> {
-    let limit = match direction {
-        Direction::Down => DOWN_WIDTH + 1.0,
-        Direction::Across => limit_across(groups, items, gap),
+/// The layers: groups are split where they are longer than there is room, and folded under pressure.
+fn split(
+    groups: &[Vec<usize>],
+    items: &[Item],
+    direction: Direction,
+    pressure: u32,
+) -> Vec<Vec<usize>> {
+    let (limit, folds) = match direction {
+        Direction::Down => (DOWN_WIDTH + 1.0 - SHORTER * f64::from(pressure), 0),
+        Direction::Across => (limit_across(groups, items, gap(direction)), pressure),
     };
     let space = space_between(direction);
-    groups
+    let pieces = groups
         .iter()
-        .flat_map(|group| pieces(group, items, limit, space))
-        .collect()
+        .flat_map(|group| pieces(group, items, limit, space));
+    let mut layers = pieces.collect();
+    for _ in 0..folds {
+        fold(&mut layers, items, space);
+    }
+    layers
+}
+
+/// Makes one layer of the two neighbours that are shortest together.
+fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64) {
+    let own = |layer: usize| length(&layers[layer], items, space);
+    let together = |second: &usize| own(second - 1) + own(*second);
+    let short = (1..layers.len()).filter(|second| together(second) <= LONGEST_FOLD);
+    if let Some(second) = short.min_by_key(|second| together(second) as u32) {
+        let items = layers.remove(second);
+        layers[second - 1].extend(items);
+    }
 }
 
 /// Space between two boxes of a layer.

@@ -11,7 +11,7 @@ use crate::steps;
 /// Radius of the circle of a process.
 pub(crate) const RADIUS: f64 = 14.0;
 /// Side of the cell of a process.
-pub(crate) const CELL: f64 = 18.0;
+pub(crate) const CELL: f64 = 20.0;
 /// Most processes that are shown as circles.
 const MOST_CIRCLES: usize = 12;
 /// Most processes that are shown as cells.
@@ -54,9 +54,9 @@ fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing
     let members = members(topology, node);
     let blocks = blocks(topology, &members, zoned);
     let crowd = if ring::is_open(topology, node) {
-        ring::crowd(blocks, text_width)
+        ring::crowd(blocks, text_width, spacing)
     } else {
-        crowded(&members, blocks, text_width)
+        crowded(&members, blocks, text_width, spacing)
     };
     boxed(label, details, text_width, crowd)
 }
@@ -147,7 +147,7 @@ fn form(count: usize) -> Form {
 }
 
 /// Places of the processes, measured from the corner below the text.
-fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64) -> Crowd {
+fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
     let form = form(members.len());
     let mut crowd = Crowd {
         form,
@@ -158,8 +158,9 @@ fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64) -> Crowd
         return crowd;
     }
     let (pitch, across) = match form {
+        Form::Circles if spacing == Spacing::Close => (2.0 * RADIUS + 8.0, 4),
         Form::Circles => (2.0 * RADIUS + 8.0, 6),
-        Form::Cells | Form::Bar => (CELL + 2.0, 12),
+        Form::Cells | Form::Bar => (CELL + 2.0, 10),
     };
     let widest = text_width.max(pitch * f64::from(across));
     let mut corner = Point::default();
@@ -181,7 +182,7 @@ fn zone_space(block: &Block) -> (f64, f64) {
     if block.label.is_empty() {
         (0.0, 0.0)
     } else {
-        (6.0, 17.0)
+        (6.0, 20.0)
     }
 }
 

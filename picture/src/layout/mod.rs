@@ -4,8 +4,9 @@
 //! measure: size of each box, seats of its processes
 //! ring:    places of processes that talk to each other
 //! rank:    layer of each node by the longest path from the clients, or where the author placed it
-//! grid:    layers split where they are too long; long calls get a passage through each layer between
+//! grid:    layers split where they are too long, folded where they are too many; long calls get a passage through each layer between
 //! order:   order within layers, to cross fewer calls
+//! stack:   ends of calls within a layer above each other
 //! align:   places within layers, as straight as the gaps allow
 //! wire:    ports and curves
 //! tag:     room for the words at each call
@@ -25,10 +26,11 @@ mod order;
 mod rank;
 mod ring;
 mod room;
+mod stack;
 mod tag;
 mod wire;
 
-use netsplit_core::topology::Topology;
+use netsplit_core::topology::{RouteShape, Topology};
 
 use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
@@ -51,9 +53,15 @@ pub enum Direction {
 enum Spacing {
     /// As much as is pleasant.
     Wide,
-    /// As much as is needed: details take two lines, live numbers fewer words.
+    /// As much as is needed: details take two lines, live numbers fewer words, and rings are round.
     Close,
 }
+
+/// Width of the curves and words of calls within the last layer, which stand behind it.
+const BEHIND: f64 = 96.0;
+
+/// The highest pressure on the grid of a picture that is too wide.
+const PRESSURE: u32 = 3;
 
 /// Width that a picture has on a usual screen, in pixels.
 const SCREEN: f64 = 856.0;
@@ -163,41 +171,63 @@ impl Wire {
 impl Layout {
     /// The layout of a topology for a usual screen, or for a phone.
     pub fn of(topology: &Topology, direction: Direction) -> Self {
-        Self::within(topology, direction, SCREEN)
+        let width = match direction {
+            Direction::Across => SCREEN,
+            Direction::Down => Self::least(direction).0,
+        };
+        Self::within(topology, direction, width)
     }
 
-    /// The layout for a place of some width, in pixels. Boxes stand closer and get narrower, so that its letters need not be made
-    /// smaller; a picture that is far wider is scrolled anyway.
+    /// The layout for a place of some width, in pixels. Boxes stand closer, get narrower and change their layers, so that its letters
+    /// need not be made smaller; a picture that is far wider is scrolled anyway.
     pub fn within(topology: &Topology, direction: Direction, width: f64) -> Self {
+        let width = width.max(Self::least(direction).0);
         let calls = rank::calls(topology);
-        let measured = |spacing| {
+        let arranged = |spacing, pressure| {
             let boxes = measure::boxes(topology, spacing);
-            (grid::Grid::of(topology, &boxes, &calls, direction), boxes)
+            let mut grid = grid::Grid::of(topology, &boxes, &calls, direction, pressure);
+            order::order(&mut grid);
+            stack::stack(&mut grid, &calls);
+            let is_far = grid.least_width() > 2.0 * width.max(SCREEN);
+            let room = if is_far {
+                f64::INFINITY
+            } else {
+                width - 2.0 * MARGIN
+            };
+            (Self::on(topology, grid, boxes, room), is_far)
         };
-        let (mut grid, mut boxes) = measured(Spacing::Wide);
-        let mut room = width - 2.0 * MARGIN;
-        if grid.least_width() > 2.0 * room.max(SCREEN - 2.0 * MARGIN) {
-            room = f64::INFINITY;
-        } else if direction == Direction::Across && grid.least_width() > room {
-            (grid, boxes) = measured(Spacing::Close);
+        let (mut narrowest, is_far) = arranged(Spacing::Wide, 0);
+        for pressure in 0..=PRESSURE {
+            if is_far || narrowest.width <= width + 1.0 {
+                break;
+            }
+            let (closer, _) = arranged(Spacing::Close, pressure);
+            if closer.width < narrowest.width {
+                narrowest = closer;
+            }
         }
-        grid.space(room);
-        order::order(&mut grid);
+        narrowest
+    }
+
+    /// The layout on a grid whose layers are in order, within `room` pixels if that is possible.
+    fn on(topology: &Topology, mut grid: grid::Grid, mut boxes: Vec<NodeBox>, room: f64) -> Self {
+        let direction = grid.direction;
+        let (for_boxes, for_words) = if grid.swings_out(topology, &boxes) {
+            (room - BEHIND, f64::INFINITY)
+        } else {
+            (room, room)
+        };
+        grid.space(for_boxes);
         align::align(&mut grid);
         grid.seat(&mut boxes);
         let mut curves = wire::curves(topology, &grid);
         for (route, curve) in topology.routes.iter().zip(&mut curves) {
-            // Its messages are seen between the processes.
-            if route.is_between_peers()
-                && boxes
-                    .get(route.from as usize)
-                    .is_some_and(|node| node.crowd.told.is_some())
-            {
+            if is_inside(route, &boxes) {
                 *curve = None;
             }
         }
         let rects: Vec<Rect> = boxes.iter().map(|node| node.rect).collect();
-        let bounds = bounds(&rects, &curves, direction);
+        let bounds = bounds(&rects, &curves, direction, for_words);
         let wires = tag::tagged(topology, curves, &rects, bounds);
         Self::framed(boxes, wires, direction)
     }
@@ -235,6 +265,12 @@ impl Layout {
     }
 }
 
+/// True if the messages of a route are seen between the processes of a box.
+fn is_inside(route: &RouteShape, boxes: &[NodeBox]) -> bool {
+    let node = boxes.get(route.from as usize);
+    route.is_between_peers() && node.is_some_and(|node| node.crowd.told.is_some())
+}
+
 fn extent(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
     let lines = wires.iter().flatten().flat_map(|wire| {
         let tag = wire.tag.map(|tag| tag.rect);
@@ -244,8 +280,8 @@ fn extent(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
     all.reduce(Rect::united).unwrap_or_default()
 }
 
-/// Area in which words may stand: words must not make the picture wider on a phone, nor much higher on a screen.
-fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction) -> Rect {
+/// Area in which words may stand: words must not make the picture wider than there is room, nor much higher on a screen.
+fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, room: f64) -> Rect {
     let lines = curves
         .iter()
         .flatten()
@@ -253,7 +289,10 @@ fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction) -> Rec
     let all = boxes.iter().copied().chain(lines);
     let solid = all.reduce(Rect::united).unwrap_or_default();
     let (width, height) = match direction {
-        Direction::Across => (solid.width + 160.0, solid.height + 40.0),
+        Direction::Across => (
+            room.max(solid.width).min(solid.width + 160.0),
+            solid.height + 40.0,
+        ),
         Direction::Down => (solid.width.max(grid::DOWN_WIDTH), solid.height),
     };
     Rect::around(solid.center(), width, height)

@@ -9,8 +9,8 @@ use std::f64::consts::TAU;
 
 use netsplit_core::topology::{NodeShape, Topology};
 
-use super::Crowd;
 use super::measure::{self, Block, RADIUS};
+use super::{Crowd, Spacing};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
@@ -20,7 +20,7 @@ const MOST_NODES: usize = 5;
 const MOST: u32 = 9;
 /// Least space between two that are neighbours, for the messages between them.
 const APART: f64 = 44.0;
-/// Ratio of width to height of a ring: pictures are wider than high.
+/// Ratio of width to height of a ring that has room: pictures are wider than high.
 const ASPECT: f64 = 1.35;
 /// Steps in which a ring grows until all have room, in pixels.
 const STEP: f64 = 4.0;
@@ -44,7 +44,7 @@ pub(super) fn is_open(topology: &Topology, node: &NodeShape) -> bool {
 }
 
 /// Places of the processes around a ring, measured from the corner below the text: one by one, or zone by zone.
-pub(super) fn crowd(blocks: Vec<Block>, text_width: f64) -> Crowd {
+pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
     let alone = blocks.len() == 1;
     let parts: Vec<Block> = if alone {
         let members = blocks.into_iter().flat_map(|block| block.members);
@@ -60,7 +60,12 @@ pub(super) fn crowd(blocks: Vec<Block>, text_width: f64) -> Crowd {
     let widest = text_width.max(pitch * f64::from(ACROSS));
     let sizes = parts.iter();
     let sizes = sizes.map(|part| measure::block_size(part, pitch, ACROSS, widest));
-    let places = places(&sizes.collect::<Vec<_>>());
+    let aspect = if spacing == Spacing::Wide {
+        ASPECT
+    } else {
+        1.0
+    };
+    let places = places(&sizes.collect::<Vec<_>>(), aspect);
     let all = places
         .iter()
         .copied()
@@ -87,13 +92,13 @@ pub(super) fn crowd(blocks: Vec<Block>, text_width: f64) -> Crowd {
 }
 
 /// Rectangles of these sizes around the smallest ring on which they keep their distance. The first is at the top; of two, at the left.
-fn places(sizes: &[(f64, f64)]) -> Vec<Rect> {
+fn places(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
     let count = sizes.len() as f64;
     let start = if sizes.len() == 2 { 0.5 } else { 0.75 };
     let around = |radius: f64| {
         let place = |(index, size): (usize, &(f64, f64))| {
             let angle = (start + index as f64 / count) * TAU;
-            let x = radius * ASPECT * libm::cos(angle);
+            let x = radius * aspect * libm::cos(angle);
             Rect::around(Point::new(x, radius * libm::sin(angle)), size.0, size.1)
         };
         sizes.iter().enumerate().map(place).collect::<Vec<_>>()

@@ -36,7 +36,11 @@ pub(super) fn curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
         .map(|route| (route.from as usize, route.to as usize))
         .collect();
     let valid = |end: &&(usize, usize)| end.0 < count && end.1 < count;
-    let ports = ports(grid, ends.iter().filter(valid));
+    let ports = ports(
+        grid,
+        ends.iter()
+            .filter(|end| valid(end) && !grid.is_stacked(**end)),
+    );
     ends.iter()
         .map(|end| valid(&end).then(|| curve(grid, &ports, *end)))
         .collect()
@@ -111,6 +115,9 @@ fn exit(passage: Option<usize>, call: (usize, usize)) -> Exit {
 }
 
 fn curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
+    if grid.is_stacked(call) {
+        return straight(grid, call);
+    }
     let [start, end] = stubs(grid, call);
     let port = |stub: &Stub| {
         let place = ports.get(&(stub.node, stub.side, stub.exit));
@@ -179,14 +186,31 @@ fn pieces(grid: &Grid, way: &[(f64, f64)]) -> Vec<[Point; 4]> {
     pieces
 }
 
+/// The line between two boxes above each other. One that leads upwards stands aside, as there may be both.
+fn straight(grid: &Grid, call: (usize, usize)) -> Curve {
+    let (from, to) = (&grid.items[call.0], &grid.items[call.1]);
+    let (aside, half) = if from.middle < to.middle {
+        (0.0, 0.5)
+    } else {
+        (PORTS_APART, -0.5)
+    };
+    let layer = &grid.layers[from.layer];
+    let along = f64::midpoint(layer.start, layer.end) - aside;
+    let start = grid.point(along, from.middle + half * from.cross);
+    let end = grid.point(along, to.middle - half * to.cross);
+    Curve::new(vec![[start, start, end, end]])
+}
+
 /// The curve of a call within a layer: out on the far side and back.
 fn swing(grid: &Grid, call: (usize, usize), first: f64, last: f64) -> Curve {
     let (from, to) = (grid.ends(call.0).1, grid.ends(call.1).1);
-    let out = from.max(to) + SWING + (first - last).abs().min(120.0) * 0.15;
-    Curve::new(vec![[
-        grid.point(from, first),
-        grid.point(out, first),
-        grid.point(out, last),
-        grid.point(to, last),
-    ]])
+    // Boxes between its ends may reach further than they do.
+    let layer = &grid.layers[grid.items[call.0].layer];
+    let clear = if call.0 == call.1 { from } else { layer.end };
+    let out = clear + SWING + (first - last).abs().min(120.0) * 0.15;
+    let bow = [(clear, first), (out, first), (out, last), (clear, last)];
+    let mut all = pieces(grid, &[(from, first), (clear, first)]);
+    all.push(bow.map(|(along, cross)| grid.point(along, cross)));
+    all.extend(pieces(grid, &[(clear, last), (to, last)]));
+    Curve::new(all)
 }

@@ -114,14 +114,14 @@ pub fn Diagram(props: &DiagramProps) -> Html {
 /// The layout of the present topology, made anew when that changes.
 #[hook]
 fn use_layout(summary: &Shared<Summary>, width: f64) -> Rc<Layout> {
-    use_memo((width, summary.topology.clone()), |(width, topology)| {
-        let direction = if *width < NARROW {
-            Direction::Down
-        } else {
-            Direction::Across
-        };
-        Layout::within(topology, direction, *width)
-    })
+    let wide = (width >= NARROW).then_some(width);
+    use_memo(
+        (wide, summary.topology.clone()),
+        |(wide, topology)| match wide {
+            Some(width) => Layout::within(topology, Direction::Across, *width),
+            None => Layout::of(topology, Direction::Down),
+        },
+    )
 }
 
 /// Scrolls a picture that is shown in part to a node: to where requests come from.

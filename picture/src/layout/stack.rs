@@ -1,0 +1,69 @@
+//! Calls within a layer on a wide screen: where their ends stand above each other, a straight line joins them.
+
+use super::Direction;
+use super::grid::Grid;
+
+/// Most items of a layer whose order is tried for this.
+const MOST: usize = 12;
+
+/// Joins each box to the one below it if one calls the other. Boxes that the author has not placed move for that.
+pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
+    if grid.direction == Direction::Down {
+        return;
+    }
+    let mut within = vec![Vec::new(); grid.layers.len()];
+    for (from, to) in calls {
+        if grid.items[*from].layer == grid.items[*to].layer {
+            within[grid.items[*from].layer].push((*from, *to));
+        }
+    }
+    for (layer, calls) in grid.layers.iter_mut().zip(&within) {
+        if calls.is_empty() || layer.items.len() > MOST {
+            continue;
+        }
+        while !grid.placed
+            && let Some(better) = better(&layer.items, calls)
+        {
+            layer.items = better;
+        }
+        for pair in layer.items.windows(2) {
+            grid.items[pair[0]].below = (worth(pair, calls) > 0).then_some(pair[1]);
+        }
+    }
+}
+
+/// An order with one item moved that is worth more, if there is one.
+fn better(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize>> {
+    let (count, before) = (order.len(), worth(order, calls));
+    let moved = |number: usize| {
+        let mut order = order.to_vec();
+        let item = order.remove(number / count);
+        order.insert(number % count, item);
+        order
+    };
+    (0..count * count)
+        .map(moved)
+        .find(|order| worth(order, calls) > before)
+}
+
+/// Calls between neighbours count, and those that lead downwards a little more.
+fn worth(order: &[usize], calls: &[(usize, usize)]) -> usize {
+    let is_call = |from, to| usize::from(calls.contains(&(from, to)));
+    let pairs = order.windows(2);
+    pairs
+        .map(|pair| 3 * is_call(pair[0], pair[1]) + 2 * is_call(pair[1], pair[0]))
+        .sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn callers_come_to_stand_above_their_callees() {
+        let calls = [(0, 2), (1, 3)];
+        let orders = std::iter::successors(Some(vec![0, 1, 2, 3]), |order| better(order, &calls));
+        let last = orders.last().unwrap();
+        assert!(last == [0, 2, 1, 3] || last == [1, 3, 0, 2], "{last:?}");
+    }
+}
