@@ -59,7 +59,7 @@ impl Embed {
                 _ => Pictures::Both,
             },
             tiles: value("tiles").map(list),
-            tried: value("try").and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
+            tried: value("step").and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
             controls: value("controls").map(list),
             theme: value("theme").and_then(Theme::named),
             autoplay: value("autoplay") == Some("1"),
@@ -94,7 +94,7 @@ mod tests {
     #[test]
     fn a_link_says_what_is_shown() {
         let link = Link::open(
-            "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&try=2",
+            "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&step=2",
             "",
         );
         let embed = Embed::read(&Opened::of(&link).unwrap());

@@ -12,7 +12,7 @@ pub const LONGEST_NAME: usize = 40;
 /// Names that say how to show a lab rather than what it is; no control may be called so.
 pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
-    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "try",
+    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
 ];
 
 impl Link {
@@ -78,7 +78,7 @@ impl Link {
             }
             "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
                 .then(|| format!("a name of at most {LONGEST_NAME} characters")),
-            "try" => self.unknown_try(value),
+            "step" => self.unknown_try(value),
             "controls" => self.unknown_control(value),
             "select" => self.unknown_part(value),
             _ => None,
@@ -169,7 +169,7 @@ mod tests {
             ("from=5s&to=5s", "a time after from, 5s"),
             ("stretch=5s", "two moments, such as 3.1s-3.4s"),
             ("stretch=5s-4s", "two moments"),
-            ("try=9", "one of the things to try"),
+            ("step=9", "one of the things to try"),
             (
                 &format!("name-a={}", "a".repeat(41)),
                 "at most 40 characters",
@@ -199,7 +199,7 @@ mod tests {
             "tab=operations&stretch=3.1s-3400ms&proof=linearizable",
             "replicas=5&select=app/5",
             "name-a=No+retries&name-b=A+budget",
-            "embed=1&tiles=p99,availability&try=1",
+            "embed=1&tiles=p99,availability&step=1",
         ] {
             let link = Link::open(&format!("lab=start&{part}"), "");
             assert_eq!(link.problems, [], "{part}");

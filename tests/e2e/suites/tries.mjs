@@ -26,6 +26,11 @@ async function doneAndUndone(world, act) {
 export const tests = {
   "a click does a try and undo takes it back": (world) => doneAndUndone(world, (_, one) => one.click()),
 
+  "a link does a try at once": async (world) => {
+    const page = await world.open(`?lab=${LAB}&step=2`);
+    assert.deepEqual([await isDone(page, 0), await isDone(page, 1)], [false, true]);
+  },
+
   "the keyboard does a try": (world) =>
     doneAndUndone(world, async (page, one) => {
       await one.focus();
