@@ -543,9 +543,13 @@ fn spoken(target: &str, shape: &Shape) -> String {
         return format!("{kind} {name}");
     }
     let topology = &shape.topology;
-    let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
-    let processes = topology.processes.iter();
-    let processes = processes.map(|process| (&process.name, &process.label));
-    let known = nodes.chain(processes).find(|(name, _)| *name == target);
+    let find = |wanted: &str| {
+        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
+        let processes = topology.processes.iter();
+        let processes = processes.map(|process| (&process.name, &process.label));
+        nodes.chain(processes).find(|(name, _)| *name == wanted)
+    };
+    // A process that is alone has the name of its node.
+    let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
     known.map_or(target, |(_, label)| label).to_owned()
 }

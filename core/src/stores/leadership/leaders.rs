@@ -262,9 +262,7 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let mut rows: Vec<_> = group
         .member_processes()
         .map(|process| StateTimelineRow {
-            label: facts.plan.shape.topology.processes[process as usize]
-                .name
-                .clone(),
+            label: facts.plan.process_label(process).to_owned(),
             spans: Vec::new(),
         })
         .collect();
