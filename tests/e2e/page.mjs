@@ -73,9 +73,9 @@ export const state = (page) => page.locator(root).getAttribute("data-state");
 /** How many runs the page has shown. */
 export const runs = async (page) => Number((await page.locator(root).getAttribute("data-run")) ?? 0);
 
-/** Waits until the page shows a finished run, or says what is wrong. */
+/** Waits until the page shows a finished run, or says what is wrong, and its tools have their answers. */
 export const settled = (page) =>
-  page.waitForFunction(() => ["ready", "error"].includes(document.documentElement.dataset.state));
+  page.waitForFunction(() => document.documentElement.matches(":is([data-state=ready], [data-state=error]):not([data-reading])"));
 
 /** Waits until all of the program has been fetched: what a lab does without comes after its first picture. */
 export const whole = (page) =>
@@ -87,8 +87,8 @@ export async function afterRun(page, action) {
   await action();
   await page.waitForFunction(
     (count) => {
-      const { run, state } = document.documentElement.dataset;
-      return Number(run ?? 0) > count && state === "ready";
+      const { run, state, reading } = document.documentElement.dataset;
+      return Number(run ?? 0) > count && state === "ready" && reading === undefined;
     },
     before,
   );

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Interval;
-use netsplit_core::session::{Reading, Request, Response};
+use netsplit_core::session::{Documents, Reading, Request, Response};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
@@ -20,7 +20,7 @@ use crate::program;
 use crate::protocol::{self, Heard};
 
 /// Milliseconds without a word after which a worker that owes an answer is given up.
-const GIVEN_UP: f64 = 10_000.0;
+pub(crate) const GIVEN_UP: f64 = 10_000.0;
 
 /// Milliseconds after which a run that is out is abandoned for a newer one.
 const OVERDUE: f64 = 300.0;
@@ -129,7 +129,9 @@ impl Engine {
     fn stand_in(&self, request: &Request) {
         if let Request::Read(reading) = request {
             let tell = self.0.borrow().tell.clone();
-            tell.emit(Report::Response(Box::new(reading.answer())));
+            tell.emit(Report::Response(Box::new(
+                reading.answer(&Documents::default()),
+            )));
         }
     }
 

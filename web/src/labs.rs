@@ -115,12 +115,13 @@ async fn source(query: String, fragment: String) -> Result<Source, Missing> {
     let lab = match id {
         None => None,
         Some(id) => match text(&id, &address::base()).await {
-            Ok(text) => Some(Ok(text)),
-            Err(Absence::Unknown(_)) => Some(Err(format!(
+            Ok(Some(text)) => Some(Ok(text)),
+            Ok(None) => Some(Err(format!(
                 "there is no lab called \"{}\". Browse them under Labs.",
                 shorten(&id)
             ))),
-            Err(Absence::Unreachable(says)) => {
+            Err(cause) => {
+                let says = unreachable(&id, &cause);
                 return Err(Missing {
                     says,
                     query,
@@ -147,27 +148,25 @@ pub async fn find(id: &str, home: &str) -> Result<Document, Absence> {
     if let Some(preset) = presets::find(id) {
         return Ok(preset.document());
     }
-    Document::parse(&text(id, home).await?).map_err(|issues| unreachable(id, &issues.to_string()))
-}
-
-/// The text of a lab of a site.
-async fn text(id: &str, home: &str) -> Result<String, Absence> {
-    let failed = |cause: String| unreachable(id, &cause);
-    if is_name(id)
-        && let Some(text) = read(&format!("{home}labs/{id}.json"))
-            .await
-            .map_err(failed)?
-    {
-        return Ok(text);
+    let failed = |cause: String| Absence::Unreachable(unreachable(id, &cause));
+    if let Some(text) = text(id, home).await.map_err(failed)? {
+        return Document::parse(&text).map_err(|issues| failed(issues.to_string()));
     }
     let all = list(home).await.map_err(failed)?;
     let known = all.iter().map(|lab| lab.id.as_str());
     Err(Absence::Unknown(presets::unknown(id, known)))
 }
 
-fn unreachable(id: &str, cause: &str) -> Absence {
-    let id = shorten(id);
-    Absence::Unreachable(format!("the lab \"{id}\" could not be fetched: {cause}"))
+/// The text of a lab of a site; `None` if it has none of that name.
+async fn text(id: &str, home: &str) -> Result<Option<String>, String> {
+    if !is_name(id) {
+        return Ok(None);
+    }
+    read(&format!("{home}labs/{id}.json")).await
+}
+
+fn unreachable(id: &str, cause: &str) -> String {
+    format!("the lab \"{}\" could not be fetched: {cause}", shorten(id))
 }
 
 /// The labs of a site, in the order of the gallery.

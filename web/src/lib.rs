@@ -1,13 +1,14 @@
 //! The Netsplit page, its worker, and the interface for other pages: one program with an entry for each.
 //!
 //! The page holds a design and a cursor ([`state`]); the worker reads, changes and runs it ([`worker`]). The page asks, the
-//! worker answers ([`protocol`], [`engine`]), and views draw what came back. No view knows how any part of a system
-//! works: sliders, numbers, verdicts and inspector rows come from what the core declares and reports.
+//! worker answers ([`protocol`], [`engine`]), and views draw what came back. Tools that look into the design ask the [`reader`].
+//! No view knows how any part of a system works: sliders, numbers, verdicts and inspector rows come from what the core declares and reports.
 //! Other pages run scenarios without any of this ([`api`]), measure published figures ([`references`]), and judge histories ([`histories`]).
 
 pub mod address;
 pub mod api;
 pub mod browser;
+pub mod conductor;
 pub mod embed;
 pub mod engine;
 pub mod file;
@@ -22,6 +23,7 @@ pub mod policies;
 pub mod pool;
 pub mod program;
 pub mod protocol;
+pub mod reader;
 pub mod reel;
 pub mod references;
 pub mod rest;

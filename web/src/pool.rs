@@ -17,8 +17,8 @@ const MOST: f64 = 4.0;
 pub trait Task {
     /// The order that each sampler gets first.
     fn brief(&self) -> Order;
-    /// The next order; `None` if there is none now. There may be more after the next answer.
-    fn next(&mut self) -> Option<Order>;
+    /// The next order for the first sampler or for another; `None` if there is none now. There may be more after the next answer.
+    fn next(&mut self, is_first: bool) -> Option<Order>;
     /// Takes an answer.
     fn take(&mut self, done: Done);
     /// No more answers will come, and why.
@@ -123,7 +123,8 @@ fn post(sampler: &Worker, order: &Order) {
 impl Desk {
     /// Gives a sampler that is free the next order, if there is one.
     fn send(&mut self, sampler: Worker) {
-        let order = self.task.borrow_mut().next();
+        let is_first = self.samplers.first() == Some(&sampler);
+        let order = self.task.borrow_mut().next(is_first);
         match order {
             Some(order) => post(&sampler, &order),
             None => self.idle.push(sampler),

@@ -2,19 +2,34 @@
 //!
 //! First the page sends the program that it runs itself ([`crate::program`]), so both are of one build. Every later
 //! message is an object with one of these fields: `hello` (the worker listens), `ask` (a question), `answer` (a
-//! [`Response`], with its `bulk` beside it), `done` (what a sampler has [`Done`]) or `broken` (a sentence, the last thing that a dying worker says).
+//! [`Response`], with its `bulk` beside it), `done` (the work of a sampler or of the reader) or `broken` (a sentence, the last thing that a dying worker says).
 //!
 //! Questions and answers travel as bytes in the format of `postcard`. As objects of JavaScript they took more time, and
 //! reading them was a twelfth of the program.
 
 use js_sys::{Array, Float64Array, Object, Reflect, Uint8Array};
 use netsplit_core::session::{Reply, Response};
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::sampler::Done;
+/// A value as bytes, for those who only pass it on.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Packed(Vec<u8>);
+
+impl Packed {
+    /// Packs a value.
+    pub fn of<T: Serialize>(value: &T) -> Self {
+        // Numbers, text, lists and options always pack.
+        Self(postcard::to_allocvec(value).unwrap_or_default())
+    }
+
+    /// The value; `None` if the bytes are none of that type.
+    pub fn unpack<T: DeserializeOwned>(&self) -> Option<T> {
+        postcard::from_bytes(&self.0).ok()
+    }
+}
 
 /// A message to the page.
 #[derive(Debug)]
@@ -49,8 +64,8 @@ pub fn asked<T: DeserializeOwned>(data: &JsValue) -> Option<T> {
     unpack(&field(data, "ask")?)
 }
 
-/// The work of a sampler, in its message; `None` if there is none.
-pub fn done(data: &JsValue) -> Option<Done> {
+/// The work of a sampler or of the reader, in its message; `None` if there is none.
+pub fn done<T: DeserializeOwned>(data: &JsValue) -> Option<T> {
     unpack(&field(data, "done")?)
 }
 
@@ -86,14 +101,12 @@ pub fn hello() -> JsValue {
 }
 
 fn pack<T: Serialize>(value: &T) -> Uint8Array {
-    // Numbers, text, lists and options always pack.
-    let bytes = postcard::to_allocvec(value).unwrap_or_default();
-    Uint8Array::from(bytes.as_slice())
+    Uint8Array::from(Packed::of(value).0.as_slice())
 }
 
 fn unpack<T: DeserializeOwned>(bytes: &JsValue) -> Option<T> {
     let bytes: &Uint8Array = bytes.dyn_ref()?;
-    postcard::from_bytes(&bytes.to_vec()).ok()
+    Packed(bytes.to_vec()).unpack()
 }
 
 /// A question of the page.
@@ -101,8 +114,8 @@ pub fn ask<T: Serialize>(question: &T) -> JsValue {
     message("ask", &pack(question))
 }
 
-/// The work of a sampler, for the page.
-pub fn tell(done: &Done) -> JsValue {
+/// The work of a sampler or of the reader, for the page.
+pub fn tell<T: Serialize>(done: &T) -> JsValue {
     message("done", &pack(done))
 }
 

@@ -6,11 +6,11 @@ use netsplit_core::experiment::seeds::{Answers, Design};
 use netsplit_core::experiment::{Trial, TrialNumber};
 use netsplit_core::scenario::Document;
 use serde::{Deserialize, Serialize};
-use wasm_bindgen::JsCast;
-use wasm_bindgen::prelude::{Closure, wasm_bindgen};
-use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
+use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::{protocol, worker};
+use crate::conductor::{AHEAD, Brief, Conductor, Report};
+use crate::protocol::Packed;
+use crate::worker;
 
 /// A scenario with some settings, each a name and a value as typed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -28,8 +28,12 @@ pub enum Order {
     Plan(Vec<Draft>),
     /// A run of one of them.
     Run(Place),
-    /// A trial of an experiment.
-    Try(TrialNumber, Box<Trial>),
+    /// A [`Trial`] of an experiment.
+    Try(TrialNumber, Packed),
+    /// An experiment that it conducts from now on.
+    Begin(Box<Brief>),
+    /// Answers of trials of that experiment, and the number of further trials that are wanted.
+    Conduct(Vec<(TrialNumber, Vec<String>)>, u32),
 }
 
 /// An answer of a sampler.
@@ -39,6 +43,8 @@ pub enum Done {
     Sample(Box<Sample>),
     /// Objectives and verdicts that a trial violates.
     Tried(TrialNumber, Vec<String>),
+    /// The state of an experiment, or the reason why there is none.
+    Conducted(Result<Box<Report>, String>),
 }
 
 /// A run among those of several designs.
@@ -62,24 +68,38 @@ pub struct Sample {
 /// Starts the worker: from here on it listens.
 #[wasm_bindgen(js_name = startSampler, skip_typescript)]
 pub fn start_sampler() {
-    let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    worker::report_panics(scope.clone());
-    let mut designs = Vec::new();
-    let told = scope.clone();
-    let tell = move |done: &Done| {
-        // Answers are plain data, which can always be sent.
-        let _ = told.post_message(&protocol::tell(done));
-    };
-    let listen = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
-        match protocol::asked(&event.data()) {
-            Some(Order::Plan(drafts)) => designs = drafts.iter().map(planned).collect(),
-            Some(Order::Run(place)) => tell(&Done::Sample(Box::new(run(&designs, place)))),
-            Some(Order::Try(number, trial)) => tell(&Done::Tried(number, trial.run())),
-            None => {}
-        }
-    });
-    scope.set_onmessage(Some(listen.into_js_value().unchecked_ref()));
-    let _ = scope.post_message(&protocol::hello());
+    let mut sampler = Sampler::default();
+    worker::serve(move |order| sampler.obey(order));
+}
+
+/// State of a sampler between two orders.
+#[derive(Default)]
+pub struct Sampler {
+    designs: Vec<Result<Design, String>>,
+    conductor: Option<Conductor>,
+}
+
+impl Sampler {
+    /// Carries out an order; `None` if it has no answer.
+    pub fn obey(&mut self, order: Order) -> Option<Done> {
+        Some(match order {
+            Order::Plan(drafts) => {
+                self.designs = drafts.iter().map(planned).collect();
+                return None;
+            }
+            Order::Run(place) => Done::Sample(Box::new(run(&self.designs, place))),
+            Order::Try(number, trial) => Done::Tried(number, trial.unpack::<Trial>()?.run()),
+            Order::Begin(brief) => Done::Conducted(self.begin(&brief)),
+            Order::Conduct(answers, wanted) => {
+                Done::Conducted(Ok(self.conductor.as_mut()?.go_on(answers, wanted)))
+            }
+        })
+    }
+
+    fn begin(&mut self, brief: &Brief) -> Result<Box<Report>, String> {
+        let conductor = Conductor::new(brief).map_err(|issues| issues.to_string())?;
+        Ok(self.conductor.insert(conductor).go_on(Vec::new(), AHEAD))
+    }
 }
 
 fn planned(draft: &Draft) -> Result<Design, String> {

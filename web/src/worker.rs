@@ -6,6 +6,8 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use js_sys::Reflect;
 use netsplit_core::session::{Reply, Session};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use wasm_bindgen::prelude::{Closure, wasm_bindgen};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent, MessagePort};
@@ -93,8 +95,25 @@ fn warm_up_later(desk: &Rc<RefCell<Desk>>) {
     }
 }
 
+/// Makes this a worker that does one order after the other, and tells the page each result.
+pub(crate) fn serve<O: DeserializeOwned, D: Serialize>(
+    mut act: impl FnMut(O) -> Option<D> + 'static,
+) {
+    let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
+    report_panics(scope.clone());
+    let page = scope.clone();
+    let listen = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
+        if let Some(done) = protocol::asked(&event.data()).and_then(&mut act) {
+            // Plain data can always be sent.
+            let _ = page.post_message(&protocol::tell(&done));
+        }
+    });
+    scope.set_onmessage(Some(listen.into_js_value().unchecked_ref()));
+    let _ = scope.post_message(&protocol::hello());
+}
+
 /// The last thing that a dying worker does.
-pub(crate) fn report_panics(scope: DedicatedWorkerGlobalScope) {
+fn report_panics(scope: DedicatedWorkerGlobalScope) {
     std::panic::set_hook(Box::new(move |panic| {
         let _ = scope.post_message(&protocol::broken(&panic.to_string()));
     }));

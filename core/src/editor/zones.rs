@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Design, refused};
@@ -10,7 +11,7 @@ use crate::params::{Field, Issues};
 use crate::scenario::{Document, Node};
 
 /// Zones as a node sees them.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Zones {
     /// All zones of the design, each written `region/zone`, and whether the node stands there.
     pub all: Vec<(String, bool)>,

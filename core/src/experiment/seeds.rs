@@ -107,7 +107,7 @@ pub fn count(answers: &[Answers], name: &str, outcome: Holds) -> usize {
 }
 
 /// A mean over runs.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Estimate {
     /// The mean of the runs.
     pub mean: f64,

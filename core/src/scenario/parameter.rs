@@ -15,6 +15,8 @@ use crate::params::{Field, Issue, Issues, Kind, Param, capital, listed, shorten}
 pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
     let below = format!("{}.", document.by_names(prefix));
     let whole = |document: &Document| {
+        // Its copy keeps what has been read.
+        document.scenario().ok()?;
         let mut document = document.clone();
         // Where nothing can be added there is nothing to be listed either.
         grow(&mut document, &below).ok()
@@ -157,6 +159,10 @@ fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
     }
     for (end, _) in path.match_indices('.') {
         let part = &path[..end];
+        // Writing out a large scenario takes long, and most parts are there.
+        if document.get(part).is_some_and(Value::is_object) {
+            continue;
+        }
         let full = scenario.write();
         if get(&full, part).is_none()
             && let Some(bare) = missing(&scenario, part)

@@ -1,13 +1,13 @@
 //! A scenario as a page holds it: a text that it only hands back, and what the worker has read in it.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::Outline;
+use super::{Documents, Outline};
 use crate::experiment;
-use crate::link::{Link, Stem};
+use crate::link::Link;
 use crate::params::Issues;
 use crate::scenario::{ControlState, Document, controls};
 
@@ -21,8 +21,10 @@ pub struct Design {
     pub controls: Vec<ControlState>,
     /// Number of its faults.
     pub faults: u32,
-    #[serde(skip)]
-    read: OnceLock<Arc<Document>>,
+    /// Name and label of each of its nodes.
+    pub nodes: Vec<(String, String)>,
+    /// True if its author has placed a node. The others are laid out anew with each change.
+    pub has_places: bool,
 }
 
 impl PartialEq for Design {
@@ -35,39 +37,26 @@ impl Design {
     /// A link may hold values that do not fit together: then the words are those of the original, and the run is refused.
     pub(super) fn of(document: &Document, original: &Document) -> Result<Arc<Self>, Issues> {
         let scenario = document.scenario().or_else(|_| original.scenario())?;
-        let text = document.text();
+        let nodes = document.get("nodes").and_then(Value::as_object);
+        let nodes = || nodes.into_iter().flatten();
+        let labelled = |(name, node): (&String, &Value)| {
+            let label = node["label"].as_str().unwrap_or(name);
+            (name.clone(), label.to_owned())
+        };
         let faults = document.get("faults").and_then(Value::as_array);
         Ok(Arc::new(Self {
-            read: Arc::new(Document::parse(&text)?).into(),
-            text,
+            text: document.text(),
             outline: Arc::new(Outline::of(&scenario)),
             controls: controls(document, original),
             faults: faults.map_or(0, Vec::len) as u32,
+            nodes: nodes().map(labelled).collect(),
+            has_places: nodes().any(|(_, node)| !node["place"].is_null()),
         }))
     }
 
     /// The scenario as compact JSON.
     pub fn text(&self) -> &str {
         &self.text
-    }
-
-    /// The same without what tools have read of it, which is many times its text.
-    #[must_use]
-    pub fn unread(&self) -> Self {
-        Self {
-            read: OnceLock::new(),
-            ..self.clone()
-        }
-    }
-
-    /// The document, for tools that look into it; it is read when the first one does.
-    ///
-    /// # Panics
-    /// Never: its text was read when the design was made.
-    #[inline(never)]
-    pub fn document(&self) -> Arc<Document> {
-        let read = || Document::parse(&self.text).expect("the text has been read before");
-        Arc::clone(self.read.get_or_init(|| Arc::new(read())))
     }
 }
 
@@ -197,15 +186,20 @@ pub struct WantedLink {
 }
 
 impl WantedLink {
-    pub(super) fn stem(&self) -> Result<Stem, Issues> {
+    /// The link, with the default seed.
+    ///
+    /// # Errors
+    /// If the texts are not those of designs.
+    pub fn link(&self, documents: &Documents) -> Result<Link, Issues> {
+        let read = |text| documents.read(text).map(Arc::unwrap_or_clone);
         let mut link = Link {
             lab: self.lab.clone(),
-            original: Document::parse(&self.original)?,
-            ..Link::to(Document::parse(&self.scenario)?)
+            original: read(&self.original)?,
+            ..Link::to(read(&self.scenario)?)
         };
         if let Some((baseline, seed)) = &self.baseline {
-            link = link.compared_with(&Document::parse(baseline)?, *seed);
+            link = link.compared_with(&read(baseline)?, *seed);
         }
-        Ok(link.stem())
+        Ok(link)
     }
 }

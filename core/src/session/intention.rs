@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::design::runnable;
-use super::{Design, Opened, Source};
+use super::{Design, Documents, Opened, Source};
 use crate::editor::{self, Edit};
 use crate::params::{Issue, Issues};
 use crate::scenario::{Document, apply, change, changed, read_json};
@@ -59,15 +59,22 @@ pub enum Amended {
 
 impl Intention {
     /// Carries it out on the texts of a scenario and of its original; opening reads neither.
-    pub(super) fn carry_out(&self, scenario: &str, original: &str) -> Result<Amended, Issues> {
-        let (now, then) = (|| Document::parse(scenario), || Document::parse(original));
+    pub(super) fn carry_out(
+        &self,
+        scenario: &str,
+        original: &str,
+        documents: &Documents,
+    ) -> Result<Amended, Issues> {
+        let (now, then) = (|| documents.read(scenario), || documents.read(original));
         let design = |document: Document| {
+            // The page hands the text back, so that is what counts.
+            let document = documents.read(&document.text())?;
             // A value may be fine by itself and still not fit the rest.
             document.scenario()?;
-            Design::of(&document, &then()?)
+            Design::of(&document, &*then()?)
         };
         let amend = |act: &dyn Fn(&mut Document) -> Result<(), Issues>| {
-            let mut document = now()?;
+            let mut document = Arc::unwrap_or_clone(now()?);
             act(&mut document)?;
             design(document).map(Amended::Changed)
         };
@@ -75,12 +82,12 @@ impl Intention {
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
             Self::Set(name, text) => amend(&|document| Ok(apply(document, name, text)?)),
             Self::Change(settings) => amend(&|document| change(document, settings)),
-            Self::Try(place) => amend(&|document| try_out(document, &then()?, *place)),
+            Self::Try(place) => amend(&|document| try_out(document, &*then()?, *place)),
             Self::Intervene(fault, at) => amend(&|document| intervene(document, fault, *at)),
             Self::Remove(place) => amend(&|document| remove_fault(document, *place)),
             Self::Write(text) => design(runnable(text)?).map(Amended::Changed),
             Self::Edit(edit) => {
-                let edited = editor::edit(&now()?, edit)?;
+                let edited = editor::edit(&*now()?, edit)?;
                 Ok(Amended::Edited {
                     design: design(edited.document)?,
                     new: edited.new,

@@ -1,6 +1,7 @@
 //! The conversation between a page and its worker, independent of both.
 
 mod design;
+mod documents;
 mod intention;
 mod outline;
 mod request;
@@ -12,6 +13,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 pub use design::{Design, Opened, Source, WantedLink};
+pub use documents::Documents;
 pub use intention::{Amended, Intention};
 pub use outline::{Offer, Outline};
 pub use request::{Reading, Request, Response};
@@ -23,7 +25,6 @@ use crate::params::Issues;
 use crate::plan::Plan;
 use crate::recording::Recording;
 use crate::replay::Replay;
-use crate::scenario::Document;
 use crate::time::Instant;
 use crate::views::{Viewer, WantedRequests};
 
@@ -55,6 +56,7 @@ pub struct Session {
     past: VecDeque<Past>,
     /// Answers to give.
     ready: Vec<Response>,
+    documents: Documents,
 }
 
 /// A run that has ended, with its replay and its viewer.
@@ -97,8 +99,8 @@ struct Running {
 
 impl Running {
     /// A run that has no number and no cursor yet.
-    fn begin(document: &Document, seed: u32) -> Result<Self, Issues> {
-        let plan = Arc::new(experiment::plan(document)?);
+    fn begin(documents: &Documents, scenario: &str, seed: u32) -> Result<Self, Issues> {
+        let plan = Arc::new(experiment::plan(&*documents.read(scenario)?)?);
         let simulation = Box::new(Simulation::new(Arc::clone(&plan), Seed(u64::from(seed))));
         Ok(Self {
             run: 0,
@@ -191,14 +193,15 @@ impl Session {
 
     /// Answers a question about scenarios, and begins the run that will follow unless another is in progress.
     fn read(&mut self, reading: &Reading) {
-        let answer = reading.answer();
+        let answer = reading.answer(&self.documents);
         if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
             (reading, &answer)
             && let Some((design, other_seed)) = amended.next_run()
             && design.text() != scenario
             && self.running.is_none()
         {
-            let running = Running::begin(&design.document(), other_seed.unwrap_or(*seed));
+            let running =
+                Running::begin(&self.documents, design.text(), other_seed.unwrap_or(*seed));
             self.ahead = running.ok().map(|running| Ahead {
                 scenario: design.text().to_owned(),
                 running,
@@ -215,7 +218,7 @@ impl Session {
             Some(ahead) if ahead.scenario == scenario && ahead.running.seed == seed => {
                 Ok(ahead.running)
             }
-            _ => Document::parse(scenario).and_then(|document| Running::begin(&document, seed)),
+            _ => Running::begin(&self.documents, scenario, seed),
         };
         match begun {
             Ok(begun) => {

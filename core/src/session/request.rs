@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Amended, Intention, WantedLink};
+use super::{Amended, Documents, Intention, WantedLink};
 use crate::formats::Format;
 use crate::frame::Frame;
 use crate::link::Stem;
@@ -120,7 +120,7 @@ pub enum Reading {
 impl Reading {
     /// The answer. Not inlined, so that it is no part of the page's own program.
     #[inline(never)]
-    pub fn answer(&self) -> Response {
+    pub fn answer(&self, documents: &Documents) -> Response {
         match self {
             Self::Amend {
                 intention,
@@ -128,12 +128,12 @@ impl Reading {
                 original,
                 ..
             } => {
-                let amended = intention.carry_out(scenario, original);
+                let amended = intention.carry_out(scenario, original, documents);
                 Response::Amended(amended.unwrap_or_else(Amended::Refused))
             }
             Self::Link { run, wanted } => Response::Linked {
                 run: *run,
-                stem: wanted.stem().ok(),
+                stem: wanted.link(documents).ok().map(|link| link.stem()),
             },
         }
     }

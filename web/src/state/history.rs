@@ -65,11 +65,7 @@ impl History {
     pub(super) fn edit(&mut self, edit: Edit, gesture: Option<&str>) {
         let continues = gesture.is_some() && self.gesture.as_deref() == gesture;
         if !continues {
-            let design = Shared::new(self.now.design.unread());
-            self.past.push(Edit {
-                design,
-                ..self.now.clone()
-            });
+            self.past.push(self.now.clone());
             if self.past.len() > KEPT {
                 self.past.remove(0);
             }

@@ -18,7 +18,6 @@ use netsplit_core::frame::Frame;
 use netsplit_core::link::Stem;
 use netsplit_core::panel::{LogLine, Sought, StateTable};
 use netsplit_core::params::Issues;
-use netsplit_core::scenario::Document;
 use netsplit_core::session::{Design, Opened, Outline, Reading, WantedLink};
 use netsplit_core::summary::Summary;
 use netsplit_core::views::{WantedRequests, Why};
@@ -32,7 +31,7 @@ pub use samples::Samples;
 pub use steps::Manner;
 use steps::Step;
 pub use study::{Pairs, Range, SEEDS, Study, Sweep, Topic, sliders};
-pub use trials::{Stage, Trials};
+pub use trials::Trials;
 
 use crate::shared::Shared;
 use crate::theme::Theme;
@@ -315,11 +314,6 @@ impl State {
         &self.history.now().design
     }
 
-    /// Its document, for the tools that are loaded later: inspector, editor, comparison and studies.
-    pub fn document(&self) -> Shared<Document> {
-        self.design().document().into()
-    }
-
     /// The seed.
     pub fn seed(&self) -> u32 {
         self.history.now().seed
@@ -418,17 +412,24 @@ impl State {
 
     /// The question whose answer that link is made of.
     pub fn wanted_link(&self) -> Reading {
-        let text = |design: &Design| design.text().to_owned();
         let baseline = self.baseline.as_ref();
         let wanted = WantedLink {
-            lab: self.lab.clone(),
-            original: text(&self.original),
-            scenario: text(self.design()),
-            baseline: baseline.map(|baseline| (text(&baseline.design), baseline.seed)),
+            baseline: baseline.map(|baseline| (baseline.design.text().to_owned(), baseline.seed)),
+            ..self.link_to(self.design())
         };
         Reading::Link {
             run: self.run,
             wanted,
+        }
+    }
+
+    /// The link to a design that was made from the same lab, and to nothing else.
+    fn link_to(&self, design: &Design) -> WantedLink {
+        WantedLink {
+            lab: self.lab.clone(),
+            original: self.original.text().to_owned(),
+            scenario: design.text().to_owned(),
+            baseline: None,
         }
     }
 

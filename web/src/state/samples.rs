@@ -80,7 +80,7 @@ impl Task for Samples {
         Order::Plan(self.designs.clone())
     }
 
-    fn next(&mut self) -> Option<Order> {
+    fn next(&mut self, _: bool) -> Option<Order> {
         self.waiting.pop().map(Order::Run)
     }
 

@@ -1,10 +1,12 @@
 //! Designs on many seeds, beside the run that is shown: what was asked, and of which scenarios.
 
 use netsplit_core::experiment::RequestGoal;
-use netsplit_core::link::Link;
-use netsplit_core::scenario::{ControlState, Document, Editor, apply, controls};
+use netsplit_core::scenario::{ControlState, Editor};
+use netsplit_core::session::{Design, WantedLink};
 
 use super::State;
+use crate::conductor::{Aim, Brief};
+use crate::reader::queries::{Addresses, Alike};
 use crate::sampler::Draft;
 use crate::scale::Scale;
 use crate::shared::Shared;
@@ -59,17 +61,16 @@ pub struct Study {
     /// Its number: the same question may be asked again.
     pub number: u32,
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The scenario of A, if a run was pinned.
-    pub baseline: Option<Shared<Document>>,
+    pub baseline: Option<Shared<Design>>,
     /// The link to the scenario.
-    pub link: Link,
+    link: WantedLink,
+    seed: u32,
     /// Objectives and verdicts that the run violates.
     pub violated: Vec<String>,
     /// The seconds between which the failure that is asked about came about, if they are known.
     pub shown: Option<[f64; 2]>,
-    /// Links to A and to the scenario, without the address of the site.
-    pub links: Vec<String>,
 }
 
 impl State {
@@ -81,33 +82,20 @@ impl State {
     }
 
     fn study_of(&self, topic: Topic, number: u32) -> Study {
-        let baseline = self.pinned();
-        let link = self.link_to(&self.document());
-        let before = baseline.iter().map(|before| self.link_to(before).address());
         let violated = self.summary.iter().flat_map(|summary| summary.violated());
         let shown = match &topic {
             Topic::Inevitable(want) => self.shown(want),
             _ => None,
         };
         Study {
-            links: before.chain([link.address()]).collect(),
             violated: violated.map(str::to_owned).collect(),
-            document: self.document(),
+            design: self.design().clone(),
             topic,
             number,
-            baseline,
-            link,
-            shown,
-        }
-    }
-
-    /// The link to a scenario, made from the same lab, and to nothing else.
-    fn link_to(&self, document: &Document) -> Link {
-        Link {
-            lab: self.lab.clone(),
-            original: (*self.original.document()).clone(),
+            baseline: self.pinned(),
+            link: self.link_to(self.design()),
             seed: self.seed(),
-            ..Link::to(document.clone())
+            shown,
         }
     }
 
@@ -131,28 +119,57 @@ impl State {
     }
 
     /// The scenario of A.
-    pub fn pinned(&self) -> Option<Shared<Document>> {
+    pub fn pinned(&self) -> Option<Shared<Design>> {
         self.baseline
             .as_ref()
-            .map(|baseline| baseline.design.document().into())
+            .map(|baseline| baseline.design.clone())
     }
 }
 
 impl Study {
     /// The designs of a check: A, if there is one, and the other.
     pub fn designs(&self) -> Vec<Draft> {
-        let all = self.baseline.iter().chain([&self.document]);
-        let draft = |document: &Shared<Document>| Draft {
-            scenario: document.text(),
+        let all = self.baseline.iter().chain([&self.design]);
+        let draft = |design: &Shared<Design>| Draft {
+            scenario: design.text().to_owned(),
             set: Vec::new(),
         };
         all.map(draft).collect()
     }
 
+    /// The query for the links to these designs.
+    pub fn addresses(&self) -> Addresses {
+        let link = |draft: Draft| WantedLink {
+            scenario: draft.scenario,
+            ..self.link.clone()
+        };
+        Addresses {
+            links: self.designs().into_iter().map(link).collect(),
+            seed: self.seed,
+        }
+    }
+
+    /// An experiment on its run.
+    pub fn brief(&self, aim: Aim) -> Brief {
+        Brief {
+            link: self.link.clone(),
+            seed: self.seed,
+            aim,
+        }
+    }
+
+    /// The query whether a design differs from its own only by the controls of these sweeps.
+    pub fn alike(&self, design: &Design, sweeps: &[&Sweep]) -> Alike {
+        let first = |sweep: &&Sweep| (sweep.control.name.clone(), sweep.values[0].clone());
+        Alike {
+            scenarios: [&*self.design, design].map(|design| design.text().to_owned()),
+            but: sweeps.iter().map(first).collect(),
+        }
+    }
+
     /// True if a check was of these scenarios.
-    pub fn is_of(&self, document: &Document, baseline: Option<&Shared<Document>>) -> bool {
-        *self.document == *document
-            && self.baseline.as_deref() == baseline.map(|baseline| &**baseline)
+    pub fn is_of(&self, design: &Design, baseline: Option<&Shared<Design>>) -> bool {
+        *self.design == *design && self.baseline.as_deref() == baseline.map(|baseline| &**baseline)
     }
 }
 
@@ -166,26 +183,24 @@ pub struct Sweep {
     /// Positions of the values on the slider.
     positions: Vec<u32>,
     scale: Scale,
-    /// The scenario with the first of the values.
-    first: Option<Document>,
 }
 
 /// Controls of a scenario that are sliders.
-pub fn sliders(document: &Document) -> Vec<ControlState> {
-    let mut all = controls(document, document);
+pub fn sliders(design: &Design) -> Vec<ControlState> {
+    let mut all = design.controls.clone();
     all.retain(|control| matches!(control.editor, Editor::Slider { .. }));
     all
 }
 
 impl Sweep {
     /// Values of a slider at equal distances; of the first one if none is named. `None` if there is none.
-    pub fn new(document: &Document, range: &Range) -> Option<Self> {
-        Self::of(document, range, VALUES)
+    pub fn new(design: &Design, range: &Range) -> Option<Self> {
+        Self::of(design, range, VALUES)
     }
 
-    fn of(document: &Document, range: &Range, most: u32) -> Option<Self> {
+    fn of(design: &Design, range: &Range, most: u32) -> Option<Self> {
         let name = range.control.as_deref();
-        let mut all = sliders(document).into_iter();
+        let mut all = sliders(design).into_iter();
         let control = all.find(|control| name.is_none_or(|name| control.name == name))?;
         let Editor::Slider {
             kind,
@@ -211,7 +226,6 @@ impl Sweep {
             .map(|place| kind.print(scale.value(*place)))
             .collect();
         Some(Self {
-            first: with(document, &control.name, &values[0]),
             control,
             values,
             positions,
@@ -236,8 +250,8 @@ impl Sweep {
     }
 
     /// The scenario with each of the values.
-    pub fn designs(&self, document: &Document) -> Vec<Draft> {
-        let scenario = document.text();
+    pub fn designs(&self, design: &Design) -> Vec<Draft> {
+        let scenario = design.text().to_owned();
         let draft = |value: &String| Draft {
             scenario: scenario.clone(),
             set: vec![(self.control.name.clone(), value.clone())],
@@ -245,14 +259,9 @@ impl Sweep {
         self.values.iter().map(draft).collect()
     }
 
-    /// True if a scenario differs from that of the sweep by the control alone.
-    pub fn is_of(&self, document: &Document) -> bool {
-        self.first.is_some() && with(document, &self.control.name, &self.values[0]) == self.first
-    }
-
     /// Place of the value that a scenario has: 1.5 is in the middle between the second and the third.
-    pub fn place(&self, document: &Document) -> Option<f64> {
-        let mut all = sliders(document).into_iter();
+    pub fn place(&self, design: &Design) -> Option<f64> {
+        let mut all = sliders(design).into_iter();
         let control = all.find(|control| control.name == self.control.name)?;
         let Editor::Slider { magnitude, .. } = control.editor else {
             return None;
@@ -278,21 +287,21 @@ pub struct Pairs {
 
 impl Pairs {
     /// Pairs of the values of two sliders; `None` unless both are there.
-    pub fn new(document: &Document, names: &[String; 2]) -> Option<Self> {
+    pub fn new(design: &Design, names: &[String; 2]) -> Option<Self> {
         let [across, up] = names.clone().map(|name| Range {
             control: Some(name),
             ..Range::default()
         });
-        let up = Sweep::of(document, &up, PAIRS)?;
-        let across = Sweep::of(up.first.as_ref()?, &across, PAIRS)?;
+        let up = Sweep::of(design, &up, PAIRS)?;
+        let across = Sweep::of(design, &across, PAIRS)?;
         Some(Self { across, up })
     }
 
     /// The scenario with each pair, row by row.
-    pub fn designs(&self, document: &Document) -> Vec<Draft> {
-        let rows = self.up.designs(document).into_iter();
+    pub fn designs(&self, design: &Design) -> Vec<Draft> {
+        let rows = self.up.designs(design).into_iter();
         let row = |up: Draft| {
-            let across = self.across.designs(document).into_iter();
+            let across = self.across.designs(design).into_iter();
             let both = move |across: Draft| Draft {
                 set: [across.set, up.set.clone()].concat(),
                 ..across
@@ -302,20 +311,8 @@ impl Pairs {
         rows.flat_map(row).collect()
     }
 
-    /// True if a scenario differs from that of the pairs by the two controls alone.
-    pub fn is_of(&self, document: &Document) -> bool {
-        let first = with(document, &self.up.control.name, &self.up.values[0]);
-        first.is_some_and(|first| self.across.is_of(&first))
-    }
-
     /// Places of the values that a scenario has.
-    pub fn place(&self, document: &Document) -> (Option<f64>, Option<f64>) {
-        (self.across.place(document), self.up.place(document))
+    pub fn place(&self, design: &Design) -> (Option<f64>, Option<f64>) {
+        (self.across.place(design), self.up.place(design))
     }
-}
-
-/// A scenario with another value of a control; `None` if it is refused.
-fn with(document: &Document, name: &str, value: &str) -> Option<Document> {
-    let mut document = document.clone();
-    apply(&mut document, name, value).ok().map(|()| document)
 }

@@ -7,7 +7,7 @@ use netsplit_core::frame::Frame;
 use netsplit_core::link::{Link, pack};
 use netsplit_core::params::Issue;
 use netsplit_core::scenario::{Document, Editor};
-use netsplit_core::session::{Opened, Response, Source};
+use netsplit_core::session::{Design, Documents, Opened, Response, Source};
 use netsplit_core::summary::{Evidence, Holds, Summary, Verdict};
 use netsplit_core::views::Operations;
 use serde_json::json;
@@ -16,6 +16,7 @@ use yew::Reducible;
 use super::{
     Action, Entry, Looking, Manner, Proof, Range, Selection, State, Sweep, Tab, Topic, Window,
 };
+use crate::reader::queries::Query;
 
 /// A page whose worker carries out intentions at once.
 trait Served {
@@ -30,10 +31,16 @@ impl Served for Rc<State> {
 
     fn served(self) -> Self {
         match self.question() {
-            Some(question) => self.after(Action::Answered(Box::new(question.answer()))),
+            Some(question) => self.after(Action::Answered(Box::new(
+                question.answer(&Documents::default()),
+            ))),
             None => self,
         }
     }
+}
+
+fn read(design: &Design) -> Document {
+    Document::parse(design.text()).unwrap()
 }
 
 fn open(link: &Link) -> State {
@@ -41,7 +48,7 @@ fn open(link: &Link) -> State {
 }
 
 fn address(state: &Rc<State>, at: bool, view: Vec<(String, String)>) -> String {
-    let linked = Action::Answered(Box::new(state.wanted_link().answer()));
+    let linked = Action::Answered(Box::new(state.wanted_link().answer(&Documents::default())));
     Rc::clone(state).reduce(linked).address(at, view)
 }
 
@@ -126,20 +133,20 @@ fn a_refused_value_changes_nothing_and_is_explained() {
 #[test]
 fn an_intervention_happens_at_the_cursor_and_undo_takes_it_back() {
     let state = opened().after(Action::Seek(3.25));
-    let before = state.document().text();
+    let before = read(state.design()).text();
     let state = state.after(Action::Intervene(
         json!({ "fault": "crash", "target": "db" }).to_string(),
     ));
-    let document = state.document();
+    let document = read(state.design());
     let faults = document.get("faults").and_then(|faults| faults.as_array());
     let added = faults
         .and_then(|faults| faults.last())
         .expect("it was added");
     assert_eq!(added["at"], "3.25s");
     let removed = state.after(Action::Remove(1));
-    assert_eq!(removed.document().text(), before);
+    assert_eq!(read(removed.design()).text(), before);
     let state = removed.after(Action::Undo).after(Action::Undo);
-    assert_eq!(state.document().text(), before);
+    assert_eq!(read(state.design()).text(), before);
 }
 
 #[test]
@@ -212,7 +219,10 @@ fn what_is_seen_becomes_a_link_that_opens_it() {
         .after(Action::Seek(4.5));
     let address = address(&state, true, Vec::new());
     let again = open(&Link::open(&address, ""));
-    assert_eq!(again.document().scenario(), state.document().scenario());
+    assert_eq!(
+        read(again.design()).scenario(),
+        read(state.design()).scenario()
+    );
     assert_eq!(again.cursor, 4.5);
 }
 
@@ -237,11 +247,11 @@ fn a_link_brings_the_run_that_is_compared_with() {
     let address = address(&state, false, Vec::new());
     let first = Rc::new(open(&Link::open(&address, "")));
     assert_eq!(value(&first, "rate"), "150/s");
-    let before = (*first.document()).clone();
+    let before = read(first.design());
     let second = first.after(ran(1, 2.0));
     assert_eq!((second.run, value(&second, "rate").as_str()), (2, "200/s"));
     let pinned = second.baseline.clone().expect("the first run is pinned");
-    assert_eq!(*pinned.design.document(), before);
+    assert_eq!(read(&pinned.design), before);
 }
 
 #[test]
@@ -436,7 +446,7 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
 #[test]
 fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
     let state = opened();
-    let before = (*state.document()).clone();
+    let before = read(state.design());
     let (mut troubled, mut after) = (before.clone(), before.clone());
     troubled.set("workload.users.rate", json!("200/s")).unwrap();
     after.set("workload.users.rate", json!("300/s")).unwrap();
@@ -444,15 +454,15 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
     let run = state.run;
     let state = state.after(ran(run, 0.0));
     let at_once = Rc::clone(&state).after(compare(&before));
-    assert_eq!((at_once.run, &*at_once.document()), (run + 1, &after));
+    assert_eq!((at_once.run, &read(at_once.design())), (run + 1, &after));
     assert!(at_once.baseline.is_some());
     let waits = state.after(compare(&troubled));
-    assert_eq!((waits.run, &*waits.document()), (run + 1, &troubled));
+    assert_eq!((waits.run, &read(waits.design())), (run + 1, &troubled));
     assert!(waits.baseline.is_none());
     let shown = waits.after(ran(run + 1, 0.0));
-    assert_eq!((shown.run, &*shown.document()), (run + 2, &after));
+    assert_eq!((shown.run, &read(shown.design())), (run + 2, &after));
     let pinned = shown.baseline.clone().expect("the first run is pinned");
-    assert_eq!(*pinned.design.document(), troubled);
+    assert_eq!(read(&pinned.design), troubled);
 }
 
 #[test]
@@ -461,13 +471,14 @@ fn a_check_is_of_both_designs_until_one_of_them_changes() {
     let state = state.after(set("rate", "300/s", false));
     let state = state.after(Action::Study(Some(Topic::Check)));
     let study = state.study.clone().unwrap();
-    let is_of = |state: &State| study.is_of(&state.document(), state.pinned().as_ref());
+    let is_of = |state: &State| study.is_of(state.design(), state.pinned().as_ref());
     let designs = study.designs();
     assert_eq!(designs.len(), 2);
     assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
-    assert!(study.links[1].contains("rate=300/s"), "{:?}", study.links);
-    let compares = study.links.iter().any(|link| link.contains("baseline"));
-    assert!(!compares, "each link is of one design: {:?}", study.links);
+    let links = study.addresses().answer(&Documents::default()).unwrap();
+    assert!(links[1].contains("rate=300/s"), "{links:?}");
+    let compares = links.iter().any(|link| link.contains("baseline"));
+    assert!(!compares, "each link is of one design: {links:?}");
     assert!(is_of(&state));
     let state = state.after(set("rate", "200/s", false));
     assert!(!is_of(&state));
@@ -483,39 +494,44 @@ fn a_check_is_of_both_designs_until_one_of_them_changes() {
 
 #[test]
 fn a_sweep_stays_true_while_only_its_control_moves() {
-    let state = opened();
+    let state = opened().after(Action::Study(Some(Topic::Sweep(Range::default()))));
     let of = |name: &str| Range {
         control: Some(name.to_owned()),
         ..Range::default()
     };
-    let sweep = Sweep::new(&state.document(), &of("rate")).unwrap();
+    let sweep = Sweep::new(state.design(), &of("rate")).unwrap();
+    let is_alike = |state: &State| {
+        let query = state
+            .study
+            .as_ref()
+            .unwrap()
+            .alike(state.design(), &[&sweep]);
+        query.answer(&Documents::default()).unwrap()
+    };
     let ends = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
     let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
         panic!("a rate has a slider");
     };
     assert_eq!(ends, [&kind.print(min), &kind.print(max)]);
-    assert_eq!(
-        sweep.designs(&state.document())[2].set[0].1,
-        sweep.values[2]
-    );
+    assert_eq!(sweep.designs(state.design())[2].set[0].1, sweep.values[2]);
     let state = state.after(set("rate", &sweep.values[2], false));
-    assert!(sweep.is_of(&state.document()));
-    assert_eq!(sweep.place(&state.document()), Some(2.0));
+    assert!(is_alike(&state));
+    assert_eq!(sweep.place(state.design()), Some(2.0));
     let other = state
         .design()
         .controls
         .iter()
         .find(|control| control.name != "rate");
     let path = "nodes.app.replicas";
-    assert!(other.is_some() && state.document().get("nodes.app").is_some());
+    assert!(other.is_some() && read(state.design()).get("nodes.app").is_some());
     let state = state.after(set(path, "7", false));
-    assert!(!sweep.is_of(&state.document()));
-    assert_eq!(Sweep::new(&state.document(), &of("nope")), None);
+    assert!(!is_alike(&state));
+    assert_eq!(Sweep::new(state.design(), &of("nope")), None);
     let part = Range {
         ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
         ..of("rate")
     };
-    let part = Sweep::new(&state.document(), &part).unwrap();
+    let part = Sweep::new(state.design(), &part).unwrap();
     assert_eq!(
         (&*part.values[0], &*part.values[part.values.len() - 1]),
         ("100/s", "200/s")
@@ -533,7 +549,7 @@ fn the_diagram_changes_and_every_change_can_be_taken_back() {
     let before = opened().after(Action::Editor(true));
     let after = Rc::clone(&before).after(add("store", "app"));
     assert_eq!(after.selection, Some(Selection::Node("store".to_owned())));
-    assert!(after.document().get("nodes.store").is_some() && after.run > before.run);
+    assert!(read(after.design()).get("nodes.store").is_some() && after.run > before.run);
     let refused = after.after(add("nothing", "app"));
     assert!(refused.editing.as_ref().unwrap()[0].contains("allowed is one of client"));
     let back = refused.after(Action::Undo);

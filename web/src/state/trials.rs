@@ -1,52 +1,85 @@
-//! An experiment whose runs are made by samplers.
+//! An experiment whose trials are run by samplers. The first of them also conducts it.
 
-use netsplit_core::experiment::Experiment;
-use netsplit_core::params::Issues;
+use std::collections::VecDeque;
+use std::mem::take;
 
+use netsplit_core::experiment::TrialNumber;
+
+use crate::conductor::{AHEAD, Brief, Report};
 use crate::pool::Task;
+use crate::protocol::Packed;
 use crate::sampler::{Done, Order};
 
-/// State of an experiment, for those who wait.
-pub trait Stage: Experiment {
-    /// Its state, in a sentence without the end.
-    fn stage(&self) -> String;
-    /// Runs that have ended, and the most that there may be.
-    fn runs(&self) -> (u32, u32);
-}
-
-/// An experiment in progress, or the reason why there is none.
-#[derive(Debug)]
-pub struct Trials<E> {
-    /// The experiment.
-    pub experiment: Result<E, String>,
+/// An experiment in progress.
+#[derive(Debug, Default)]
+pub struct Trials {
+    /// The last report of its conductor.
+    pub report: Report,
+    /// The experiment, until the conductor has got it.
+    brief: Option<Brief>,
+    /// Trials that nobody runs yet.
+    waiting: VecDeque<(TrialNumber, Packed)>,
+    /// Answers that the conductor has not got yet.
+    answers: Vec<(TrialNumber, Vec<String>)>,
+    refusal: Option<String>,
     broken: Option<String>,
     cancelled: bool,
 }
 
-impl<E> Trials<E> {
-    /// Begins an experiment.
-    pub fn new(experiment: Result<E, Issues>) -> Self {
+impl Trials {
+    /// An experiment that has not begun.
+    pub fn new(brief: Brief) -> Self {
+        let report = Report {
+            stage: "No run has ended yet".to_owned(),
+            steps: (0, 1),
+            ..Report::default()
+        };
         Self {
-            experiment: experiment.map_err(|issues| issues.to_string()),
-            broken: None,
-            cancelled: false,
+            report,
+            brief: Some(brief),
+            ..Self::default()
         }
+    }
+
+    /// News for the conductor. At least one trial is asked for, because it tells of a new round.
+    fn news(&mut self) -> Option<Order> {
+        if let Some(brief) = self.brief.take() {
+            return Some(Order::Begin(Box::new(brief)));
+        }
+        let wanted = AHEAD.saturating_sub(self.waiting.len() as u32).max(1);
+        (!self.answers.is_empty()).then(|| Order::Conduct(take(&mut self.answers), wanted))
+    }
+
+    fn hear(&mut self, mut report: Report) {
+        // Trials of an earlier round no longer count.
+        if let Some((latest, _)) = report.trials.last() {
+            self.waiting
+                .retain(|(number, _)| number.round == latest.round);
+        }
+        self.waiting.extend(take(&mut report.trials));
+        self.report = report;
     }
 }
 
-impl<E: Stage> Task for Trials<E> {
+impl Task for Trials {
     fn brief(&self) -> Order {
         Order::Plan(Vec::new())
     }
 
-    fn next(&mut self) -> Option<Order> {
-        let (number, trial) = self.experiment.as_mut().ok()?.next_trial()?;
-        Some(Order::Try(number, Box::new(trial)))
+    fn next(&mut self, is_first: bool) -> Option<Order> {
+        if is_first && let Some(news) = self.news() {
+            return Some(news);
+        }
+        let (number, trial) = self.waiting.pop_front()?;
+        Some(Order::Try(number, trial))
     }
 
     fn take(&mut self, done: Done) {
-        if let (Ok(experiment), Done::Tried(number, violated)) = (&mut self.experiment, done) {
-            experiment.answer(number, violated);
+        match done {
+            Done::Tried(number, violated) => self.answers.push((number, violated)),
+            Done::Conducted(Ok(report)) => self.hear(*report),
+            Done::Conducted(Err(refusal)) => self.refusal = Some(refusal),
+            Done::Sample(_) => {}
         }
     }
 
@@ -59,15 +92,14 @@ impl<E: Stage> Task for Trials<E> {
     }
 
     fn is_over(&self) -> bool {
-        let ended = self.experiment.as_ref().map_or(true, Experiment::is_over);
-        self.cancelled || self.broken.is_some() || ended
+        self.cancelled || self.broken.is_some() || self.refusal.is_some() || self.report.is_over
     }
 
     fn says(&self, current: bool) -> String {
-        let stage = match &self.experiment {
-            Ok(experiment) => experiment.stage(),
-            Err(problem) => return problem.clone(),
-        };
+        if let Some(refusal) = &self.refusal {
+            return refusal.clone();
+        }
+        let stage = &self.report.stage;
         match &self.broken {
             Some(why) => format!("The simulation was stopped: {why}. {stage}."),
             None if !current => {
@@ -79,7 +111,53 @@ impl<E: Stage> Task for Trials<E> {
     }
 
     fn runs(&self) -> (usize, usize) {
-        let runs = self.experiment.as_ref().map_or((0, 1), Stage::runs);
-        (runs.0 as usize, runs.1 as usize)
+        let (done, all) = self.report.steps;
+        (done as usize, all as usize)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_core::session::WantedLink;
+
+    use super::*;
+    use crate::conductor::Aim;
+    use crate::sampler::Sampler;
+
+    const SCENARIO: &str = r#"{ "v": 1, "duration": "5s",
+        "nodes": { "users": { "kind": "client" }, "db": { "kind": "store" } },
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s" } } }"#;
+
+    /// A search by so many samplers, of which the last ones answer first.
+    fn searched(want: &str, samplers: usize) -> Trials {
+        let link = WantedLink {
+            lab: None,
+            original: SCENARIO.to_owned(),
+            scenario: SCENARIO.to_owned(),
+            baseline: None,
+        };
+        let aim = Aim::Failure(Some(want.to_owned()));
+        let mut trials = Trials::new(Brief { link, seed: 1, aim });
+        let mut samplers: Vec<_> = (0..samplers).map(|_| Sampler::default()).collect();
+        while !trials.is_over() {
+            let all = samplers.iter_mut().enumerate();
+            let done = all.filter_map(|(place, sampler)| sampler.obey(trials.next(place == 0)?));
+            let done: Vec<_> = done.collect();
+            assert!(!done.is_empty(), "all wait for each other");
+            done.into_iter().rev().for_each(|done| trials.take(done));
+        }
+        trials
+    }
+
+    #[test]
+    fn any_number_of_samplers_finds_the_same() {
+        let [one, four] = [1, 4].map(|samplers| searched("availability >= 99%", samplers).report);
+        assert_eq!(one, four);
+        assert_eq!(one.found.unwrap().faults.len(), 1);
+    }
+
+    #[test]
+    fn an_aim_that_does_not_exist_is_refused_in_a_sentence() {
+        assert!(searched("nonsense", 2).says(true).contains("nonsense"));
     }
 }

@@ -73,9 +73,10 @@ pub fn App(props: &AppProps) -> Html {
         Callback::from(move |forward| wiring::step(&state, &engine, forward))
     };
     let sheet = sheets::use_sheet(&state);
+    let is_covered = !embed.on && (sheet.is_some() || state.selection.is_some());
     let bare = embed.controls.as_ref().is_some_and(Vec::is_empty);
     html! {
-        <div class={classes!("app", bare.then_some("bare"), embed.on.then_some("embed"), if embed.on { None } else { sheets::class(&sheet) })} ref={place}>
+        <div class={classes!("app", bare.then_some("bare"), embed.on.then_some("embed"), is_covered.then_some("covered"), if embed.on { None } else { sheets::class(&sheet) })} ref={place}>
             if embed.on { { small_head(&state) } } else { { head(&state) } }
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
             if !embed.on {
@@ -125,7 +126,7 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
         <main class="main">
             { refused(state, "These settings cannot be run; the picture is of those before.") }
             if let Some(baseline) = &state.baseline {
-                <Differences baseline={baseline.clone()} document={state.document()} seed={state.seed()}
+                <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
             if embed.pictures != Pictures::Diagram {
@@ -143,7 +144,7 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
             }
             { notices(state) }
             if let Some(study) = &state.study {
-                <StudyCard study={study.clone()} document={state.document()} baseline={state.pinned()} dispatch={dispatch.clone()} />
+                <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.pinned()} dispatch={dispatch.clone()} />
             }
             if has_panel {
                 <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
@@ -175,7 +176,7 @@ fn diagrams(state: &Handle, frame: Shared<Frame>) -> Html {
 fn editor(state: &Handle) -> Html {
     let dispatch = state.dispatcher();
     if let Some(told) = &state.editing {
-        return html! { <Editor document={state.document()} selection={state.selection.clone()} told={told.clone()}
+        return html! { <Editor design={state.design().clone()} selection={state.selection.clone()} told={told.clone()}
         draft={state.draft.clone()} issues={state.issues.clone()} {dispatch} /> };
     }
     let open = move |_: MouseEvent| dispatch.dispatch(Action::Editor(true));
@@ -359,7 +360,7 @@ fn dialog(state: &Handle, on_write: Callback<Format>) -> Html {
         }
         Some(Dialog::Help) => html! { <Help {dispatch} /> },
         Some(Dialog::Advice) => {
-            html! { <Guidance document={state.document()} {dispatch} /> }
+            html! { <Guidance design={state.design().clone()} {dispatch} /> }
         }
         Some(Dialog::Beginning) => html! { <Guidance {dispatch} /> },
     }

@@ -1,13 +1,15 @@
 //! A beside B: the diagram of the pinned run at the same moment, and what differs between the two.
 
 use netsplit_core::link::LONGEST_NAME;
-use netsplit_core::scenario::{Document, controls, differences};
+use netsplit_core::session::Design;
 use yew::prelude::*;
 
+use super::answer::use_answer;
 use super::diagram::Diagram;
 use super::rerun::use_rerun;
 use super::size::use_size;
 use super::{Dispatch, typed};
+use crate::reader::queries;
 use crate::shared::Shared;
 use crate::state::{Action, Baseline, Selection};
 
@@ -95,7 +97,7 @@ pub struct DifferencesProps {
     /// The pinned run.
     pub baseline: Shared<Baseline>,
     /// The present scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The present seed.
     pub seed: u32,
     /// Names of both.
@@ -110,9 +112,7 @@ const NAMED: usize = 4;
 /// The differences between A and B, in a line.
 #[component]
 pub fn Differences(props: &DifferencesProps) -> Html {
-    let documents = (props.baseline.design.clone(), props.document.clone());
-    let differing = use_memo(documents, |(a, b)| differing(&a.document(), b));
-    let mut all = (*differing).clone();
+    let mut all = use_differing(&props.baseline.design, &props.design);
     if props.baseline.seed != props.seed {
         let seeds = [props.baseline.seed, props.seed].map(|seed| seed.to_string());
         all.push(("Seed".to_owned(), seeds));
@@ -151,29 +151,29 @@ fn name_field(props: &DifferencesProps, place: usize) -> Html {
 }
 
 /// Settings that differ, each with both values: controls, or parameters where no control says it.
-fn differing(a: &Document, b: &Document) -> Vec<(String, [String; 2])> {
-    let mut changed = controls(b, a);
-    changed.retain(netsplit_core::scenario::ControlState::is_changed);
-    if !changed.is_empty() {
-        let both = changed.into_iter();
-        return both
-            .map(|control| (control.label, [control.original, control.text]))
-            .collect();
+#[hook]
+fn use_differing(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+    let controls = differing_controls(a, b);
+    let is_unsaid = controls.is_empty() && a != b;
+    let parameters = use_answer(is_unsaid.then(|| queries::Differences {
+        scenarios: [a, b].map(|design| design.text().to_owned()),
+    }));
+    if !is_unsaid {
+        controls
+    } else if parameters.value.is_empty() {
+        vec![(
+            "Design".to_owned(),
+            ["as pinned", "changed"].map(str::to_owned),
+        )]
+    } else {
+        parameters.value.to_vec()
     }
-    if a == b {
-        return Vec::new();
-    }
-    let back = differences(b, a).unwrap_or_default();
-    let there = differences(a, b).unwrap_or_default();
-    let value = |path: &str| back.iter().find(|(one, _)| one == path);
-    let pairs = there.into_iter().filter_map(|(path, now)| {
-        let then = value(&path)?.1.clone();
-        Some((path, [then, now]))
+}
+
+fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+    let both = b.controls.iter().filter_map(|now| {
+        let then = a.controls.iter().find(|then| then.name == now.name)?;
+        Some((now.label.clone(), [then.text.clone(), now.text.clone()]))
     });
-    let pairs: Vec<_> = pairs.collect();
-    if pairs.is_empty() {
-        let designs = ["as pinned", "changed"].map(str::to_owned);
-        return vec![("Design".to_owned(), designs)];
-    }
-    pairs
+    both.filter(|(_, [then, now])| then != now).collect()
 }

@@ -2,7 +2,7 @@
 
 use netsplit_core::editor::{Edit, Palette, Part, palette};
 use netsplit_core::params::Issues;
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 use netsplit_picture::diagram::outline;
 use netsplit_picture::geometry::Point;
 use yew::prelude::*;
@@ -20,7 +20,7 @@ use crate::state::{Action, Selection, Typed};
 #[derive(Clone, Properties, PartialEq)]
 pub struct EditorProps {
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// Selected part.
     pub selection: Option<Selection>,
     /// Outcome of the last change, in sentences.
@@ -58,7 +58,7 @@ pub fn Editor(props: &EditorProps) -> Html {
             <div class="row">
                 <h2>{ "Change the design" }</h2>
                 <span class="gap" />
-                if has_places(&props.document) {
+                if props.design.has_places {
                     <button type="button" class="tiny" onclick={props.send(Edit::Tidy)}>{ "Tidy layout" }</button>
                 }
                 <button type="button" class="tiny" aria-expanded={text.to_string()} onclick={flip}>{ "As text" }</button>
@@ -70,18 +70,11 @@ pub fn Editor(props: &EditorProps) -> Html {
                 <ul class="told" role="status">{ for props.told.iter().map(|told| html! { <li key={told.clone()}>{ told }</li> }) }</ul>
             }
             if *text {
-                <Source document={props.document.clone()} draft={props.draft.clone()} issues={props.issues.clone()} dispatch={props.dispatch.clone()} />
+                <Source design={props.design.clone()} draft={props.draft.clone()} issues={props.issues.clone()} dispatch={props.dispatch.clone()} />
             }
             <Wire dispatch={props.dispatch.clone()} />
         </section>
     }
-}
-
-/// True if the author has placed a node. The others are laid out anew with each change.
-fn has_places(document: &Document) -> bool {
-    let nodes = document.get("nodes").and_then(|nodes| nodes.as_object());
-    let mut nodes = nodes.into_iter().flatten();
-    nodes.any(|(_, node)| !node["place"].is_null())
 }
 
 /// Parts that most designs have: the others stand behind a button.
@@ -135,22 +128,17 @@ fn selected(props: &EditorProps) -> Html {
             </div>
         };
     }
-    let label = |name: &str| {
-        let label = props.document.get(&format!("nodes.{name}.label"));
-        label
-            .and_then(|label| label.as_str())
-            .unwrap_or(name)
-            .to_owned()
-    };
+    let own = props.design.nodes.iter().find(|(name, _)| *name == part);
+    let label = own.map_or(&part, |(_, label)| label).clone();
     html! {
         <>
         <div class="row">
-            <label>{ "Name " }{ name_field(props, &part, label(&part)) }</label>
-            { connector(props, &part, &label) }
+            <label>{ "Name " }{ name_field(props, &part, label) }</label>
+            { connector(props, &part) }
             <button type="button" onclick={props.send(Edit::Duplicate(part.clone()))}>{ "Duplicate" }</button>
             <button type="button" onclick={props.send(Edit::Remove(part.clone()))}>{ "Remove" }</button>
         </div>
-        <Standing document={props.document.clone()} node={part} dispatch={props.dispatch.clone()} />
+        <Standing design={props.design.clone()} node={part} dispatch={props.dispatch.clone()} />
         </>
     }
 }
@@ -164,16 +152,8 @@ fn name_field(props: &EditorProps, node: &str, label: String) -> Html {
 }
 
 /// A list of the nodes that the selected one could call.
-fn connector(props: &EditorProps, node: &str, label: &impl Fn(&str) -> String) -> Html {
-    let nodes = props
-        .document
-        .get("nodes")
-        .and_then(|nodes| nodes.as_object());
-    let others = nodes
-        .into_iter()
-        .flatten()
-        .map(|(name, _)| name)
-        .filter(|name| *name != node);
+fn connector(props: &EditorProps, node: &str) -> Html {
+    let others = props.design.nodes.iter().filter(|(name, _)| name != node);
     let (dispatch, from) = (props.dispatch.clone(), node.to_owned());
     let onchange = move |event: Event| {
         let (from, to) = (from.clone(), chosen(&event));
@@ -182,7 +162,7 @@ fn connector(props: &EditorProps, node: &str, label: &impl Fn(&str) -> String) -
     html! {
         <select key={format!("{node} {}", props.told.len())} aria-label="Connect to" {onchange}>
             <option value="" selected=true disabled=true>{ "Connect to \u{2026}" }</option>
-            { for others.map(|name| html! { <option key={name.clone()} value={name.clone()}>{ label(name) }</option> }) }
+            { for others.map(|(name, label)| html! { <option key={name.clone()} value={name.clone()}>{ label }</option> }) }
         </select>
     }
 }

@@ -2,7 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_core::editor::palette;
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 use yew::prelude::*;
 
 use super::Dispatch;
@@ -16,7 +16,7 @@ use crate::{file, late};
 pub struct GuidanceProps {
     /// The scenario that advice is asked for; `None` to begin a new one.
     #[prop_or_default]
-    pub document: Option<Shared<Document>>,
+    pub design: Option<Shared<Design>>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -41,11 +41,11 @@ pub fn Guidance(props: &GuidanceProps) -> Html {
         dispatch.dispatch(Action::Editor(true));
     };
     html! {
-        <Modal title={if props.document.is_some() { "What will hurt" } else { "A design of your own" }} on_close={close}>
+        <Modal title={if props.design.is_some() { "What will hurt" } else { "A design of your own" }} on_close={close}>
             if *missing {
                 <p class="refused" role="alert">{ "This part of the page could not be loaded. Close it, and try again." }</p>
-            } else if let Some(document) = &props.document {
-                <netsplit-advice scenario={document.text()} onchange={choose} />
+            } else if let Some(design) = &props.design {
+                <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {
                 <p><button type="button" class="do" onclick={blank}>{ "Draw it yourself" }</button>{ " Begin with a client and a service, and add what you have." }</p>
                 <netsplit-beginning onchange={choose} />

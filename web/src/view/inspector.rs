@@ -1,25 +1,24 @@
 //! The inspector: the selected part at the cursor, actions on it, and all of its parameters.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::experiment::mishaps;
 use netsplit_core::frame::Frame;
 use netsplit_core::panel::StateTable;
-use netsplit_core::params::{Field, capital};
 use netsplit_core::session::Design;
 use netsplit_core::summary::Summary;
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
-use serde_json::{Value, json};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::Dispatch;
+use super::answer::{Answer, use_answer};
 use super::icon::{Icon, icon_button};
 use super::parameters::Parameters;
 use super::state_tables;
 use crate::browser;
 use crate::late;
 use crate::policies::{self, Usual};
+use crate::reader::queries::{self, Mishap};
 use crate::shared::Shared;
 use crate::state::{Action, Entry, Selection};
 
@@ -62,16 +61,12 @@ type Row = (String, String);
 pub fn Inspector(props: &InspectorProps) -> Html {
     let lasting = use_state(|| 1usize);
     let place = use_node_ref();
-    use_effect_with((place.clone(), props.selection.clone()), |(place, _)| {
-        bring_up(place);
-        show_selected();
-    });
+    let possible = use_mishaps(props);
+    // These come after the parameters: only then the column has its whole length.
+    let shown = (place.clone(), props.selection.clone(), possible.is_current);
+    use_effect_with(shown, |(place, ..)| bring_up(place));
+    use_effect_with(props.selection.clone(), |_| show_selected());
     let usual = use_usual(&props.selection);
-    // What is possible depends on the nodes, not on their parameters.
-    let possible = use_memo(
-        (props.selection.clone(), props.original.clone()),
-        |(part, _)| mishaps(&props.design.document(), part.name()),
-    );
     let name = props.selection.name();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -105,10 +100,22 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
                 entries={props.entries.clone()} editing={props.editing} {usual} dispatch={props.dispatch.clone()} />
             if let Selection::Call(name) = &props.selection {
-                { configuration(props, name) }
+                <Configuration key={format!("as {name}")} call={name.clone()} design={props.design.clone()} dispatch={props.dispatch.clone()} />
             }
         </section>
     }
+}
+
+/// Faults that can hit the selected part. They depend on the nodes, not on their parameters.
+#[hook]
+fn use_mishaps(props: &InspectorProps) -> Answer<Vec<Mishap>> {
+    let part = (props.selection.clone(), props.original.clone());
+    let query = use_memo(part, |(part, _)| queries::Mishaps {
+        part: part.name().to_owned(),
+        durations: LASTING.map(|(_, lasts)| lasts.map(str::to_owned)).into(),
+        scenario: props.design.text().to_owned(),
+    });
+    use_answer(Some((*query).clone()))
 }
 
 /// Scrolls the column to what was selected; where the page is one column, it is a sheet and always in sight.
@@ -226,19 +233,13 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
 /// Faults of the selected part that begin at the cursor.
 fn interventions(
     props: &InspectorProps,
-    possible: &[Value],
+    possible: &Answer<Vec<Mishap>>,
     lasting: &UseStateHandle<usize>,
 ) -> Html {
-    let button = |fault: &Value| {
-        let mut fault = fault.clone();
-        // Some are over at once, or last as long as something else says.
-        if let Some(lasts) = fault.get_mut("lasts") {
-            *lasts = json!(LASTING[**lasting].1);
-        }
-        let name = capital(fault["fault"].as_str().unwrap_or_default());
-        let dispatch = props.dispatch.clone();
-        let act = move |_: MouseEvent| dispatch.dispatch(Action::Intervene(fault.to_string()));
-        html! { <button key={name.clone()} type="button" onclick={act}>{ name }</button> }
+    let button = |Mishap { name, faults }: &Mishap| {
+        let (fault, dispatch) = (faults[**lasting].clone(), props.dispatch.clone());
+        let act = move |_: MouseEvent| dispatch.dispatch(Action::Intervene(fault.clone()));
+        html! { <button key={name.clone()} type="button" disabled={!possible.is_current} onclick={act}>{ name }</button> }
     };
     let last = |index: usize, said: &'static str| {
         let lasting = lasting.clone();
@@ -250,7 +251,7 @@ fn interventions(
     html! {
         <div class="break">
             <h3 id="break">{ "Break it at the cursor" }</h3>
-            <div class="buttons" role="group" aria-labelledby="break">{ for possible.iter().map(button) }</div>
+            <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
             <div class="seg small" role="group" aria-label="For how long">
                 { for LASTING.iter().enumerate().map(|(index, (said, _))| last(index, said)) }
             </div>
@@ -258,7 +259,7 @@ fn interventions(
     }
 }
 
-/// What products do by default, where calls are edited.
+/// Defaults of products, where calls are edited.
 #[hook]
 fn use_usual(selection: &Selection) -> Shared<Vec<Usual>> {
     use_effect_with((), |()| {
@@ -272,11 +273,23 @@ fn use_usual(selection: &Selection) -> Shared<Vec<Usual>> {
     (*known).clone()
 }
 
+#[derive(Properties, PartialEq)]
+struct ConfigurationProps {
+    call: String,
+    design: Shared<Design>,
+    dispatch: Dispatch,
+}
+
 /// The policies of a call as configuration of products: an element of `static/products.js`.
-fn configuration(props: &InspectorProps, name: &str) -> Html {
-    let scenario = props.design.document().scenario().ok();
-    let call = scenario.and_then(|scenario| scenario.calls.get(name).map(Field::write));
-    let policies = call.unwrap_or_else(|| json!({})).to_string();
+#[component]
+fn Configuration(props: &ConfigurationProps) -> Html {
+    let policies = use_answer(Some(queries::Policies {
+        call: props.call.clone(),
+        scenario: props.design.text().to_owned(),
+    }));
+    if policies.value.is_empty() {
+        return Html::default();
+    }
     let dispatch = props.dispatch.clone();
     let read = Callback::from(move |event: Event| {
         let texts = late::texts_of(&event, "settings");
@@ -284,5 +297,5 @@ fn configuration(props: &InspectorProps, name: &str) -> Html {
         let pairs = pairs.map(|pair| (pair[0].clone(), pair[1].clone()));
         dispatch.dispatch(Action::Change(pairs.collect()));
     });
-    html! { <netsplit-configuration key={format!("as {name}")} call={name.to_owned()} {policies} onchange={read} /> }
+    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} onchange={read} /> }
 }

@@ -1,5 +1,6 @@
 //! The views: pure functions of the state.
 
+mod answer;
 pub mod app;
 pub mod banner;
 pub mod beside;

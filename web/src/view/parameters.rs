@@ -1,14 +1,16 @@
 //! All parameters at a path, in their groups. Groups that may be left out can be added and taken away.
 
 use netsplit_core::editor::Edit;
-use netsplit_core::scenario::{ControlState, Editor, parameters};
+use netsplit_core::scenario::{ControlState, Editor};
 use netsplit_core::session::Design;
 use yew::prelude::*;
 
 use super::Dispatch;
+use super::answer::use_answer;
 use super::controls::Control;
 use super::icon::Icon;
 use crate::policies::Usual;
+use crate::reader::queries;
 use crate::shared::Shared;
 use crate::state::{Action, Entry};
 
@@ -26,7 +28,7 @@ pub struct ParametersProps {
     /// Each parameter can be made a control.
     #[prop_or_default]
     pub editing: bool,
-    /// What products do by default.
+    /// Defaults of products.
     #[prop_or_default]
     pub usual: Shared<Vec<Usual>>,
     /// Receiver of actions.
@@ -37,18 +39,17 @@ pub struct ParametersProps {
 #[component]
 pub fn Parameters(props: &ParametersProps) -> Html {
     let explained = use_state(|| false);
-    let inputs = (
-        props.paths.clone(),
-        props.design.clone(),
-        props.original.clone(),
-    );
-    // The cursor moves many times while these stay as they are.
-    let listed = use_memo(inputs, |(paths, design, original)| {
-        let all = paths
-            .iter()
-            .map(|path| parameters(&design.document(), &original.document(), path));
-        all.filter(|one| !one.is_empty()).collect::<Vec<_>>()
-    });
+    let listing = use_answer(Some(queries::Parameters {
+        paths: props.paths.clone(),
+        scenario: props.design.text().to_owned(),
+        original: props.original.text().to_owned(),
+    }));
+    let form = Form {
+        props,
+        entries: use_entries(&props.entries, listing.is_current),
+        controls: &listing.value.controls,
+    };
+    let listed = &listing.value.groups;
     if listed.is_empty() {
         return Html::default();
     }
@@ -63,13 +64,33 @@ pub fn Parameters(props: &ParametersProps) -> Html {
                 <span class="gap" />
                 <button type="button" class="tiny" aria-pressed={explained.to_string()} onclick={toggle}>{ "Explain" }</button>
             </div>
-            { for listed.iter().enumerate().map(|(place, one)| place_of(props, place, one)) }
+            { for listed.iter().enumerate().map(|(place, one)| place_of(&form, place, one)) }
         </div>
     }
 }
 
+/// All that the fields are drawn from.
+struct Form<'a> {
+    props: &'a ParametersProps,
+    entries: Vec<Entry>,
+    /// Paths of the parameters that are controls.
+    controls: &'a [String],
+}
+
+/// Entries, with those that were accepted since the parameters were listed: a slider must not jump back meanwhile.
+#[hook]
+fn use_entries(entries: &[Entry], is_listed: bool) -> Vec<Entry> {
+    let shown = use_mut_ref(Vec::<Entry>::new);
+    let mut shown = shown.borrow_mut();
+    shown.retain(|old| {
+        !is_listed && old.problem.is_none() && Entry::find(entries, &old.name).is_none()
+    });
+    shown.extend_from_slice(entries);
+    shown.clone()
+}
+
 /// The parameters at one path; those of a second one stand below its first word.
-fn place_of(props: &ParametersProps, place: usize, states: &[ControlState]) -> Html {
+fn place_of(form: &Form<'_>, place: usize, states: &[ControlState]) -> Html {
     let first = states
         .first()
         .and_then(|state| state.name.split('.').next());
@@ -78,13 +99,13 @@ fn place_of(props: &ParametersProps, place: usize, states: &[ControlState]) -> H
             if place > 0 {
                 <h4>{ first.unwrap_or_default() }</h4>
             }
-            { group(props, states) }
+            { group(form, states) }
         </div>
     }
 }
 
 /// Parameters in their order, then the groups that may be left out: those that are there, and those that can be added.
-fn group(props: &ParametersProps, mut states: &[ControlState]) -> Html {
+fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
     let (mut shown, mut optional) = (Vec::new(), Vec::new());
     while let Some((first, rest)) = states.split_first() {
         let below = format!("{}.", first.name);
@@ -92,36 +113,33 @@ fn group(props: &ParametersProps, mut states: &[ControlState]) -> Html {
         let end = rest.iter().position(is_outside).unwrap_or(rest.len());
         states = &rest[end..];
         if first.editor != Editor::Part {
-            shown.push(parameter(props, first));
+            shown.push(parameter(form, first));
         } else if first.text == "none" {
-            optional.push(offer(props, first));
+            optional.push(offer(form, first));
         } else if first.optional {
-            optional.push(part(props, first, &rest[..end]));
+            optional.push(part(form, first, &rest[..end]));
         } else if end > 0 {
-            shown.push(part(props, first, &rest[..end]));
+            shown.push(part(form, first, &rest[..end]));
         }
     }
     html! { <>{ for shown }{ for optional }</> }
 }
 
-fn parameter(props: &ParametersProps, state: &ControlState) -> Html {
-    let entry = Entry::find(&props.entries, &state.name);
+fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
+    let entry = Entry::find(&form.entries, &state.name);
     html! {
-        <div key={state.name.clone()} class={classes!(props.editing.then_some("offered"))}>
-            if props.editing { { in_front(props, state) } }
-            <Control control={state.clone()} {entry} dispatch={props.dispatch.clone()} />
-            <div class="usual">{ usual(props, state) }{ about(props, state) }</div>
+        <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"))}>
+            if form.props.editing { { in_front(form, state) } }
+            <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
+            <div class="usual">{ usual(form, state) }{ about(form, state) }</div>
         </div>
     }
 }
 
 /// Makes a control of a parameter, or takes it away from the controls.
-fn in_front(props: &ParametersProps, state: &ControlState) -> Html {
-    let document = props.design.document();
-    let controls = document.get("controls").and_then(|all| all.as_array());
-    let mut controls = controls.into_iter().flatten();
-    let is_there = controls.any(|control| control["path"] == state.name.as_str());
-    let (path, dispatch) = (state.name.clone(), props.dispatch.clone());
+fn in_front(form: &Form<'_>, state: &ControlState) -> Html {
+    let is_there = form.controls.contains(&state.name);
+    let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
     html! {
         <button type="button" class="tiny" aria-pressed={is_there.to_string()} aria-label={format!("{} as a control", state.label)}
@@ -130,14 +148,14 @@ fn in_front(props: &ParametersProps, state: &ControlState) -> Html {
 }
 
 /// Policies of products for a parameter or a group.
-fn rows(props: &ParametersProps, state: &ControlState) -> Vec<Usual> {
+fn rows(form: &Form<'_>, state: &ControlState) -> Vec<Usual> {
     let own = |one: &&Usual| one.path == state.name;
-    props.usual.iter().filter(own).cloned().collect()
+    form.props.usual.iter().filter(own).cloned().collect()
 }
 
 /// A choice among what products do, if they do anything.
-fn usual(props: &ParametersProps, state: &ControlState) -> Html {
-    let rows = rows(props, state);
+fn usual(form: &Form<'_>, state: &ControlState) -> Html {
+    let rows = rows(form, state);
     if rows.is_empty() {
         return Html::default();
     }
@@ -147,7 +165,7 @@ fn usual(props: &ParametersProps, state: &ControlState) -> Html {
         html! { <option key={one.product.clone()} value={one.text.clone()} selected={is_chosen}>{ &one.product }</option> }
     };
     let options: Html = rows.iter().map(option).collect();
-    let (path, dispatch) = (state.name.clone(), props.dispatch.clone());
+    let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let choose = move |event: Event| {
         dispatch.dispatch(Action::Change(vec![(path.clone(), super::chosen(&event))]));
     };
@@ -160,8 +178,8 @@ fn usual(props: &ParametersProps, state: &ControlState) -> Html {
 }
 
 /// The products that a parameter or a group is as in.
-fn about(props: &ParametersProps, state: &ControlState) -> Html {
-    let rows = rows(props, state).into_iter();
+fn about(form: &Form<'_>, state: &ControlState) -> Html {
+    let rows = rows(form, state).into_iter();
     let chosen = rows.filter(|one| one.text == state.text);
     chosen
         .map(|one| html! { <p key={one.product}>{ one.about }</p> })
@@ -169,12 +187,8 @@ fn about(props: &ParametersProps, state: &ControlState) -> Html {
 }
 
 /// Sets a whole group.
-fn setter(
-    props: &ParametersProps,
-    state: &ControlState,
-    text: &'static str,
-) -> Callback<MouseEvent> {
-    let (name, dispatch) = (state.name.clone(), props.dispatch.clone());
+fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback<MouseEvent> {
+    let (name, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     Callback::from(move |_| {
         dispatch.dispatch(Action::Set {
             name: name.clone(),
@@ -185,45 +199,45 @@ fn setter(
 }
 
 /// A group that is there; one that always is begins closed.
-fn part(props: &ParametersProps, state: &ControlState, inside: &[ControlState]) -> Html {
+fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html {
     html! {
         <details key={state.name.clone()} class="part" data-part={state.name.clone()} open={state.optional}>
             <summary>{ &state.label }</summary>
             <div class="row usual">
-                { usual(props, state) }
+                { usual(form, state) }
                 <span class="gap" />
                 if state.optional {
                     <button type="button" class="tiny" aria-label={format!("Remove {}", state.label)}
-                        onclick={setter(props, state, "none")}>{ "Remove" }</button>
+                        onclick={setter(form, state, "none")}>{ "Remove" }</button>
                 }
             </div>
-            <div class="usual">{ about(props, state) }</div>
+            <div class="usual">{ about(form, state) }</div>
             <p class="help">{ &state.help }</p>
-            { refusal(props, state) }
-            { group(props, inside) }
+            { refusal(form, state) }
+            { group(form, inside) }
         </details>
     }
 }
 
 /// A group that may be added.
-fn offer(props: &ParametersProps, state: &ControlState) -> Html {
+fn offer(form: &Form<'_>, state: &ControlState) -> Html {
     html! {
         <div key={state.name.clone()} class="offer">
             <div class="row usual">
-                <button type="button" data-add={state.name.clone()} onclick={setter(props, state, "default")}>
+                <button type="button" data-add={state.name.clone()} onclick={setter(form, state, "default")}>
                     { Icon::Closer.draw() }{ &state.label }
                 </button>
                 <span class="gap" />
-                { usual(props, state) }
+                { usual(form, state) }
             </div>
             <p>{ &state.help }</p>
-            { refusal(props, state) }
+            { refusal(form, state) }
         </div>
     }
 }
 
-fn refusal(props: &ParametersProps, state: &ControlState) -> Html {
-    let Some(problem) = Entry::find(&props.entries, &state.name).and_then(|entry| entry.problem)
+fn refusal(form: &Form<'_>, state: &ControlState) -> Html {
+    let Some(problem) = Entry::find(&form.entries, &state.name).and_then(|entry| entry.problem)
     else {
         return Html::default();
     };

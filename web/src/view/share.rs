@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use netsplit_core::formats::{self, Format};
+use netsplit_core::params::Issues;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -13,6 +14,7 @@ use super::export::Export;
 use super::modal::Modal;
 use crate::address::{self, LONG, TOO_LONG};
 use crate::file;
+use crate::reader::{self, queries};
 use crate::state::{Action, State};
 use crate::{browser, view::Dispatch};
 
@@ -117,12 +119,15 @@ pub(super) fn Snippet(props: &SnippetProps) -> Html {
 fn save(props: &ShareProps) -> Callback<MouseEvent> {
     let state = Rc::clone(&props.state);
     Callback::from(move |_| {
-        let name = state.lab.as_deref().unwrap_or("scenario");
-        browser::save(
-            &format!("{name}.json"),
-            "application/json",
-            &state.document().pretty(),
-        );
+        let name = format!("{}.json", state.lab.as_deref().unwrap_or("scenario"));
+        let print = queries::Print {
+            scenario: state.design().text().to_owned(),
+            draft: None,
+            issues: Issues::default(),
+        };
+        reader::ask(print, move |(text, _)| {
+            browser::save(&name, "application/json", &text);
+        });
     })
 }
 

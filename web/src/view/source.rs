@@ -1,11 +1,13 @@
 //! The scenario as text. What is typed runs as soon as it can; until then its problems stand below, each with its line.
 
 use netsplit_core::params::Issues;
-use netsplit_core::scenario::{Document, line_of};
+use netsplit_core::session::Design;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use super::Dispatch;
+use super::answer::use_answer;
+use crate::reader::queries;
 use crate::shared::Shared;
 use crate::state::{Action, Typed};
 
@@ -13,7 +15,7 @@ use crate::state::{Action, Typed};
 #[derive(Clone, Properties, PartialEq)]
 pub struct SourceProps {
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The scenario as it is being typed.
     pub draft: Option<Shared<Typed>>,
     /// Reasons why the scenario cannot be run.
@@ -25,11 +27,19 @@ pub struct SourceProps {
 /// The text.
 #[component]
 pub fn Source(props: &SourceProps) -> Html {
-    let (shown, issues) = match &props.draft {
-        Some(draft) => (draft.text.clone(), &draft.issues),
-        None => (props.document.pretty(), &*props.issues),
-    };
-    let problems = problems(&shown, issues);
+    let draft = props.draft.as_deref();
+    let printed = use_answer(Some(queries::Print {
+        scenario: props.design.text().to_owned(),
+        draft: draft.map(|draft| draft.text.clone()),
+        issues: draft.map_or(&*props.issues, |draft| &draft.issues).clone(),
+    }));
+    let (text, problems) = &*printed.value;
+    let shown = draft.map_or(text, |draft| &draft.text).clone();
+    if shown.is_empty() && draft.is_none() {
+        return Html::default();
+    }
+    // Typing into the text of an earlier design would undo the last change.
+    let readonly = draft.is_none() && !printed.is_current;
     let dispatch = props.dispatch.clone();
     let oninput = move |event: InputEvent| {
         if let Some(field) = event.target_dyn_into::<HtmlTextAreaElement>() {
@@ -40,22 +50,10 @@ pub fn Source(props: &SourceProps) -> Html {
     let onblur = move |_: FocusEvent| dispatch.dispatch(Action::Settle);
     html! {
         <>
-            <textarea spellcheck="false" rows="18" aria-label="The scenario as JSON" value={shown} {oninput} {onblur} />
+            <textarea spellcheck="false" rows="18" aria-label="The scenario as JSON" value={shown} {readonly} {oninput} {onblur} />
             if !problems.is_empty() {
-                <ul class="refused" role="status">{ for problems.into_iter().map(|says| html! { <li key={says.clone()}>{ says }</li> }) }</ul>
+                <ul class="refused" role="status">{ for problems.iter().map(|says| html! { <li key={says.clone()}>{ says }</li> }) }</ul>
             }
         </>
     }
-}
-
-/// Problems, each with its line. What is no JSON says its line itself.
-fn problems(text: &str, issues: &Issues) -> Vec<String> {
-    let told = |issue: &netsplit_core::params::Issue| {
-        if issue.path.is_empty() {
-            issue.to_string()
-        } else {
-            format!("Line {}: {issue}", line_of(text, &issue.path))
-        }
-    };
-    issues.0.iter().map(told).collect()
 }

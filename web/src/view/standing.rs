@@ -1,11 +1,13 @@
 //! Zones that a node stands in: those of the design to choose from, and new ones.
 
-use netsplit_core::editor::{Edit, Zones};
-use netsplit_core::scenario::Document;
+use netsplit_core::editor::Edit;
+use netsplit_core::session::Design;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::Dispatch;
+use super::answer::use_answer;
+use crate::reader::queries;
 use crate::shared::Shared;
 use crate::state::Action;
 
@@ -13,7 +15,7 @@ use crate::state::Action;
 #[derive(Clone, Properties, PartialEq)]
 pub struct StandingProps {
     /// The scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// The node.
     pub node: String,
     /// Receiver of actions.
@@ -31,12 +33,11 @@ impl StandingProps {
 /// The zones: a node with one process moves, others spread.
 #[component]
 pub fn Standing(props: &StandingProps) -> Html {
-    let what = (props.document.clone(), props.node.clone());
-    let zones = use_memo(what, |(document, node)| Zones::of(document, node));
-    let field = use_node_ref();
-    let Some(zones) = &*zones else {
-        return Html::default();
-    };
+    let answer = use_answer(Some(queries::Standing {
+        node: props.node.clone(),
+        scenario: props.design.text().to_owned(),
+    }));
+    let (zones, field) = (&answer.value, use_node_ref());
     let add = {
         let (props, field) = (props.clone(), field.clone());
         move |event: SubmitEvent| {
@@ -49,8 +50,8 @@ pub fn Standing(props: &StandingProps) -> Html {
         <form class="row" onsubmit={add}>
             <span class="hint" id="zones">{ "Zones" }</span>
             <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| choice(props, zone)) }</span>
-            <input ref={field} key={zones.next.clone()} type="text" size="10" value={zones.next.clone()} aria-label="New zone, as region/zone" />
-            <button type="submit">{ "Add zone" }</button>
+            <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="New zone, as region/zone" />
+            <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
         </form>
     }
 }

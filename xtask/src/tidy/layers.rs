@@ -56,6 +56,20 @@ pub(super) fn page_names_no_pattern(source: &Source) -> Vec<Finding> {
     named.collect()
 }
 
+/// Views and state read no scenario: they hold its text, and ask a worker.
+pub(super) fn page_reads_no_scenario(source: &Source) -> Vec<Finding> {
+    let is_in = |folder| source.path.starts_with(folder);
+    if !(is_in("web/src/view/") || is_in("web/src/state/")) || is_in("web/src/state/tests") {
+        return Vec::new();
+    }
+    let lines = source.spoken.lines().enumerate();
+    let reading = lines.filter(|(_, line)| line.contains("Document"));
+    let what = "the page must not read a scenario: ask the reader instead";
+    reading
+        .map(|(index, _)| source.finding(index + 1, what.to_owned()))
+        .collect()
+}
+
 /// True if a line has this word, or its plural, as a word or as part of an identifier.
 fn names(line: &str, pattern: &str) -> bool {
     words(line)
@@ -109,6 +123,16 @@ mod tests {
         assert_eq!(page("let x = CircuitBreaker::new();\n").len(), 1);
         assert_eq!(page("html! { \"the Raft log\" }\n").len(), 1);
         assert_eq!(page("fn show_quorums() {}\n").len(), 1);
+    }
+
+    #[test]
+    fn only_workers_read_scenarios() {
+        let found =
+            |path| page_reads_no_scenario(&Source::new(path, "Document::parse(text);\n")).len();
+        assert_eq!(
+            ["web/src/view/a.rs", "web/src/sampler.rs"].map(found),
+            [1, 0]
+        );
     }
 
     #[test]

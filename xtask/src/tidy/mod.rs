@@ -132,7 +132,10 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
 
 fn findings_in(source: &Source) -> Vec<Finding> {
     let ruled = RULES.iter().flat_map(|rule| rule(source));
-    ruled.chain(layers::page_names_no_pattern(source)).collect()
+    ruled
+        .chain(layers::page_names_no_pattern(source))
+        .chain(layers::page_reads_no_scenario(source))
+        .collect()
 }
 
 /// Every file of the crates, in the order of their names.

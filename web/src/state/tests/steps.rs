@@ -34,7 +34,7 @@ fn steps_keep_their_order_while_the_worker_is_busy() {
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set("rate", rate, true));
     let state = moves.into_iter().fold(opened(), Reducible::reduce);
-    let first = state.question().unwrap().answer();
+    let first = state.question().unwrap().answer(&Documents::default());
     let state = state.reduce(Action::Answered(Box::new(first)));
     assert_eq!(value(&state, "rate"), "200/s");
     assert_eq!(Entry::find(&state.entries, "rate").unwrap().text, "500/s");
@@ -77,6 +77,6 @@ fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
         let came: Opened = postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
         assert_eq!(came.original.controls, sent.original.controls);
         assert_eq!(came.original.outline, sent.original.outline);
-        assert_eq!(*came.original.document(), preset.document());
+        assert_eq!(read(&came.original), preset.document());
     }
 }

@@ -5,7 +5,7 @@ use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use yew::prelude::*;
 
-use super::{StudyCardProps, is_nothing, margin, progress, use_in_sight, use_work};
+use super::{StudyCardProps, is_nothing, margin, progress, use_in_sight, use_links, use_work};
 use crate::state::Samples;
 use crate::view::share::Snippet;
 use crate::view::tiles::magnitude;
@@ -17,7 +17,8 @@ const SEEDS: u32 = 30;
 #[component]
 pub(super) fn Check(props: &StudyCardProps) -> Html {
     let study = &props.study;
-    let current = study.is_of(&props.document, props.baseline.as_ref());
+    let links = use_links(study);
+    let current = study.is_of(&props.design, props.baseline.as_ref());
     let work = use_work(
         study.number,
         || Samples::new(study.designs(), SEEDS),
@@ -34,7 +35,7 @@ pub(super) fn Check(props: &StudyCardProps) -> Html {
             if is_seen {
                 { table(&answers) }
             }
-            if let [a, b] = study.links.as_slice() {
+            if let [a, b] = links.as_slice() {
                 <Snippet name="In a terminal" text={format!("netsplit compare '{a}' '{b}' --seeds {SEEDS}")} />
             }
         </div>

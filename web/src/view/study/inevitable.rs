@@ -1,69 +1,36 @@
 //! The moment that decided a failure: the same past, other luck from some moment on, and the chance that it fails again.
 
-use netsplit_core::experiment::Experiment;
-use netsplit_core::experiment::inevitable::{Extent, Inquest};
 use netsplit_core::experiment::seeds::Estimate;
 use netsplit_core::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
 use super::sweep::choice;
-use super::{StudyCardProps, choosing, progress, use_in_sight, use_work};
+use super::{StudyCardProps, choosing, progress, use_in_sight, use_links, use_work};
+use crate::conductor::Aim;
 use crate::scene;
-use crate::state::{Action, Stage, Tab, Topic, Trials};
+use crate::state::{Action, Tab, Topic, Trials};
 use crate::view::share::Snippet;
 use crate::view::size::use_size;
 
-/// The most moments, and the runs for each.
-const EXTENT: (u32, u32) = (12, 20);
-
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;
-
-impl Stage for Inquest {
-    fn stage(&self) -> String {
-        let moments = self.turns().len();
-        if self.is_over() {
-            self.says().trim_end_matches('.').to_owned()
-        } else {
-            format!("{moments} moments are known, each by {} runs", EXTENT.1)
-        }
-    }
-
-    fn runs(&self) -> (u32, u32) {
-        (self.turns().len() as u32, EXTENT.0)
-    }
-}
 
 /// The inquest.
 #[component]
 pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
     let study = &props.study;
+    let links = use_links(study);
     let want = match &study.topic {
         Topic::Inevitable(want) => want.clone(),
         _ => String::new(),
     };
-    let current = *study.document == *props.document;
-    let begin = || {
-        let extent = Extent {
-            moments: EXTENT.0,
-            lucks: EXTENT.1,
-            want: None,
-        };
-        Trials::new(Inquest::of(
-            &study.link.document,
-            study.link.seed,
-            (want.clone(), study.shown),
-            extent,
-        ))
-    };
+    let current = *study.design == *props.design;
+    let begin = || Trials::new(study.brief(Aim::Moment(want.clone(), study.shown)));
     let work = use_work(study.number, begin, current);
     let trials = work.task.borrow();
-    let inquest = trials.experiment.as_ref().ok();
-    let place = use_in_sight(
-        study.number,
-        inquest.is_some_and(|inquest| !inquest.turns().is_empty()),
-    );
+    let moments = &trials.report.moments;
+    let place = use_in_sight(study.number, !moments.is_empty());
     let dispatch = props.dispatch.clone();
     let another =
         Callback::from(move |want| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want)))));
@@ -76,34 +43,14 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
                    the luck, the failure was inevitable." }
             </p>
             { progress(props, &work, current) }
-            if let Some(inquest) = inquest.filter(|inquest| !inquest.turns().is_empty()) {
-                <Chances moments={moments(inquest)} dispatch={props.dispatch.clone()} />
+            if !moments.is_empty() {
+                <Chances moments={moments.clone()} dispatch={props.dispatch.clone()} />
             }
-            if let Some(link) = study.links.last() {
+            if let Some(link) = links.last() {
                 <Snippet name="In a terminal" text={format!("netsplit inevitable '{link}' --for '{want}'")} />
             }
         </div>
     }
-}
-
-/// The moments, each with the chance of the failure.
-fn moments(inquest: &Inquest) -> Vec<(String, Estimate)> {
-    let turns = inquest.turns().iter();
-    let known = turns.map(|turn| {
-        let chance = turn.chance();
-        let (from, to) = chance.interval();
-        let mean = chance.share();
-        let margin = Some((mean - from).max(to - mean));
-        (
-            format!("{} s", turn.at.as_secs()),
-            Estimate {
-                mean,
-                margin,
-                runs: chance.runs,
-            },
-        )
-    });
-    known.collect()
 }
 
 /// Properties of the chart.

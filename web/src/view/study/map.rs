@@ -7,7 +7,7 @@ use netsplit_picture::chart;
 use yew::prelude::*;
 
 use super::sweep::{choice, controls, means, metric, metrics};
-use super::{StudyCardProps, choosing, progress, use_in_sight, use_work};
+use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight, use_work};
 use crate::scene;
 use crate::state::{self, Action, Samples, Topic};
 use crate::view::size::use_size;
@@ -24,13 +24,14 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let chosen = use_state(|| None::<String>);
     let pairs = use_memo(study.number, |_| match &study.topic {
-        Topic::Map(names) => state::Pairs::new(&study.document, names),
+        Topic::Map(names) => state::Pairs::new(&study.design, names),
         _ => None,
     });
     let pairs = (*pairs).as_ref();
-    let current = pairs.is_none_or(|pairs| pairs.is_of(&props.document));
+    let sweeps = pairs.map_or_else(Vec::new, |pairs| vec![&pairs.up, &pairs.across]);
+    let current = use_alike(props, &sweeps);
     let runs = || {
-        let designs = pairs.map(|pairs| pairs.designs(&study.document));
+        let designs = pairs.map(|pairs| pairs.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), SEEDS)
     };
     let work = use_work(study.number, runs, current);
@@ -62,7 +63,7 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
             { progress(props, &work, current) }
             if let Some((first, metric)) = first.zip(metric) {
                 <Field pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    limits={Limit::on(&metric.id, first)} here={pairs.place(&props.document)} dispatch={props.dispatch.clone()} />
+                    limits={Limit::on(&metric.id, first)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />
             }
         </div>
     }

@@ -9,20 +9,21 @@ mod sweep;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_core::scenario::Document;
+use netsplit_core::session::Design;
 use netsplit_core::unit::Unit;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::Dispatch;
+use super::answer::use_answer;
 use super::icon::{Icon, icon_button};
 use super::tiles::magnitude;
 use super::walk::walk;
 use crate::address;
 use crate::pool::{Pool, Task};
 use crate::shared::Shared;
-use crate::state::{Action, Study, Topic};
+use crate::state::{Action, Study, Sweep, Topic};
 
 /// Properties of the card.
 #[derive(Clone, Properties, PartialEq)]
@@ -30,9 +31,9 @@ pub struct StudyCardProps {
     /// The question, and what it was asked of.
     pub study: Shared<Study>,
     /// The present scenario.
-    pub document: Shared<Document>,
+    pub design: Shared<Design>,
     /// That of A.
-    pub baseline: Option<Shared<Document>>,
+    pub baseline: Option<Shared<Design>>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -76,6 +77,29 @@ pub fn StudyCard(props: &StudyCardProps) -> Html {
             } }
         </section>
     }
+}
+
+/// Links to A, if there is one, and to the design of the study; none until they are known.
+#[hook]
+fn use_links(study: &Study) -> Rc<Vec<String>> {
+    let links = use_answer(Some(study.addresses()));
+    if links.is_current {
+        links.value
+    } else {
+        Rc::default()
+    }
+}
+
+/// True until the present design is known to differ from that of the study by more than the controls of these sweeps.
+#[hook]
+fn use_alike(props: &StudyCardProps, sweeps: &[&Sweep]) -> bool {
+    let alike = use_answer(Some(props.study.alike(&props.design, sweeps)));
+    let known = use_mut_ref(|| true);
+    let is_same = *props.study.design == *props.design;
+    if is_same || alike.is_current {
+        known.replace(is_same || *alike.value);
+    }
+    *known.borrow()
 }
 
 /// A task that is under way, or was.

@@ -6,7 +6,7 @@ use netsplit_core::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
-use super::{StudyCardProps, choosing, progress, use_in_sight, use_work};
+use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight, use_links, use_work};
 use crate::scene;
 use crate::state::{self, Action, Range, Samples, Topic, sliders};
 use crate::view::share::Snippet;
@@ -23,19 +23,18 @@ const HEIGHT: f64 = 230.0;
 #[component]
 pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     let study = &props.study;
+    let links = use_links(study);
     let chosen = use_state(|| None::<String>);
     let range = match &study.topic {
         Topic::Sweep(range) => range.clone(),
         _ => Range::default(),
     };
-    let swept = use_memo(study.number, |_| state::Sweep::new(&study.document, &range));
-    let current = swept
-        .as_ref()
-        .as_ref()
-        .is_none_or(|swept| swept.is_of(&props.document));
+    let swept = use_memo(study.number, |_| state::Sweep::new(&study.design, &range));
+    let sweeps: Vec<_> = swept.iter().collect();
+    let current = use_alike(props, &sweeps);
     let runs = || {
         let designs = swept.as_ref().as_ref();
-        let designs = designs.map(|swept| swept.designs(&study.document));
+        let designs = designs.map(|swept| swept.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), range.seeds())
     };
     let work = use_work(study.number, runs, current);
@@ -66,9 +65,9 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
             { refusals(swept, &samples) }
             if let Some((first, metric)) = first.zip(metric) {
                 <Course swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    limits={Limit::on(&metric.id, first)} here={swept.place(&props.document)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
+                    limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
-            if let (Some(link), Some(metric)) = (study.links.last(), metric) {
+            if let (Some(link), Some(metric)) = (links.last(), metric) {
                 <Snippet name="In a terminal" text={command(link, swept, metric, range.seeds())} />
             }
         </div>
@@ -90,7 +89,7 @@ pub(super) fn metrics(answers: &Answers) -> Vec<(String, String)> {
 }
 
 pub(super) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
-    let all = sliders(&props.document).into_iter();
+    let all = sliders(&props.design).into_iter();
     all.map(|control| (control.name, control.label)).collect()
 }
 

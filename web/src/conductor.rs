@@ -1,0 +1,188 @@
+//! An experiment in a worker: it decides which trials are needed, and the page only hands them round.
+
+use netsplit_core::experiment::inevitable::{Extent, Inquest, Turn};
+use netsplit_core::experiment::search::{Bounds, Finding, Search};
+use netsplit_core::experiment::seeds::Estimate;
+use netsplit_core::experiment::{Chance, Experiment, TrialNumber};
+use netsplit_core::link::Link;
+use netsplit_core::params::Issues;
+use netsplit_core::session::{Documents, Source, WantedLink};
+use serde::{Deserialize, Serialize};
+
+use crate::protocol::Packed;
+
+/// Trials that the page keeps ready, so that no sampler waits while the conductor runs one itself.
+pub const AHEAD: u32 = 8;
+
+/// Runs and faults of a search.
+const BOUNDS: Bounds = Bounds {
+    runs: 1000,
+    faults: (0, 3),
+    want: None,
+};
+
+/// Moments and runs of an inquest.
+const EXTENT: Extent = Extent {
+    moments: 12,
+    lucks: 20,
+    want: None,
+};
+
+/// An experiment that is wanted.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Brief {
+    /// The scenario.
+    pub link: WantedLink,
+    /// Seed of the run that it starts from.
+    pub seed: u32,
+    /// Its aim.
+    pub aim: Aim,
+}
+
+/// The aim of an experiment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Aim {
+    /// A run that violates an objective or a verdict; `None` for any that holds.
+    Failure(Option<String>),
+    /// The moment that decided a violation, with the seconds between which it came about, if they are known.
+    Moment(String, Option<[f64; 2]>),
+}
+
+/// The state of an experiment.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Report {
+    /// Further trials to run.
+    pub trials: Vec<(TrialNumber, Packed)>,
+    /// Its stage, in a sentence without the end.
+    pub stage: String,
+    /// Steps that have ended, and the most that there may be.
+    pub steps: (u32, u32),
+    /// True if no answer could change the outcome any more.
+    pub is_over: bool,
+    /// The failure that a search has found.
+    pub found: Option<Found>,
+    /// The moments of an inquest, each with the chance of the failure.
+    pub moments: Vec<(String, Estimate)>,
+}
+
+/// A failure that a search has found.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Found {
+    /// The objective or the verdict that is violated.
+    pub want: String,
+    /// Seed of the run.
+    pub seed: u32,
+    /// The faults that it takes, one sentence each.
+    pub faults: Vec<String>,
+    /// The link to its evidence.
+    pub source: Source,
+}
+
+/// An experiment in progress.
+pub struct Conductor(Box<dyn Reporting>);
+
+trait Reporting: Experiment {
+    /// Its stage, its steps and its outcome so far.
+    fn report(&self) -> Report;
+}
+
+impl Conductor {
+    /// Begins an experiment.
+    ///
+    /// # Errors
+    /// Everything that is wrong with the scenario or with the aim.
+    pub fn new(brief: &Brief) -> Result<Self, Issues> {
+        let mut link = brief.link.link(&Documents::default())?;
+        link.seed = brief.seed;
+        Ok(Self(match brief.aim.clone() {
+            Aim::Failure(want) => Box::new(Search::new(link, Bounds { want, ..BOUNDS })?),
+            Aim::Moment(want, shown) => Box::new(Inquest::of(
+                &link.document,
+                link.seed,
+                (want, shown),
+                EXTENT,
+            )?),
+        }))
+    }
+
+    /// Takes answers of trials, and gives up to `wanted` further ones.
+    pub fn go_on(&mut self, answers: Vec<(TrialNumber, Vec<String>)>, wanted: u32) -> Box<Report> {
+        for (number, violated) in answers {
+            self.0.answer(number, violated);
+        }
+        let trials = (0..wanted).map_while(|_| self.0.next_trial());
+        Box::new(Report {
+            trials: trials
+                .map(|(number, trial)| (number, Packed::of(&trial)))
+                .collect(),
+            is_over: self.0.is_over(),
+            ..self.0.report()
+        })
+    }
+}
+
+impl Reporting for Search {
+    fn report(&self) -> Report {
+        let runs = self.tried();
+        let stage = if self.finding().is_some() {
+            format!("Found in run {runs}")
+        } else if self.shrinks() {
+            format!("Found in run {runs}; now the smallest scenario that still fails is looked for")
+        } else {
+            format!("Nothing has broken in {}", Chance { times: 0, runs })
+        };
+        Report {
+            stage,
+            steps: (runs, BOUNDS.runs),
+            found: self.finding().map(found),
+            ..Report::default()
+        }
+    }
+}
+
+fn found(finding: &Finding) -> Found {
+    let link = Link {
+        at: finding.moment(),
+        view: vec![("proof".to_owned(), finding.want.clone())],
+        ..finding.link.clone()
+    };
+    let address = link.address();
+    let (query, fragment) = Link::parts(&address);
+    Found {
+        want: finding.want.clone(),
+        seed: link.seed,
+        faults: finding.faults(),
+        source: Source::Link {
+            query: query.to_owned(),
+            fragment: fragment.to_owned(),
+            lab: Some(Ok(link.original.text())),
+        },
+    }
+}
+
+impl Reporting for Inquest {
+    fn report(&self) -> Report {
+        let known = self.turns().len();
+        let stage = if self.is_over() {
+            self.says().trim_end_matches('.').to_owned()
+        } else {
+            format!("{known} moments are known, each by {} runs", EXTENT.lucks)
+        };
+        Report {
+            stage,
+            steps: (known as u32, EXTENT.moments),
+            moments: self.turns().iter().map(moment).collect(),
+            ..Report::default()
+        }
+    }
+}
+
+fn moment(turn: &Turn) -> (String, Estimate) {
+    let chance = turn.chance();
+    let ((from, to), mean, runs) = (chance.interval(), chance.share(), chance.runs);
+    let margin = Some((mean - from).max(to - mean));
+    (
+        format!("{} s", turn.at.as_secs()),
+        Estimate { mean, margin, runs },
+    )
+}
