@@ -15,7 +15,7 @@
 use std::collections::BTreeMap;
 
 use super::has_promise;
-use super::sessions::turns;
+use super::sessions::{Turn, Turns};
 use crate::driver::ReadPromise;
 use crate::observer::{Derived, Facts, Judgement, VerdictDefinition};
 use crate::recording::ClientRequest;
@@ -35,7 +35,7 @@ struct Judged(Judgement);
 
 impl Derived for Judged {
     fn of(facts: &Facts<'_>) -> Self {
-        Self(judge(&facts.recording.operations))
+        Self(judge(&facts.recording.operations, &facts.get::<Turns>().0))
     }
 }
 
@@ -144,7 +144,7 @@ struct Gap {
 }
 
 /// Number of reads of users who had seen something, and those that miss a write that had happened before them.
-fn gaps(operations: &[ClientRequest]) -> (u32, Vec<Gap>) {
+fn gaps(operations: &[ClientRequest], turns: &[Turn]) -> (u32, Vec<Gap>) {
     let mut causality = Causality::new(operations);
     let (mut judged, mut gaps) = (0, Vec::new());
     // What a user has seen matters as long as there is another request to come.
@@ -153,7 +153,7 @@ fn gaps(operations: &[ClientRequest]) -> (u32, Vec<Gap>) {
         .map(|(request, own)| ((own.client, own.user), request))
         .collect();
     let mut begun = 0;
-    for (at, request, ends) in turns(operations) {
+    for &(at, request, ends) in turns {
         // Those that nobody knows the outcome of, too: somebody may read them.
         while let Some(write) = causality.writes.get(begun)
             && (operations[*write as usize].arrived, *write) <= (at, request)
@@ -190,14 +190,14 @@ pub(super) fn undecided(says: String) -> Judgement {
     }
 }
 
-fn judge(operations: &[ClientRequest]) -> Judgement {
+fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     let writes = operations.iter().filter(|own| own.kind.mutates()).count();
     if writes > WRITES {
         return undecided(format!(
             "{writes} writes are too many to tell what happened before what: {WRITES} can be compared."
         ));
     }
-    let (judged, gaps) = gaps(operations);
+    let (judged, gaps) = gaps(operations, turns);
     if judged == 0 {
         return undecided(NOBODY_CAME_BACK.to_owned());
     }
@@ -228,6 +228,7 @@ fn judge(operations: &[ClientRequest]) -> Judgement {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+    use crate::observers::stores::sessions::turns;
     use crate::time::Instant;
     use crate::vocabulary::{Outcome, Verb};
 
@@ -259,6 +260,10 @@ pub(super) mod tests {
                 request(*user, 10 * u64::from(place), *verb, *key, value)
             });
         made.collect()
+    }
+
+    fn judge(all: &[ClientRequest]) -> Judgement {
+        super::judge(all, &turns(all))
     }
 
     fn holds(asked: &[(u32, Verb, u32, u32)]) -> Holds {

@@ -14,7 +14,7 @@
 use std::collections::BTreeMap;
 
 use super::causal::{NOBODY_CAME_BACK, undecided};
-use super::sessions::{Turn, is_older, source, turns};
+use super::sessions::{Turn, Turns, is_older, source};
 use crate::observer::{Derived, Facts, Judgement};
 use crate::recording::ClientRequest;
 use crate::summary::Evidence;
@@ -27,7 +27,7 @@ struct Judged([Judgement; 2]);
 
 impl Derived for Judged {
     fn of(facts: &Facts<'_>) -> Self {
-        Self(judge(&facts.recording.operations))
+        Self(judge(&facts.recording.operations, &facts.get::<Turns>().0))
     }
 }
 
@@ -39,15 +39,14 @@ pub(super) fn writes_follow_reads(facts: &Facts<'_>) -> Judgement {
     facts.get::<Judged>().0[1].clone()
 }
 
-fn judge(operations: &[ClientRequest]) -> [Judgement; 2] {
-    let turns = turns(operations);
+fn judge(operations: &[ClientRequest], turns: &[Turn]) -> [Judgement; 2] {
     [true, false].map(|of_writes| {
         let known = Known {
             operations,
             of_writes,
             ..Known::default()
         };
-        known.judge(&turns)
+        known.judge(turns)
     })
 }
 
@@ -188,8 +187,13 @@ impl Known<'_> {
 mod tests {
     use super::*;
     use crate::observers::stores::causal::tests::requests;
+    use crate::observers::stores::sessions::turns;
     use crate::summary::Holds::{self, No, Undecided, Yes};
     use crate::vocabulary::Verb::{Read, Write};
+
+    fn judge(all: &[ClientRequest]) -> [Judgement; 2] {
+        super::judge(all, &turns(all))
+    }
 
     fn holds(all: &[ClientRequest]) -> [Holds; 2] {
         judge(all).map(|judgement| judgement.holds)

@@ -3,6 +3,7 @@
 //! ```text
 //! user      write 2 ------ read 1         1 was confirmed before 2 began: the own write is not there
 //! user      read 2 ------- read 1         the same: what was there is gone again
+//! user      read 1, read 2, read 1        whichever is newer, one of these steps goes back
 //! ```
 //!
 //! When a read begins, its user has seen what earlier requests brought, if they had ended by then.
@@ -56,10 +57,19 @@ struct Step {
 }
 
 /// All sessions of a run.
+#[derive(Default)]
 struct Sessions {
     /// Reads of users who had read or written the key before.
     judged: u32,
     back: Vec<Step>,
+}
+
+/// The past of one user with one key.
+#[derive(Default)]
+struct Past {
+    written: Option<Seen>,
+    read: Option<Seen>,
+    trail: Trail,
 }
 
 /// The newest value of a key that a user has written or read: when the write of the value began, and the request.
@@ -82,37 +92,44 @@ pub(super) fn turns(operations: &[ClientRequest]) -> Vec<Turn> {
     turns
 }
 
+/// The turns of a run, which all verdicts on sessions share.
+pub(super) struct Turns(pub(super) Vec<Turn>);
+
+impl Derived for Turns {
+    fn of(facts: &Facts<'_>) -> Self {
+        Self(turns(&facts.recording.operations))
+    }
+}
+
 impl Derived for Sessions {
     fn of(facts: &Facts<'_>) -> Self {
-        let operations = &facts.recording.operations;
-        let mut sessions = Self {
-            judged: 0,
-            back: Vec::new(),
-        };
-        // By user, key and verb.
-        let mut seen: BTreeMap<(u16, u32, u32, Verb), Seen> = BTreeMap::new();
-        for (_, request, ends) in turns(operations) {
-            let own = &operations[request as usize];
-            let place = |verb| (own.client, own.user, own.key, verb);
-            if ends {
-                let (verb, brought) = if own.kind.mutates() {
-                    (Verb::Write, Some(own))
-                } else {
-                    (Verb::Read, writer(operations, own.value))
-                };
-                if let Some(write) = brought {
-                    let newest = seen.entry(place(verb)).or_default();
-                    *newest = (write.arrived, request).max(*newest);
-                }
-            } else if !own.kind.mutates() {
-                for verb in [Verb::Write, Verb::Read] {
-                    if let Some(known) = seen.get(&place(verb)) {
-                        sessions.compare(operations, request, (verb, *known));
-                    }
-                }
-            }
+        Self::new(&facts.recording.operations, &facts.get::<Turns>().0)
+    }
+}
+
+/// The values of a key that a user has read. Their order shows even where no write was confirmed.
+#[derive(Default)]
+struct Trail {
+    /// Values that no read of another one has followed yet, each with the end and the number of its first read.
+    current: BTreeMap<u32, (Instant, u32)>,
+    /// All others, each with the read that followed.
+    left: BTreeMap<u32, u32>,
+}
+
+impl Trail {
+    /// A read has ended. One that went back is no reason to blame the next.
+    fn extend(&mut self, read: u32, own: &ClientRequest) {
+        if self.left.contains_key(&own.value) {
+            return;
         }
-        sessions
+        self.current.retain(|value, first| {
+            let is_left = *value != own.value && *first < (own.arrived, read);
+            self.left.extend(is_left.then_some((*value, read)));
+            !is_left
+        });
+        self.current
+            .entry(own.value)
+            .or_insert((own.completed, read));
     }
 }
 
@@ -135,20 +152,61 @@ pub(super) fn is_older(operations: &[ClientRequest], value: u32, began: Instant)
     value == 0 || written.is_some_and(|write| write.is_full() && write.completed < began)
 }
 
+impl Past {
+    /// A request has ended.
+    fn learn(&mut self, operations: &[ClientRequest], request: u32) {
+        let own = &operations[request as usize];
+        if own.kind.mutates() {
+            self.written = self.written.max(Some((own.arrived, request)));
+        } else if let Some(write) = writer(operations, own.value) {
+            self.read = self.read.max(Some((write.arrived, request)));
+            if newer(operations, self.read, own.value).is_none() {
+                self.trail.extend(request, own);
+            }
+        }
+    }
+}
+
+/// The request that brought something newer than a value, if that is sure.
+fn newer(operations: &[ClientRequest], seen: Option<Seen>, value: u32) -> Option<u32> {
+    let (began, request) = seen?;
+    is_older(operations, value, began).then_some(request)
+}
+
 impl Sessions {
+    fn new(operations: &[ClientRequest], turns: &[Turn]) -> Self {
+        let (mut sessions, mut pasts) = (Self::default(), BTreeMap::<_, Past>::new());
+        for &(_, request, ends) in turns {
+            let own = &operations[request as usize];
+            let past = pasts.entry((own.client, own.user, own.key)).or_default();
+            if ends {
+                past.learn(operations, request);
+            } else if !own.kind.mutates() {
+                sessions.compare(operations, request, past);
+            }
+        }
+        sessions
+    }
+
     /// Compares a read with what its user had written or read before.
-    fn compare(&mut self, operations: &[ClientRequest], read: u32, known: (Verb, Seen)) {
-        let own = &operations[read as usize];
-        let (verb, (began, before)) = known;
-        self.judged += 1;
-        if is_older(operations, own.value, began) {
-            self.back.push(Step {
+    fn compare(&mut self, operations: &[ClientRequest], read: u32, past: &Past) {
+        let ClientRequest {
+            key,
+            value,
+            arrived: at,
+            ..
+        } = operations[read as usize];
+        self.judged += u32::from(past.written.or(past.read).is_some());
+        let [written, seen] = [past.written, past.read].map(|seen| newer(operations, seen, value));
+        let seen = seen.or(past.trail.left.get(&value).copied());
+        for (verb, before) in [(Verb::Write, written), (Verb::Read, seen)] {
+            self.back.extend(before.map(|before| Step {
                 read,
                 before,
                 verb,
-                key: own.key,
-                at: own.arrived,
-            });
+                key,
+                at,
+            }));
         }
     }
 
@@ -198,6 +256,7 @@ mod tests {
 
     use super::*;
     use crate::experiment;
+    use crate::observers::stores::causal::tests::requests;
     use crate::scenario::Document;
     use crate::summary::Summary;
     use crate::vocabulary::Outcome;
@@ -329,6 +388,26 @@ mod tests {
         assert!(!is_older(Outcome::Success, 10));
         assert!(!is_older(Outcome::Timeout, 11));
         assert!(super::is_older(&[], 0, Instant(0)));
+    }
+
+    #[test]
+    fn a_value_that_returns_is_a_step_back_even_if_no_write_was_confirmed() {
+        let back = |all: &[ClientRequest]| {
+            let judged = Sessions::new(all, &turns(all)).judge(Verb::Read);
+            judged.evidence.map(|evidence| evidence.requests)
+        };
+        for values in [[1, 2, 1], [2, 1, 2]] {
+            let reads = values.map(|value| (2, Verb::Read, 7, value));
+            let mut all = requests(&[&[(1, Verb::Write, 7, 0); 2][..], &reads].concat());
+            all[0].outcome = Some(Outcome::Deposed);
+            all[1].outcome = Some(Outcome::Deposed);
+            assert_eq!((back(&all[..4]), back(&all)), (None, Some(vec![3, 4])));
+            for slow in [2, 3] {
+                let mut all = all.clone();
+                all[slow].completed = all[slow + 1].completed;
+                assert_eq!(back(&all), None, "reads that overlap have no order");
+            }
+        }
     }
 
     #[test]

@@ -18,7 +18,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::causal::{NOBODY_CAME_BACK, undecided};
-use super::sessions::{source, turns};
+use super::sessions::{Turn, Turns, source};
 use crate::observer::{Derived, Facts, Judgement};
 use crate::params::listed;
 use crate::recording::ClientRequest;
@@ -35,7 +35,7 @@ struct Judged(Judgement);
 
 impl Derived for Judged {
     fn of(facts: &Facts<'_>) -> Self {
-        Self(judge(&facts.recording.operations))
+        Self(judge(&facts.recording.operations, &facts.get::<Turns>().0))
     }
 }
 
@@ -52,12 +52,12 @@ struct Graph {
 
 impl Graph {
     /// The graph of all writes, and of the reads among so many first requests.
-    fn new(operations: &[ClientRequest], first: usize) -> Self {
+    fn new(operations: &[ClientRequest], turns: &[Turn], first: usize) -> Self {
         let mut graph = Self {
             nodes: vec![Node::default(); operations.len()],
             goals: Vec::new(),
         };
-        graph.add_users(operations);
+        graph.add_users(operations, turns);
         graph.add_values(operations, first);
         graph
     }
@@ -71,11 +71,8 @@ impl Graph {
     }
 
     /// The ends of a user's requests are a chain, and each request comes after the last end before its beginning.
-    fn add_users(&mut self, operations: &[ClientRequest]) {
-        let mut ends = turns(operations)
-            .into_iter()
-            .filter(|turn| turn.2)
-            .peekable();
+    fn add_users(&mut self, operations: &[ClientRequest], turns: &[Turn]) {
+        let mut ends = turns.iter().copied().filter(|turn| turn.2).peekable();
         let mut last = BTreeMap::new();
         for (request, own) in (0..).zip(operations) {
             while let Some((_, ended, _)) = ends.next_if(|end| *end < (own.arrived, request, false))
@@ -113,9 +110,12 @@ impl Graph {
     }
 }
 
-fn judge(operations: &[ClientRequest]) -> Judgement {
+fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     let all = operations.len();
-    let (graph, mut steps) = (Graph::new(operations, all), STEPS.saturating_mul(all));
+    let (graph, mut steps) = (
+        Graph::new(operations, turns, all),
+        STEPS.saturating_mul(all),
+    );
     if graph.nodes[..all].iter().all(|one| one.after[0].is_none()) {
         return undecided(NOBODY_CAME_BACK.to_owned());
     }
@@ -125,7 +125,7 @@ fn judge(operations: &[ClientRequest]) -> Judgement {
                 "One order of all requests, which keeps that of each user, explains every read.";
             Judgement::by(says.to_owned(), None)
         }
-        Err(Failure::Cycle(nodes)) => earliest(operations, nodes, steps),
+        Err(Failure::Cycle(nodes)) => earliest(operations, turns, nodes, steps),
         Err(Failure::Exhausted) => undecided(format!(
             "{STEPS} steps for each request found neither an order nor that there is none."
         )),
@@ -135,6 +135,7 @@ fn judge(operations: &[ClientRequest]) -> Judgement {
 /// The verdict by the first read that no order explains, as far as the steps reach.
 fn earliest(
     operations: &[ClientRequest],
+    turns: &[Turn],
     mut nodes: BTreeSet<usize>,
     mut steps: usize,
 ) -> Judgement {
@@ -144,7 +145,7 @@ fn earliest(
         read = before
             .rfind(|one| !operations[*one].kind.mutates())
             .unwrap_or(0);
-        match Graph::new(operations, read).order(&mut steps) {
+        match Graph::new(operations, turns, read).order(&mut steps) {
             Err(Failure::Cycle(earlier)) => nodes = earlier,
             Ok(()) | Err(Failure::Exhausted) => return broken(operations, &nodes, read),
         }

@@ -5,10 +5,15 @@ use serde_json::json;
 use super::*;
 use crate::experiment;
 use crate::observers::stores::causal::tests::requests;
+use crate::observers::stores::sessions::turns;
 use crate::scenario::Document;
 use crate::summary::Holds;
 use crate::vocabulary::Verb::{Read, Write};
 use crate::vocabulary::{Outcome, written_by};
+
+fn judge(all: &[ClientRequest]) -> Judgement {
+    super::judge(all, &turns(all))
+}
 
 #[test]
 fn one_of_two_writers_may_miss_the_other_but_not_both() {
@@ -91,7 +96,7 @@ fn steps_grow_with_the_length_of_a_run_and_no_faster() {
             let run = experiment::run(&Document::from_value(value).unwrap(), 1).unwrap();
             let all = &run.recording.operations;
             let mut left = STEPS * all.len();
-            assert!(Graph::new(all, all.len()).order(&mut left).is_ok(), "{users} users");
+            assert!(Graph::new(all, &turns(all), all.len()).order(&mut left).is_ok(), "{users} users");
             STEPS - left / all.len()
         });
         assert!(2 * long <= 3 * short, "{users} users: {short}, {long}");
