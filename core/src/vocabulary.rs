@@ -109,7 +109,7 @@ words! {
         Prepare = "prepare",
         /// A participant promises its part, an acceptor to take part in no lower ballot.
         Promise = "promise",
-        /// A coordinator says that a transaction is to be carried out.
+        /// A coordinator says that a transaction is to be carried out, a leader that entries are.
         Commit = "commit",
         /// A coordinator says that a transaction is to be forgotten.
         Abort = "abort",

@@ -64,7 +64,9 @@ impl<T: Clone> Replica<T> {
     }
 
     pub(super) fn configure(&mut self, settings: LeaderFollowerSettings) {
-        self.settings = settings;
+        if std::mem::replace(&mut self.settings, settings).shows_only_confirmed() {
+            self.carry_out();
+        }
     }
 
     pub(super) fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
@@ -127,7 +129,11 @@ impl<T: Clone> Replica<T> {
             Message::Latest { term, at, last } if term == self.term => {
                 self.learn_latest(at, last, out);
             }
+            Message::Confirmed { term, last } if term == self.term => {
+                self.learn_confirmed(last, out);
+            }
             Message::Stored { .. }
+            | Message::Confirmed { .. }
             | Message::Differs { .. }
             | Message::Latest { .. }
             | Message::Pong { .. } => {}
@@ -234,7 +240,7 @@ impl<T: Clone> Replica<T> {
     /// Carries out what the disk has of the leader's log, and tells the leader.
     fn acknowledge(&mut self, out: &mut Vec<Output<T>>) {
         let index = self.log.durable().min(self.matched);
-        self.log.apply(index);
+        self.carry_out();
         self.catch_up(out);
         if let Some(to) = self.leader {
             let term = self.term;

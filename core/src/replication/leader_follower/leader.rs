@@ -79,6 +79,10 @@ impl<T: Clone> Replica<T> {
     /// Begins to lead: the followers are asked how far their logs are the same.
     pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let start = self.log.last().index;
+        if self.settings.shows_only_confirmed() {
+            // News of the last confirmations may not have come. Reads wait until all of it is confirmed anew.
+            self.log.apply(start);
+        }
         let progress = |replica| Progress {
             sent: start,
             stored: None,
@@ -243,7 +247,21 @@ impl<T: Clone> Replica<T> {
                 Some(_) => follower.moved = false,
             }
         }
+        self.announce(out);
         out.push(Output::timer(Timer::Repeat, self.settings.heartbeat));
+    }
+
+    /// Tells the followers what is confirmed, if their reads depend on that.
+    fn announce(&self, out: &mut Vec<Output<T>>) {
+        if let Role::Leader(led) = &self.role
+            && self.settings.shows_only_confirmed()
+        {
+            let (term, last) = (self.term, self.log.at(led.confirmed));
+            for to in self.others() {
+                let message = Message::Confirmed { term, last };
+                out.push(Output::Send { to, message });
+            }
+        }
     }
 
     /// Followers that have not asked for a whole bound answer no reads any more, and hold up no writes.
@@ -317,13 +335,17 @@ impl<T: Clone> Replica<T> {
         };
         let furthest = self.settings.versions.and_then(|most| led.furthest(most));
         let limits = copied.into_iter().chain(furthest);
-        led.confirmed = led.confirmed.max(limits.fold(own, u64::min));
+        let before = led.confirmed;
+        led.confirmed = before.max(limits.fold(own, u64::min));
         self.log.apply(led.confirmed);
         while let Some((index, ..)) = led.waiting.front()
             && *index <= led.confirmed
             && let Some((_, request, answer)) = led.waiting.pop_front()
         {
             out.push(Output::Reply { request, answer });
+        }
+        if led.confirmed > before {
+            self.announce(out);
         }
     }
 }

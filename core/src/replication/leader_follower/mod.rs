@@ -68,7 +68,7 @@ pub enum Reads {
     /// Those whose client has written nothing that they lack.
     OwnWrites,
     /// Those whose client has neither written nor read anything that they lack. So it sees no effect before its cause: what a
-    /// writer had seen comes earlier in the log.
+    /// writer had seen comes earlier in the log. Unless writes are confirmed by the leader alone, they show only confirmed ones.
     Causal,
     /// All, as long as they know that they are no further behind than a bound.
     Bounded,
@@ -113,6 +113,14 @@ impl Default for LeaderFollowerSettings {
             timeout: Span::from_millis(2_000),
             fencing: false,
         }
+    }
+}
+
+impl LeaderFollowerSettings {
+    /// True if followers show a write only when it is confirmed: until then a failover may drop it. With [`Acknowledge::Async`] it may do so
+    /// afterwards too, and waiting would gain nothing.
+    fn shows_only_confirmed(&self) -> bool {
+        self.reads == Reads::Causal && self.acknowledge != Acknowledge::Async
     }
 }
 
@@ -193,6 +201,13 @@ pub enum Message {
         term: u64,
         /// The time in the question.
         at: Instant,
+        /// The last such entry.
+        last: Position,
+    },
+    /// From a leader: enough replicas have the log up to here, so causal reads may show it.
+    Confirmed {
+        /// The term.
+        term: u64,
         /// The last such entry.
         last: Position,
     },

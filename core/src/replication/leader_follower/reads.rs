@@ -26,6 +26,8 @@ pub(super) struct Follows<T> {
     ahead: VecDeque<(Instant, u64)>,
     /// Nothing is missing that was confirmed before then.
     complete: Option<Instant>,
+    /// The last index that the present leader has called confirmed.
+    confirmed: u64,
 }
 
 impl<T> Default for Follows<T> {
@@ -34,6 +36,7 @@ impl<T> Default for Follows<T> {
             waiting: Waiting::default(),
             ahead: VecDeque::new(),
             complete: None,
+            confirmed: 0,
         }
     }
 }
@@ -43,6 +46,7 @@ impl<T> Follows<T> {
     pub(super) fn forget_leader(&mut self) {
         self.ahead.clear();
         self.complete = None;
+        self.confirmed = 0;
     }
 
     /// True if nothing is missing that was confirmed so long ago.
@@ -65,7 +69,7 @@ impl<T: Clone> Replica<T> {
             Reads::Leader => false,
             Reads::Any => true,
             Reads::OwnWrites | Reads::Causal => {
-                let is_there = seen <= self.reached();
+                let is_there = seen <= self.reached() && !self.is_ahead();
                 if !is_there && self.settings.wait > Span::ZERO {
                     return self.wait_for_log(now, request, (key, seen), out);
                 }
@@ -127,6 +131,39 @@ impl<T: Clone> Replica<T> {
         self.log.applied().min(self.matched)
     }
 
+    /// The last index that it may carry out.
+    fn showable(&self) -> u64 {
+        if self.settings.shows_only_confirmed() {
+            self.matched.min(self.follows.confirmed)
+        } else {
+            self.matched
+        }
+    }
+
+    /// True if it has carried out more than reads may show, as after a restart or under a new leader.
+    fn is_ahead(&self) -> bool {
+        self.settings.shows_only_confirmed() && self.log.applied() > self.showable()
+    }
+
+    pub(super) fn carry_out(&mut self) {
+        self.log.apply(self.log.durable().min(self.showable()));
+    }
+
+    /// The leader has told what is confirmed.
+    pub(super) fn learn_confirmed(&mut self, last: Position, out: &mut Vec<Output<T>>) {
+        self.compare(last);
+        self.follows.confirmed = self.follows.confirmed.max(last.index);
+        self.carry_out();
+        self.catch_up(out);
+    }
+
+    /// Where an entry is the same as the leader's, so is all before it.
+    fn compare(&mut self, entry: Position) {
+        if self.log.at(entry.index) == entry {
+            self.matched = self.matched.max(entry.index);
+        }
+    }
+
     /// More of the log is carried out: that answers reads, and tells how far it is behind.
     pub(super) fn catch_up(&mut self, out: &mut Vec<Output<T>>) {
         let reached = self.reached();
@@ -136,7 +173,9 @@ impl<T: Clone> Replica<T> {
             self.follows.complete = Some(*asked);
             self.follows.ahead.pop_front();
         }
-        while let Some((request, key)) = self.follows.waiting.take(0..=reached) {
+        while !self.is_ahead()
+            && let Some((request, key)) = self.follows.waiting.take(0..=reached)
+        {
             let answer = self.value_of(key);
             out.push(Output::Reply { request, answer });
         }
@@ -181,10 +220,7 @@ impl<T: Clone> Replica<T> {
 
     /// The leader has told how far it was when it was asked.
     pub(super) fn learn_latest(&mut self, at: Instant, last: Position, out: &mut Vec<Output<T>>) {
-        // Where an entry is the same, so is all before it.
-        if self.log.at(last.index) == last {
-            self.matched = self.matched.max(last.index);
-        }
+        self.compare(last);
         self.follows.ahead.push_back((at, last.index));
         self.catch_up(out);
     }

@@ -554,3 +554,22 @@ fn logs_that_parted_twice_meet_again() {
         assert_eq!(group.values(replica), [7, 9, 11], "{replica}");
     }
 }
+
+#[test]
+fn a_causal_read_shows_nothing_that_a_failover_may_drop() {
+    let mut group = Group::new(Acknowledge::Sync, true);
+    group.settings.reads = Reads::Causal;
+    group.configure(group.settings);
+    assert_eq!(group.write(0, 7), WRITTEN);
+    group.cut.insert((0, 2));
+    assert_eq!(group.write(0, 8), None);
+    assert_eq!(group.values(1), [7, 8]);
+    assert_eq!(group.read(1), Some(Reply::Value(Some(7))));
+    group.crash(1);
+    group.start(1);
+    group.run(500);
+    assert_eq!(group.read(1), REFERRED, "a restart carries out all");
+    group.cut.clear();
+    group.run(500);
+    assert_eq!(group.read(1), Some(Reply::Value(Some(8))));
+}

@@ -109,6 +109,7 @@ impl Protocol for LeaderFollowerProcess {
             Message::Entries { .. } => MessageKind::Entries,
             Message::Differs { .. } => MessageKind::Mismatch,
             Message::Inquiry { .. } => MessageKind::Inquiry,
+            Message::Confirmed { .. } => MessageKind::Commit,
         }
     }
 

@@ -55,7 +55,8 @@ choices! {
         /// Any replica that has all that the user has written: the answer to a write names its place in the log, and the user's
         /// next reads do, too.
         OwnWrites = "own-writes",
-        /// Any replica that has all that the user has written or read. So nobody sees an effect without its cause.
+        /// Any replica that has all that the user has written or read. So nobody sees an effect without its cause, unless a failover loses
+        /// confirmed writes.
         Causal = "causal",
         /// Any replica that knows that it is behind by no more than a bound.
         Bounded = "bounded",
