@@ -48,28 +48,36 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     judge(turns)
 }
 
+/// Sums of the subtractions, and of the additions.
+#[derive(Clone, Copy, Default)]
+struct Sums {
+    down: i128,
+    up: i128,
+}
+
+impl Sums {
+    fn add(&mut self, number: i64) {
+        self.down += i128::from(number.min(0));
+        self.up += i128::from(number.max(0));
+    }
+}
+
 fn judge(turns: Vec<(u32, Turn<'_>)>) -> Result<Judgement, Issue> {
-    let (mut least, mut most) = (0_i64, 0_i64);
+    let (mut begun, mut ended) = (Sums::default(), Sums::default());
     let mut open = std::collections::BTreeMap::new();
     let (mut reads, mut evidence) = (0, Vec::new());
     for (_, turn) in turns {
         match turn {
-            Turn::Begins(number) => {
-                least = least.saturating_add(number.min(0));
-                most = most.saturating_add(number.max(0));
-            }
-            Turn::Ends(number) => {
-                least = least.saturating_add(number.max(0));
-                most = most.saturating_add(number.min(0));
-            }
+            Turn::Begins(number) => begun.add(number),
+            Turn::Ends(number) => ended.add(number),
             Turn::ReadBegins(step) => {
-                open.insert(step.line, (least, most));
+                open.insert(step.turns, ended);
             }
             Turn::ReadEnds(step) => {
-                let found = step.told.number();
+                let found = step.told.number().map(i128::from);
                 let found = found.ok_or_else(|| unfit(step, "a whole number"))?;
-                let (before, after) = open.remove(&step.line).unwrap_or((least, most));
-                let (least, most) = (before.min(least), after.max(most));
+                let sure = open.remove(&step.turns).unwrap_or(ended);
+                let (least, most) = (sure.up + begun.down, sure.down + begun.up);
                 reads += 1;
                 if !(least..=most).contains(&found) {
                     let line = step.line;
@@ -81,9 +89,7 @@ fn judge(turns: Vec<(u32, Turn<'_>)>) -> Result<Judgement, Issue> {
         }
     }
     if reads == 0 {
-        return Ok(Judgement::undecided(
-            "No read of the counter has succeeded.",
-        ));
+        return Ok(Judgement::undecided("No read has succeeded."));
     }
     Ok(Judgement::of(
         format!("All {reads} reads find a number that is possible."),

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use super::transactions::parts;
+use super::transactions::{internal, parts};
 use super::{Fault, Judgement, Step, Tree, unfit};
 use crate::history::Value;
 use crate::history::workload::End;
@@ -45,8 +45,9 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     // Without a fork each read of a group sees all that the one before it in this order does.
     sort::by_key(&mut reads, |one| (&one.keys, one.seen.len()));
     let pairs = reads.windows(2).filter(|two| two[0].keys == two[1].keys);
-    let forks: Vec<_> = pairs.filter_map(|two| fork(two[0], two[1])).collect();
-    if forks.is_empty()
+    let mut faults: Vec<_> = pairs.filter_map(|two| fork(two[0], two[1])).collect();
+    faults.extend(reads.iter().filter_map(|one| internal(one.step)));
+    if faults.is_empty()
         && let Some(says) = overlap(&reads)
     {
         return Ok(Judgement::undecided(&says));
@@ -54,7 +55,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     Ok(Judgement::of(
         format!("All {} reads agree on the order of writes.", reads.len()),
         "Reads disagree on the order of writes.".to_owned(),
-        forks,
+        faults,
     ))
 }
 

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use super::transactions::{Form, Keys, UNORDERED, begun, judged, parts, writes};
+use super::transactions::{Form, Keys, UNORDERED, begun, internal, judged, parts, writes};
 use super::{Fault, Judgement, Step, Tree, unfit};
 use crate::history::Value;
 use crate::history::workload::End;
@@ -38,6 +38,7 @@ pub(super) fn check(steps: &[Step], level: Level) -> Result<Judgement, Issue> {
         .zip(0_u32..)
         .filter(|(step, _)| step.end == End::Done)
     {
+        let faults = evidence.len();
         let mut own: BTreeMap<u32, &Tree> = BTreeMap::new();
         let mut seen: BTreeMap<u32, Option<u32>> = BTreeMap::new();
         for (word, key, value) in parts(step)? {
@@ -79,6 +80,9 @@ pub(super) fn check(steps: &[Step], level: Level) -> Result<Judgement, Issue> {
                 writer,
                 intermediate: write.is_some_and(|write| !write.is_last),
             });
+        }
+        if level != Level::ReadCommitted && evidence.len() == faults {
+            evidence.extend(internal(step));
         }
     }
     Ok(judged(steps, &keys, &history, evidence, level))

@@ -25,7 +25,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     let sets = sets(steps)?;
     let evidence: Vec<_> = sets.values().flat_map(Set::faults).collect();
     if sets.values().all(|set| set.last.is_none()) {
-        return Ok(Judgement::undecided("No read of the set has succeeded."));
+        return Ok(Judgement::undecided("No read has succeeded."));
     }
     let unread = |set: &Set<'_>| set.last.is_none() && !set.known.is_empty();
     if let Some((key, _)) = sets.iter().find(|(_, set)| unread(set))

@@ -377,3 +377,50 @@ fn only_operations_that_overlap_need_a_process() {
     let refused = read([begins, begins, ends, ends]).unwrap_err().to_string();
     assert!(refused.starts_with("line 2: found no process"), "{refused}");
 }
+
+#[test]
+fn a_key_does_not_change_within_a_transaction_that_leaves_it_alone() {
+    let holds = |told| long_fork::check(&transactions(&[told])).unwrap().holds;
+    assert_eq!(holds("[[:r 0 nil] [:r 0 1]]"), Holds::No);
+    assert_eq!(holds("[[:r 0 1] [:r 1 1] [:r 0 nil]]"), Holds::No);
+    assert_eq!(holds("[[:w 0 1] [:r 0 nil]]"), Holds::No);
+    assert_eq!(holds("[[:r 0 1] [:r 0 1]]"), Holds::Yes);
+    assert_eq!(holds("[[:r 0 nil] [:w 0 1] [:r 0 1]]"), Holds::Yes);
+}
+
+#[test]
+fn a_register_that_is_read_twice_may_change_only_below_snapshots() {
+    let level = |last| level(Workload::RwRegister, &["[[:w a 5]]", "[[:w a 6]]", last]);
+    assert_eq!(level("[[:r a 5] [:r a 6]]"), Some(Level::ReadCommitted));
+    assert_eq!(level("[[:r a 5] [:r a 5]]"), Some(Level::Serializable));
+}
+
+#[test]
+fn no_level_allows_a_value_that_nobody_wrote() {
+    assert_eq!(
+        level(Workload::RwRegister, &["[[:w a 5]]", "[[:r a 9]]"]),
+        None
+    );
+}
+
+#[test]
+fn additions_that_nobody_reads_prove_nothing() {
+    for workload in [Workload::Counter, Workload::Set] {
+        let found = judged(workload, &[("add", "5", "ok", "5")]);
+        assert_eq!(found, Judgement::undecided("No read has succeeded."));
+    }
+}
+
+#[test]
+fn a_slow_read_may_find_a_count_that_came_and_went() {
+    let holds = |first, second, found| {
+        let add = |number| ("add", number, "ok", number);
+        let mut steps = steps(&[("read", "nil", "ok", found), add(first), add(second)]);
+        steps[0].turns.1 = 9;
+        counter::check(&steps).unwrap().holds
+    };
+    assert_eq!(holds("3", "-3", "3"), Holds::Yes);
+    assert_eq!(holds("-3", "3", "-3"), Holds::Yes);
+    assert_eq!(holds("3", "-3", "4"), Holds::No);
+    assert_eq!(holds("-3", "3", "-4"), Holds::No);
+}

@@ -48,6 +48,19 @@ pub(super) fn workload(step: &Step) -> Option<Workload> {
     })
 }
 
+/// The fault of a transaction on registers that reads another value of a key than it has last read or written.
+pub(super) fn internal(step: &Step) -> Option<Fault> {
+    let mut known = BTreeMap::new();
+    let (_, key, _) = parts(step).ok()?.into_iter().find(|&(word, key, value)| {
+        known.insert(key, value).is_some_and(|last| last != value) && word == "r"
+    })?;
+    let says = format!(
+        "Internal: Line {} reads another value of key {key} than it has just read or written.",
+        step.line
+    );
+    Some(Fault::shown_by(&[step], says))
+}
+
 /// Numbers of keys, in the order in which they were first seen.
 #[derive(Default)]
 pub(super) struct Keys<'a>(BTreeMap<&'a Value, u32>);
