@@ -11,7 +11,7 @@ declare! {
     pub struct Ledger {
         /// States of an order, which begins in the first.
         states: Vec<String> = Vec::new(), @fixed;
-        /// What events do to an order.
+        /// Effects of events on an order.
         transitions: Vec<Transition> = Vec::new(), @fixed;
         /// In place of states and transitions, for the usual order: the topic of the events for which it takes one.
         takes: Option<String> = None, @fixed;
@@ -43,7 +43,7 @@ declare! {
 }
 
 declare! {
-    /// What an event does to an order.
+    /// The effect of an event on an order.
     pub struct Transition {
         /// Topic of the event.
         on: String, @fixed;
@@ -57,7 +57,7 @@ declare! {
 }
 
 choices! {
-    /// What a transition does beside changing the state.
+    /// The effect of a transition, beside the change of state.
     pub enum Effect {
         /// Nothing.
         Nothing = "nothing",
