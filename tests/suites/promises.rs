@@ -47,8 +47,9 @@ const BOUNDED: Promise = Keeps(&["bounded-staleness"]);
 /// Users see their own writes, and never less than before.
 const SESSION: Promise = Keeps(&["read-your-writes", "monotonic-reads"]);
 
-/// All four guarantees of a session.
+/// All four guarantees of a session, and no effect without its cause.
 const FOUR: Promise = Keeps(&[
+    "causal-reads",
     "read-your-writes",
     "monotonic-reads",
     "monotonic-writes",
@@ -379,5 +380,16 @@ fn what_sessions_do_not_promise_is_seen_broken() {
                 assert!((1..=SEEDS_TO_SHOW).any(is_broken), "{}: {id}", mode.0);
             }
         }
+    }
+}
+
+/// While the monitor stands still, a write reaches the disk of a follower, and not that of the next leader.
+#[test]
+fn no_causal_read_shows_a_write_that_a_failover_drops() {
+    let mode = MODES.into_iter().find(|mode| mode.0 == "followers, causal");
+    let run = run(mode.expect("it is in the table"), Faults::Pause, 69);
+    for id in ["monotonic-reads", "sequential"] {
+        let verdict = promised(&run, id);
+        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }
 }

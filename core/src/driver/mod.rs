@@ -286,9 +286,9 @@ pub enum ReadPromise {
     OwnWrites,
     /// Users see their own writes, and never less than before.
     Session,
-    /// The same, and with a write what its author had written and read before.
+    /// The same, and no effect without its cause: writes carry the versions that they depend on.
     Dependencies,
-    /// The same, and no effect without its cause.
+    /// The same, by positions in one log.
     Causal,
     /// Nobody misses a write that was confirmed so long ago, nor more than so many versions of a key.
     Within(Span, Option<u32>),

@@ -26,7 +26,13 @@ use crate::vocabulary::written_by;
 pub(super) const CAUSAL_READS: VerdictDefinition = VerdictDefinition {
     id: "causal-reads",
     name: "No effect without its cause",
-    applies: |plan| has_promise(plan, "causal-reads", &[ReadPromise::Causal]),
+    applies: |plan| {
+        has_promise(
+            plan,
+            "causal-reads",
+            &[ReadPromise::Dependencies, ReadPromise::Causal],
+        )
+    },
     check: |facts| facts.get::<Judged>().0.clone(),
 };
 

@@ -89,7 +89,7 @@ pub struct MultiLeaderSettings {
     pub causal: bool,
     /// Users are told which version they have seen, and say so when they come back. Default: no.
     pub sessions: bool,
-    /// What they say includes what the writes that they have read depend on. Default: no.
+    /// Users also name the versions on which the writes that they have read depend. Default: no.
     pub dependencies: bool,
     /// Time that a read waits for what its user has seen, before it is refused. Default: 1 s.
     pub wait: Span,

@@ -98,7 +98,7 @@ pub struct QuorumSettings {
     pub read_before_write: bool,
     /// Users are told which version they have seen, and say so when they come back. Default: no.
     pub sessions: bool,
-    /// What they say includes what the writes that they have read depend on. Default: no.
+    /// Users also name the versions on which the writes that they have read depend. Default: no.
     pub dependencies: bool,
     /// Time to wait for a quorum, by the local clock. Default: 1 s.
     pub timeout: Span,

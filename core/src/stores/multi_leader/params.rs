@@ -20,8 +20,8 @@ declare! {
         /// Users see their own writes and never less than before, whichever replica they turn to: a read says what its user has seen of the
         /// key, and waits for it. Timestamps are hybrid then.
         sessions: bool = false, @fixed;
-        /// Sessions in which writes are monotonic and follow reads, too: a write carries the versions of all keys that its user has written and
-        /// read, and whoever reads it waits for them from then on.
+        /// Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and
+        /// read, and those that they depend on. Whoever reads it waits for them from then on.
         dependencies: bool = false, @fixed;
         /// Time that a read waits for what its user has seen before the replica refuses it, with sessions.
         wait: Span = Span::from_millis(1_000), in 0.0..=60.0;

@@ -27,8 +27,8 @@ declare! {
         /// Users see their own writes and never less than before, even if W + R is not more than N: a read says what its user has seen of the
         /// key, and waits for a replica that has it.
         sessions: bool = false;
-        /// Sessions in which writes are monotonic and follow reads, too: a write carries the versions of all keys that its user has written and
-        /// read, and whoever reads it waits for them from then on.
+        /// Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and
+        /// read, and those that they depend on. Whoever reads it waits for them from then on.
         dependencies: bool = false, @fixed;
         /// Time that a coordinator waits for a quorum before it answers that there is none.
         timeout: Span = Span::from_millis(1_000), in 0.000_1..=60.0;

@@ -5,8 +5,11 @@
 //! reader                                        read comment --- read photo, 7 at least
 //! ```
 //!
+//! The writes that the author had read count with their own dependencies, and so on: that makes the store causal.
+//!
 //! They are not copied into each write: the history of its author up to the write says the same. A request costs a step for each author
-//! that its user has read.
+//! that its user depends on. To bound that, users of a large client share their contexts, as those of one application server do: they may
+//! wait for more than they need, never for less.
 //!
 //! Sources: Terry et al. 1994, "Session guarantees for weakly consistent replicated data", section 4 (read sets and write sets); Lloyd et al.
 //! 2011, "Don't settle for eventual", section 4.2 (the context of a client).
@@ -16,6 +19,14 @@ use std::collections::BTreeMap;
 use crate::vocabulary::written_by;
 
 type User = (u16, u32);
+
+/// The most contexts of a client.
+const CONTEXTS: u32 = 256;
+
+/// The user whose context another one has.
+fn context((client, user): User) -> User {
+    (client, user % CONTEXTS)
+}
 
 /// Ever newer versions of a key, each after the last request that had begun when it was seen.
 type History = Vec<(u32, u64)>;
@@ -27,14 +38,17 @@ pub(super) struct Dependencies {
     users: BTreeMap<u32, User>,
     /// By user, key and store.
     histories: BTreeMap<(User, u32, u16), History>,
-    /// By reader and author: the request of the newest write that was read.
+    /// By reader and author: the request of the newest write that was read, or on which one that was read depends.
     read: BTreeMap<User, BTreeMap<User, u32>>,
+    /// By reader: the writes that were news, each after the last request that had begun when it was read.
+    news: BTreeMap<User, Vec<(u32, u32)>>,
 }
 
 impl Dependencies {
     /// A request begins. Returns the versions of its key, each with its store, on which writes depend that its user has read.
     #[inline(never)]
     pub(super) fn begin(&mut self, request: u32, user: User, key: u32) -> Vec<(u16, u64)> {
+        let user = context(user);
         self.users.insert(request, user);
         let mut needed = Vec::new();
         for (author, write) in self.read.get(&user).into_iter().flatten() {
@@ -49,22 +63,70 @@ impl Dependencies {
 
     /// An answer shows a user a version of a key at a store, and a value.
     #[inline(never)]
-    pub(super) fn see(&mut self, place: (User, u32, u16), version: u64, value: u32) {
+    pub(super) fn see(&mut self, (user, key, store): (User, u32, u16), version: u64, value: u32) {
+        let user = context(user);
         let begun = self.users.last_key_value().map_or(0, |(last, _)| *last);
-        let history = self.histories.entry(place).or_default();
+        let history = self.histories.entry((user, key, store)).or_default();
         if history.last().is_none_or(|(_, last)| *last < version) {
             history.push((begun, version));
         }
         if let Some(write) = value.checked_sub(written_by(0))
-            && let Some(author) = self.users.get(&write)
+            && let Some(mut causes) = self.depend(user, write)
         {
-            let newest = self
-                .read
-                .entry(place.0)
-                .or_default()
-                .entry(*author)
-                .or_default();
-            *newest = write.max(*newest);
+            while let Some(cause) = causes.pop() {
+                causes.extend(self.depend(user, cause).unwrap_or_default());
+            }
+            self.news.entry(user).or_default().push((begun, write));
+        }
+    }
+
+    /// Makes a reader depend on a write. If that is news, returns the writes that its author had read since the last one that was.
+    fn depend(&mut self, reader: User, write: u32) -> Option<Vec<u32>> {
+        let author = self.users.get(&write)?;
+        let newest = self
+            .read
+            .entry(reader)
+            .or_default()
+            .entry(*author)
+            .or_default();
+        let known = (*newest < write).then(|| std::mem::replace(newest, write))?;
+        let news = self.news.get(author).map_or(&[][..], Vec::as_slice);
+        let [from, to] = [known, write].map(|end| news.partition_point(|(begun, _)| *begun < end));
+        Some(news[from..to].iter().map(|(_, cause)| *cause).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The versions that the last request needs. Each has a user, a key, and perhaps the write that it reads; a version is its value.
+    fn needed(requests: &[(u32, u32, Option<u32>)]) -> Vec<(u16, u64)> {
+        let (mut all, mut needed) = (Dependencies::default(), Vec::new());
+        for (request, &(user, key, read)) in (0..).zip(requests) {
+            needed = all.begin(request, (0, user), key);
+            let version = written_by(read.unwrap_or(request)).into();
+            all.see(((0, user), key, 0), version, read.map_or(0, written_by));
+        }
+        needed
+    }
+
+    #[test]
+    fn causes_pass_from_author_to_author() {
+        for user in [2, 1000] {
+            let (read, write) = ((user, 8, Some(1)), (user, 9, None));
+            let chain = |first, second, seen| {
+                needed(&[
+                    (1, 7, None),
+                    (1, 8, None),
+                    first,
+                    second,
+                    (3, 9, Some(seen)),
+                    (3, 7, None),
+                ])
+            };
+            assert_eq!(chain(read, write, 3), [(0, 1)]);
+            assert_eq!(chain(write, read, 2), [], "a later read is no cause");
         }
     }
 }
