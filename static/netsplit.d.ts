@@ -1197,7 +1197,7 @@ export type Scenario = {
       anti_entropy?: string | null;
       /** Processes beside them that keep no data and coordinate what callers ask; without any, the replicas do that themselves. Their zones follow on those of the replicas. From 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Sessions in which writes are monotonic and follow reads, too: a write carries the versions of all keys that its user has written and read, and whoever reads it waits for them from then on. Default: `false`. */
+      /** Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and read, and those that they depend on. Whoever reads it waits for them from then on. Default: `false`. */
       dependencies?: boolean;
       /** Time between two attempts of a spare to hand a replica the writes that it took in its place (hinted handoff). Without it, it keeps them. From 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
@@ -1253,7 +1253,7 @@ export type Scenario = {
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       /** Type of the content of keys. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Sessions in which writes are monotonic and follow reads, too: a write carries the versions of all keys that its user has written and read, and whoever reads it waits for them from then on. Default: `false`. */
+      /** Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and read, and those that they depend on. Whoever reads it waits for them from then on. Default: `false`. */
       dependencies?: boolean;
       /** Time after which a replica tells the others again which writes it has, and gets those that it lacks (anti-entropy). From 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
@@ -1314,9 +1314,11 @@ export type Scenario = {
     bound?: number | null;
     /** How keys are divided. Default: `"ring"`. */
     by?: "modulo" | "ring" | "range" | "region";
+    /** Distance from the key of such a request to its second key; after the last key comes the first. Half of all keys if left out. From 1 to 99999. */
+    distance?: number | null;
     /** Types of requests that are for no single key, such as a search: they ask every shard that has keys. */
     everywhere?: string[];
-    /** Time the disk takes to note where a key is. Default: `"1ms"`. */
+    /** Time the disk takes to note where a key is, or that a transaction is committed. Default: `"1ms"`. */
     fsync?: string;
     /** Size of the data of a key. With `bandwidth` it says how long a key is on its way, while requests for it wait. From 1B to 10GB. Default: `"1MB"`. */
     key_size?: string;
@@ -1329,6 +1331,8 @@ export type Scenario = {
     neighbours?: string[];
     /** Keys that begin to move a second, while there are any that must; fewer if `bandwidth` does not carry so many. From 0.1/s to 100000/s. Default: `"100/s"`. */
     pace?: string;
+    /** Types of requests that read or write their key and a second one in a transaction: both or neither. The router locks them until their shards have answered, so its calls should have timeouts. Shards need compare-and-set, and no other caller. */
+    pairs?: string[];
     /** Place of the node in the diagram; chosen automatically if left out. */
     place?: {
       /** Column, from the left. From 0 to 100. */
@@ -1586,7 +1590,7 @@ export type Scenario = {
       /** The broker that has the topics. */
       to: string;
     } | null;
-    /** What events do to an order. */
+    /** Effects of events on an order. */
     transitions?: {
       /** Its effect. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";

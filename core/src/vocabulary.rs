@@ -489,6 +489,24 @@ pub enum Observed {
         /// Content of the key there from now on: a count, or a bit for each item.
         content: u32,
     },
+    /// A transaction of a router has read one of its two keys.
+    Found {
+        /// The client's request that it is for.
+        request: u32,
+        /// The key.
+        key: u32,
+        /// Its value; 0 if none.
+        value: u32,
+    },
+    /// A router has committed a transaction that writes two keys.
+    Paired {
+        /// The client's request that it is for.
+        request: u32,
+        /// The key of the request, and the second one.
+        keys: [u32; 2],
+        /// True if they are at different shards.
+        apart: bool,
+    },
 }
 
 impl Observed {
@@ -528,6 +546,8 @@ impl Observed {
             | Self::Copied { .. }
             | Self::Moved { .. }
             | Self::Settled
+            | Self::Found { .. }
+            | Self::Paired { .. }
             | Self::Commitment { .. }
             | Self::Saga { .. }
             | Self::Written { .. }

@@ -32,6 +32,8 @@ mod links;
 #[cfg(not(target_arch = "wasm32"))]
 mod mistakes;
 #[cfg(not(target_arch = "wasm32"))]
+mod pairs;
+#[cfg(not(target_arch = "wasm32"))]
 mod promises;
 #[cfg(not(target_arch = "wasm32"))]
 mod rollouts;

@@ -59,6 +59,17 @@ pub enum Deed {
     Drop,
 }
 
+/// The extent of a request that a process passes on.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reach {
+    /// The node that has its key.
+    One,
+    /// The nodes that have its key and a second one, in a transaction.
+    Two,
+    /// Every node.
+    All,
+}
+
 /// A call that a driver makes itself, to another node.
 #[derive(Clone, Copy, Debug)]
 pub struct Errand {
@@ -68,6 +79,8 @@ pub struct Errand {
     pub route: u16,
     /// The request that waits for it, if one does: the call shares its luck and its deadline.
     pub task: Option<TaskId>,
+    /// The client's request whose value is written, where neither a task nor `value` tells: for a compare-and-set.
+    pub writer: Option<u32>,
     /// The operation.
     pub verb: Verb,
     /// The key.
@@ -89,8 +102,8 @@ pub trait Driver {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// As [`Driver::act`], for a request that concerns every node that the process passes requests on to.
-    fn act_everywhere(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+    /// As [`Driver::act`], for a request that the process passes on to other nodes.
+    fn pass_on(&mut self, task: TaskId, _: Reach, request: &Request, run: &mut dyn Runtime) {
         self.act(task, request, run);
     }
 

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::Run;
 use crate::params::Issue;
-use crate::recording::StoreCall;
+use crate::recording::{StoreCall, with_second_keys};
 use crate::sort;
 use crate::time::Instant;
 use crate::views::Lanes;
@@ -37,7 +37,14 @@ pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, I
         return Err(Issue::whole("this run has no calls to a store"));
     };
     let own = calls.iter().filter(|call| call.store == store);
-    let lines = events(own).iter().map(line).collect::<Vec<_>>();
+    let process = run.plan.shape.topology.nodes[store as usize].first;
+    let observed = run
+        .recording
+        .observations
+        .iter()
+        .filter(|seen| seen.process == process);
+    let own = with_second_keys(&own.collect::<Vec<_>>(), observed);
+    let lines = events(own.iter()).iter().map(line).collect::<Vec<_>>();
     Ok(lines.join("\n") + "\n")
 }
 

@@ -2,7 +2,7 @@
 
 use super::event::Event;
 use super::simulation::{Process, Simulation};
-use crate::driver::{Conversation, Driver, Errand, Runtime, TaskId, TimerKey, Way};
+use crate::driver::{Conversation, Driver, Errand, Reach, Runtime, TaskId, TimerKey, Way};
 use crate::events::Sequences;
 use crate::letters::{Letter, Letters};
 use crate::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
@@ -113,10 +113,10 @@ impl Simulation {
         self.drive(process, |driver, run| driver.act(task, request, run));
     }
 
-    /// The request concerns every node that the process passes requests on to.
-    pub(super) fn act_everywhere(&mut self, process: u32, task: TaskId, request: &Request) {
+    /// The driver passes a request on to other nodes.
+    pub(super) fn pass_on(&mut self, process: u32, task: TaskId, reach: Reach, request: &Request) {
         self.drive(process, |driver, run| {
-            driver.act_everywhere(task, request, run);
+            driver.pass_on(task, reach, request, run);
         });
     }
 

@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::kind::Resolver;
-use crate::driver::Deed;
+use crate::driver::{Deed, Reach};
 use crate::luck::Sampler;
 use crate::params::Share;
 use crate::scenario::{Cached, Locked, OnWrite, Step, Transaction};
@@ -99,8 +99,8 @@ pub enum Op {
     Pass {
         /// The routes that it may take.
         routes: Vec<u16>,
-        /// True if it takes all of them.
-        all: bool,
+        /// Those of them that it takes.
+        reach: Reach,
     },
     /// Asks what the process runs for something in the middle of a request.
     Consult(Deed),

@@ -9,7 +9,7 @@ use super::message_times::MessageTimes;
 use super::program::{Handlers, Op, Program};
 use super::route::RouteSettings;
 use super::shape::Shape;
-use crate::driver::MachineSettings;
+use crate::driver::{MachineSettings, Reach};
 use crate::kernel::LinkProfile;
 use crate::luck::{Sampler, Zipf};
 use crate::resilience::ProbeSettings;
@@ -226,7 +226,10 @@ impl Settings {
                 }
                 Op::Jump(_) | Op::Fail(_) | Op::Raise | Op::Enclose(_) => 0.0,
                 // Any one of them.
-                Op::Pass { routes, all: false } => {
+                Op::Pass {
+                    routes,
+                    reach: Reach::One,
+                } => {
                     let each = routes
                         .iter()
                         .map(|route| self.events_of_call(shape, *route, known));

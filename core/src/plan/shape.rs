@@ -64,6 +64,8 @@ pub struct Traits {
     pub remembers_requests: bool,
     /// Any of its processes answers reads, whoever leads.
     pub spreads_reads: bool,
+    /// Some calls to it are transactions on their key and a second one.
+    pub pairs_keys: bool,
     /// Why it cannot carry out a compare-and-set, if it cannot.
     pub cannot_compare: Option<&'static str>,
     /// Why nobody may call it, if nobody may.

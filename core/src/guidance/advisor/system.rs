@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use crate::driver::Reach;
 use crate::experiment;
 use crate::kinds;
 use crate::params::{Issues, Path};
@@ -249,7 +250,16 @@ impl<'a> System<'a> {
             };
             let routes = op.routes();
             let times = match op {
-                Op::Pass { all: false, .. } => 1.0 / routes.len().max(1) as f64,
+                Op::Pass {
+                    reach: Reach::One, ..
+                } => 1.0 / routes.len().max(1) as f64,
+                Op::Pass {
+                    reach: Reach::Two, ..
+                } => {
+                    // Both keys are read before they are written.
+                    let calls = if verb.mutates() { 4.0 } else { 2.0 };
+                    calls / routes.len().max(1) as f64
+                }
                 Op::Publish { .. } | Op::Unlock(_) | Op::HandOn(_) => 0.0,
                 _ => 1.0,
             };

@@ -1,25 +1,34 @@
 //! The process of a router: requests pass through it, and keys move by calls of its own.
 
+mod pairs;
+
 use std::collections::BTreeMap;
 
 use super::settings::RouterSettings;
+use super::timer::Timer;
 use super::transfers::Transfers;
-use crate::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
+use crate::driver::{
+    Driver, Errand, MachineSettings, Reach, Runtime, TaskId, TimerKey, begin_sync,
+};
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::luck::{DrawKey, Purpose};
 use crate::packet::{Packet, Request};
 use crate::time::Span;
 use crate::traffic::{Asked, Directory, Move};
+use crate::transactions::pairs::{Pairs, Part, Record};
 use crate::vocabulary::{Observed, Outcome, ReportName, Verb};
 
 /// A router, its directory, and the calls that it has under way.
 pub(super) struct RouterDriver {
     settings: RouterSettings,
-    directory: Directory<Passed>,
+    directory: Directory<Visit>,
+    pairs: Pairs<Passed>,
+    /// Writes of transactions that wait to be made again, by the setting of their timers.
+    failed: BTreeMap<u32, Visit>,
     /// The place of each key, as the disk has it.
     noted: Vec<u16>,
-    disk: Disk<Move, Move>,
+    disk: Disk<Note, Note>,
     transfers: Transfers,
     /// Purpose of each call, by its number.
     calls: BTreeMap<u32, Aim>,
@@ -42,19 +51,40 @@ struct Passed {
     verb: Verb,
     key: u32,
     value: u32,
-    /// True if it is for every shard.
-    all: bool,
+    reach: Reach,
+    /// Its number at the locks, if it shares one.
+    ticket: Option<u32>,
+}
+
+/// Something that goes to the shard of a key.
+#[derive(Clone, Copy)]
+enum Visit {
+    Request(Passed),
+    /// A call of a transaction.
+    Part(Part, Errand),
+}
+
+/// Record on the disk.
+#[derive(Clone, Copy)]
+enum Note {
+    Moved(Move),
+    /// The state of a transaction, with the ticket that it had then.
+    Pair(Record, u32),
 }
 
 /// Purpose of a call.
 #[derive(Clone, Copy)]
 enum Aim {
     /// To answer a request.
-    Pass { task: TaskId, key: u32 },
+    Pass(Passed),
+    /// To read or write a key of a transaction.
+    Part(Part, Errand),
     /// To answer a query together with others; `has_key` for the shard that has its key.
     Query { task: TaskId, has_key: bool },
     /// To read a key that moves.
     Read(Move),
+    /// To read what this value will replace at its new shard.
+    Look(Move, u32),
     /// To write it at its new shard.
     Write(Move),
 }
@@ -62,7 +92,7 @@ enum Aim {
 /// A query to several shards.
 #[derive(Clone, Copy)]
 struct Query {
-    key: u32,
+    request: Passed,
     /// Shards that have not answered.
     left: u32,
     failure: Option<Outcome>,
@@ -74,6 +104,8 @@ impl RouterDriver {
         Self {
             settings,
             directory: Directory::new(Vec::new()),
+            pairs: Pairs::default(),
+            failed: BTreeMap::new(),
             noted: Vec::new(),
             disk: Disk::default(),
             transfers: Transfers::default(),
@@ -87,15 +119,23 @@ impl RouterDriver {
         }
     }
 
-    fn ask(&mut self, request: Passed, run: &mut dyn Runtime) {
-        match self.directory.ask(request.key, request) {
-            Asked::At(shard) if request.all => self.query(request, shard, run),
-            Asked::At(shard) => {
-                let Passed { task, key, .. } = request;
-                self.call(shard, Aim::Pass { task, key }, request.errand(), run);
+    fn ask(&mut self, visit: Visit, run: &mut dyn Runtime) {
+        let (Visit::Request(Passed { key, .. }) | Visit::Part(Part { key, .. }, _)) = visit;
+        match (self.directory.ask(key, visit), visit) {
+            (Asked::At(shard), Visit::Request(request)) if request.reach == Reach::All => {
+                self.query(request, shard, run);
             }
-            Asked::Waits => {}
-            Asked::Unknown => run.reply(request.task, Outcome::NotFound, 0),
+            (Asked::At(shard), Visit::Request(request)) => {
+                self.call(shard, Aim::Pass(request), request.errand(), run);
+            }
+            (Asked::At(shard), Visit::Part(part, errand)) => {
+                self.call(shard, Aim::Part(part, errand), errand, run);
+            }
+            (Asked::Unknown, Visit::Request(request)) => {
+                run.reply(request.task, Outcome::NotFound, 0);
+            }
+            // No transaction begins on a key that does not exist.
+            (Asked::Waits, _) | (Asked::Unknown, Visit::Part(..)) => {}
         }
     }
 
@@ -104,7 +144,7 @@ impl RouterDriver {
         let task = request.task;
         let shards: Vec<_> = self.directory.shards().collect();
         let query = Query {
-            key: request.key,
+            request,
             left: shards.len() as u32,
             failure: None,
             value: 0,
@@ -155,14 +195,14 @@ impl RouterDriver {
         }
         if query.left == 0 {
             let Query {
-                key,
+                request,
                 failure,
                 value,
                 ..
             } = *query;
             self.queries.remove(&task);
             run.reply(task, failure.unwrap_or(Outcome::Success), value);
-            self.done(key, run);
+            self.leave(request, run);
         }
     }
 
@@ -183,11 +223,34 @@ impl RouterDriver {
             number: 0,
             route: 0,
             task: None,
+            writer: None,
             verb,
             key,
             value,
         };
         self.call(shard, aim, errand, run);
+    }
+
+    /// The value of a key has reached its new shard. A key without a value is only looked up there.
+    fn deliver(&mut self, next: Move, value: u32, run: &mut dyn Runtime) {
+        if value != 0 && self.settings.second_key(next.key).is_some() {
+            self.copy(next.to, Aim::Look(next, value), (next.key, 0), run);
+        } else {
+            self.copy(next.to, Aim::Write(next), (next.key, value), run);
+        }
+    }
+
+    fn copied(&mut self, next: Move, run: &mut dyn Runtime) {
+        self.disk.append(Note::Moved(next));
+        self.disk.wait(Note::Moved(next));
+        begin_sync(&mut self.disk, run);
+    }
+
+    fn moved(&mut self, arrived: Move, run: &mut dyn Runtime) {
+        let Move { key, from, to } = arrived;
+        self.noted[key as usize] = to;
+        run.observe(Observed::Moved { key, from, to });
+        self.arrive(arrived, run);
     }
 
     fn arrive(&mut self, arrived: Move, run: &mut dyn Runtime) {
@@ -196,7 +259,7 @@ impl RouterDriver {
         self.ask_again(waiting, run);
     }
 
-    fn ask_again(&mut self, waiting: Vec<Passed>, run: &mut dyn Runtime) {
+    fn ask_again(&mut self, waiting: Vec<Visit>, run: &mut dyn Runtime) {
         for request in waiting {
             self.ask(request, run);
         }
@@ -232,10 +295,7 @@ impl RouterDriver {
         if self.directory.is_unsettled() && !self.runs {
             self.runs = true;
             self.timer += 1;
-            let key = TimerKey {
-                timer: 0,
-                setting: self.timer,
-            };
+            let key = Timer::Pace.key(self.timer);
             run.wake_after(self.settings.gap.max(least), key);
         }
     }
@@ -264,14 +324,15 @@ impl Driver for RouterDriver {
         }
         self.directory = Directory::new(self.noted.clone());
         self.place(run);
+        self.recover_pairs(run);
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
-        self.ask(Passed::new(task, request, false), run);
+        self.pass_on(task, Reach::One, request, run);
     }
 
-    fn act_everywhere(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
-        self.ask(Passed::new(task, request, true), run);
+    fn pass_on(&mut self, task: TaskId, reach: Reach, request: &Request, run: &mut dyn Runtime) {
+        self.admit(Passed::new(task, request, reach), request.request, run);
     }
 
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
@@ -279,14 +340,17 @@ impl Driver for RouterDriver {
             return;
         };
         match aim {
-            Aim::Pass { task, key } => {
-                run.reply(task, passed_on(outcome), value);
-                self.done(key, run);
+            Aim::Pass(request) => {
+                run.reply(request.task, passed_on(outcome), value);
+                self.leave(request, run);
             }
+            Aim::Part(part, errand) => self.part_ended(part, errand, (outcome, value), run),
             Aim::Query { task, has_key } => {
                 self.answered(task, has_key, (passed_on(outcome), value), run);
             }
-            Aim::Read(next) | Aim::Write(next) if outcome != Outcome::Success => {
+            Aim::Read(next) | Aim::Look(next, _) | Aim::Write(next)
+                if outcome != Outcome::Success =>
+            {
                 let waiting = self.directory.stay(next.key);
                 self.ask_again(waiting, run);
             }
@@ -294,24 +358,25 @@ impl Driver for RouterDriver {
                 self.transfers
                     .add((next, value), self.settings.transfer, run);
             }
-            // A key without a value is looked up at its new shard.
-            Aim::Read(next) => self.copy(next.to, Aim::Write(next), (next.key, value), run),
-            Aim::Write(next) => {
-                self.disk.append(next);
-                self.disk.wait(next);
-                begin_sync(&mut self.disk, run);
-            }
+            Aim::Read(next) => self.deliver(next, value, run),
+            Aim::Look(next, own) => self.replace(next, value, own, run),
+            Aim::Write(next) => self.copied(next, run),
         }
     }
 
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
 
-    /// The data of a key has reached its new shard, or the next key moves.
+    /// The data of a key has reached its new shard, a write is made again, or the next key moves.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let Some((next, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
-            return self.copy(next.to, Aim::Write(next), (next.key, value), run);
+            return self.deliver(next, value, run);
         }
-        if key.timer != 0 || key.setting != self.timer || !self.runs {
+        if key == Timer::Again.key(key.setting)
+            && let Some(write) = self.failed.remove(&key.setting)
+        {
+            return self.ask(write, run);
+        }
+        if key != Timer::Pace.key(self.timer) || !self.runs {
             return;
         }
         self.runs = false;
@@ -322,14 +387,15 @@ impl Driver for RouterDriver {
         self.report(run);
     }
 
-    /// The disk has noted the new places of copied keys: they are there from now on.
+    /// The disk has noted the new places of copied keys, or decisions: they hold from now on.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
-        while let Some(arrived) = self.disk.next_ready() {
-            let Move { key, from, to } = arrived;
-            self.noted[key as usize] = to;
-            run.observe(Observed::Moved { key, from, to });
-            self.arrive(arrived, run);
+        while let Some(note) = self.disk.next_ready() {
+            match note {
+                Note::Moved(arrived) => self.moved(arrived, run),
+                Note::Pair(Record::Committed(pair, _), ticket) => self.commit(pair, ticket, run),
+                Note::Pair(Record::Ended(_), _) => {}
+            }
         }
         begin_sync(&mut self.disk, run);
         self.report(run);
@@ -339,6 +405,7 @@ impl Driver for RouterDriver {
         self.disk.crash();
         self.transfers.crash();
         self.calls.clear();
+        self.failed.clear();
         self.queries.clear();
         self.runs = false;
     }
@@ -367,13 +434,14 @@ impl Driver for RouterDriver {
 }
 
 impl Passed {
-    fn new(task: TaskId, request: &Request, all: bool) -> Self {
+    fn new(task: TaskId, request: &Request, reach: Reach) -> Self {
         Self {
             task,
             verb: request.verb,
             key: request.key,
             value: request.value,
-            all,
+            reach,
+            ticket: None,
         }
     }
 
@@ -383,6 +451,7 @@ impl Passed {
             number: 0,
             route: 0,
             task: Some(self.task),
+            writer: None,
             verb: self.verb,
             key: self.key,
             value: self.value,

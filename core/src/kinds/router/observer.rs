@@ -1,5 +1,6 @@
 //! Routers: how keys and requests are divided, what moves, and where data is.
 
+mod pairs;
 mod promises;
 mod table;
 
@@ -132,7 +133,7 @@ fn wanted_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a
     let copies = facts.get::<Copies>();
     let calls = facts.calls_of(shard).into_iter();
     calls.filter(move |call| {
-        let writes = call.kind == Verb::Write;
+        let writes = call.kind != Verb::Read;
         !writes || !copies.0.contains(&(call.invoked, call.key, shard))
     })
 }

@@ -32,7 +32,12 @@ declare! {
         everywhere: Vec<String> = Vec::new(), @fixed;
         /// Types of requests for a key and its neighbours, such as a list: one shard has them by ranges, else every shard is asked.
         neighbours: Vec<String> = Vec::new(), @fixed;
-        /// Time the disk takes to note where a key is.
+        /// Types of requests that read or write their key and a second one in a transaction: both or neither. The router locks them until
+        /// their shards have answered, so its calls should have timeouts. Shards need compare-and-set, and no other caller.
+        pairs: Vec<String> = Vec::new(), @fixed;
+        /// Distance from the key of such a request to its second key; after the last key comes the first. Half of all keys if left out.
+        distance: Option<u32> = None, in 1.0..=99_999.0, @fixed;
+        /// Time the disk takes to note where a key is, or that a transaction is committed.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Zone of the router, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;

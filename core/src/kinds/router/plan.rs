@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::params::{Division, Router};
 use super::settings::{RouterSettings, region};
+use crate::driver::Reach;
 use crate::params::{Issues, Path, listed, shorten};
 use crate::plan::{Hosting, NodeKind, NodeSettings, Op, Program, Resolver, Site, Traits};
 use crate::scenario::Deed;
@@ -16,6 +17,7 @@ impl NodeKind for Router {
         Traits {
             is_store: true,
             keeps_writes: true,
+            pairs_keys: !self.pairs.is_empty(),
             cannot_compare: Some("it passes on reads and writes only"),
             ..Traits::default()
         }
@@ -41,6 +43,13 @@ impl NodeKind for Router {
             ("neighbours", &self.neighbours),
         ] {
             check_types(site, types, &path.child(field), issues);
+            check_reads(site, types, &path.child(field), issues);
+            self.check_unpaired(field, types, &path.child("pairs"), issues);
+        }
+        if !self.pairs.is_empty() {
+            check_types(site, &self.pairs, &path.child("pairs"), issues);
+            self.check_distance(path, issues);
+            self.check_compares(site, &path.child("shards"), issues);
         }
         if self.by == Division::Region && issues.is_empty() && !self.has_shard_at_home(site) {
             let home = shorten(region(&self.zone));
@@ -52,17 +61,22 @@ impl NodeKind for Router {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let settings = RouterSettings::new(resolver, self);
-        let pass = |all| {
+        let pass = |reach| {
             let routes = settings.routes.clone();
-            Program::of(vec![Op::Pass { routes, all }])
+            Program::of(vec![Op::Pass { routes, reach }])
         };
-        let everywhere = self.everywhere.iter().map(|name| (name, true));
-        let by_range = self.by == Division::Range;
-        let neighbours = self.neighbours.iter().map(|name| (name, !by_range));
-        let types = everywhere.chain(neighbours);
-        let types = types.map(|(name, all)| (resolver.kind_of(name), pass(all)));
+        let everywhere = self.everywhere.iter().map(|name| (name, Reach::All));
+        let near = if self.by == Division::Range {
+            Reach::One
+        } else {
+            Reach::All
+        };
+        let neighbours = self.neighbours.iter().map(|name| (name, near));
+        let pairs = self.pairs.iter().map(|name| (name, Reach::Two));
+        let types = everywhere.chain(neighbours).chain(pairs);
+        let types = types.map(|(name, reach)| (resolver.kind_of(name), pass(reach)));
         Ok(NodeSettings {
-            handlers: NodeSettings::handled_by(&pass(false)).with_types(types.collect()),
+            handlers: NodeSettings::handled_by(&pass(Reach::One)).with_types(types.collect()),
             machine: Some(Arc::new(settings.clone())),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
@@ -142,6 +156,44 @@ impl Router {
         }
     }
 
+    fn check_unpaired(&self, field: &str, types: &[String], path: &Path, issues: &mut Issues) {
+        for name in types.iter().filter(|name| self.pairs.contains(name)) {
+            let name = shorten(name);
+            issues.add(
+                path,
+                format!("found {name}, which is in `{field}` too, allowed is one of the two lists"),
+            );
+        }
+    }
+
+    fn check_distance(&self, path: &Path, issues: &mut Issues) {
+        let most = self.keys - 1;
+        if most == 0 {
+            issues.add(
+                &path.child("keys"),
+                "found 1, allowed are 2 or more with `pairs`",
+            );
+        } else if let Some(found) = self.distance.filter(|found| *found > most) {
+            let problem = format!("found {found}, allowed are 1 to {most}, less than `keys`");
+            issues.add(&path.child("distance"), problem);
+        }
+    }
+
+    fn check_compares(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        for (place, name) in self.shards.iter().enumerate() {
+            if site
+                .traits_of(name)
+                .is_some_and(|traits| traits.cannot_compare.is_some())
+            {
+                let problem = format!(
+                    "found {}, which has no compare-and-set, allowed with `pairs` is a store that has, such as a single one or Raft",
+                    shorten(name)
+                );
+                issues.add(&path.child(&place.to_string()), problem);
+            }
+        }
+    }
+
     fn has_shard_at_home(&self, site: Site<'_>) -> bool {
         let home = region(&self.zone);
         let mut shards = self.shards.iter().take(self.in_use());
@@ -152,26 +204,27 @@ impl Router {
     }
 }
 
-/// Reports types that are not there, and types that write: what is asked of all shards must not change them.
+/// Reports types that are not there.
 fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
-    for name in names {
+    for name in names.iter().filter(|name| !types.contains_key(*name)) {
+        let (found, known) = (shorten(name), listed(types.keys().map(String::as_str)));
+        issues.add(
+            path,
+            format!("found \"{found}\", allowed are the names in `requests`: {known}"),
+        );
+    }
+}
+
+/// Reports types that write: what is asked of all shards must not change them.
+fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+    let types = &site.scenario.requests;
+    let writes = |name: &&String| types.get(*name).is_some_and(|one| one.does != Deed::Read);
+    for name in names.iter().filter(writes) {
         let found = shorten(name);
-        match types.get(name) {
-            None => {
-                let known = listed(types.keys().map(String::as_str));
-                issues.add(
-                    path,
-                    format!("found \"{found}\", allowed are the names in `requests`: {known}"),
-                );
-            }
-            Some(one) if one.does != Deed::Read => {
-                issues.add(
-                    path,
-                    format!("found {found}, which writes, allowed are types that read"),
-                );
-            }
-            Some(_) => {}
-        }
+        issues.add(
+            path,
+            format!("found {found}, which writes, allowed are types that read"),
+        );
     }
 }

@@ -24,6 +24,8 @@ pub(super) struct RouterSettings {
     pub(super) gap: Span,
     /// Time to send the data of one key.
     pub(super) transfer: Span,
+    /// Distance between the keys of a transaction, if there are transactions.
+    distance: Option<u32>,
     by: Division,
     points: u32,
     bound: Option<f64>,
@@ -48,11 +50,18 @@ impl RouterSettings {
             keys: node.keys,
             gap: Span::from_secs(1.0 / pace),
             transfer: node.bandwidth.map_or(Span::ZERO, transfer),
+            distance: (!node.pairs.is_empty()).then(|| node.distance.unwrap_or(node.keys / 2)),
             by: node.by,
             points: node.points,
             bound: node.bound,
             borders: node.borders.clone(),
         }
+    }
+
+    /// The key that goes with another in transactions, if there are any and that one exists.
+    pub(super) fn second_key(&self, key: u32) -> Option<u32> {
+        let distance = self.distance.filter(|_| key < self.keys)?;
+        Some((key + distance) % self.keys)
     }
 
     /// The shard of each key. Another salt is another ring.

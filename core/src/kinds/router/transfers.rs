@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use super::timer::Timer;
 use crate::driver::{Runtime, TimerKey};
 use crate::time::Span;
 use crate::traffic::Move;
@@ -16,9 +17,6 @@ pub(super) struct Transfers {
 }
 
 impl Transfers {
-    /// The router's own timer has the number 0.
-    const TIMER: u32 = 1;
-
     pub(super) fn add(&mut self, data: (Move, u32), takes: Span, run: &mut dyn Runtime) {
         self.queue.push_back(data);
         if self.queue.len() == 1 {
@@ -33,7 +31,7 @@ impl Transfers {
         takes: Span,
         run: &mut dyn Runtime,
     ) -> Option<(Move, u32)> {
-        if (key.timer, key.setting) != (Self::TIMER, self.begun) {
+        if key != Timer::Transfer.key(self.begun) {
             return None;
         }
         let arrived = self.queue.pop_front();
@@ -49,7 +47,6 @@ impl Transfers {
 
     fn begin(&mut self, takes: Span, run: &mut dyn Runtime) {
         self.begun += 1;
-        let (timer, setting) = (Self::TIMER, self.begun);
-        run.wake_after(takes, TimerKey { timer, setting });
+        run.wake_after(takes, Timer::Transfer.key(self.begun));
     }
 }

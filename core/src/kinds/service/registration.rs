@@ -105,6 +105,7 @@ impl Driver for Registrant {
             number: self.beats,
             route: self.settings.route,
             task: None,
+            writer: None,
             verb: Verb::Write,
             key: self.process,
             value: 0,

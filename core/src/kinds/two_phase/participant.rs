@@ -128,6 +128,7 @@ impl ParticipantDriver {
                 number,
                 route,
                 task: None,
+                writer: None,
                 verb: Verb::Write,
                 key: command.change().0,
                 value: written_by(key.transaction as u32),

@@ -94,6 +94,7 @@ impl StoredLog {
             number: FIRST_CALL + self.made,
             route: self.route,
             task: None,
+            writer: None,
             verb,
             key,
             value,

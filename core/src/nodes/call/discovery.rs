@@ -38,6 +38,7 @@ impl Simulation {
             number: u32::from(route) << 20 | number,
             route: settings.registry,
             task: None,
+            writer: None,
             verb: Verb::Read,
             key: u32::from(self.shape.routes[route as usize].to),
             value: 0,

@@ -48,7 +48,7 @@ impl Simulation {
         CallContext {
             fortune,
             lineage: fortune,
-            request: writer.unwrap_or(NO_REQUEST),
+            request: errand.writer.or(writer).unwrap_or(NO_REQUEST),
             key: errand.key,
             value: errand.value,
             verb: errand.verb,

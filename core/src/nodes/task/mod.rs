@@ -277,8 +277,8 @@ impl Simulation {
                 self.pass_or_fail(id, failure);
             }
             Op::Raise => self.pass_or_fail(id, task.raised),
-            Op::Act | Op::Pass { all: false, .. } => self.act(task.process, id, &task.request),
-            Op::Pass { all: true, .. } => self.act_everywhere(task.process, id, &task.request),
+            Op::Act => self.act(task.process, id, &task.request),
+            Op::Pass { reach, .. } => self.pass_on(task.process, id, *reach, &task.request),
             Op::Consult(deed) => {
                 let deed = *deed;
                 self.consult(id, &task, deed);

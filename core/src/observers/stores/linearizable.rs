@@ -2,7 +2,7 @@
 
 use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value};
 use crate::observer::{Derived, Facts, Judgement};
-use crate::recording::StoreCall;
+use crate::recording::{StoreCall, with_second_keys};
 use crate::summary::Holds;
 use crate::time::Instant;
 use crate::verdicts::linearizability::{self, Finding, Options};
@@ -31,7 +31,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
 }
 
 fn check_store(facts: &Facts<'_>, store: usize) -> Judgement {
-    let history = history(&facts.calls_of(store));
+    let history = if facts.plan.shape.traits[store].pairs_keys {
+        history_of_pairs(facts, store)
+    } else {
+        history(&facts.calls_of(store))
+    };
     let finding =
         linearizability::check(&history, &Options::default()).unwrap_or_else(|issue| Finding {
             holds: Holds::Undecided,
@@ -48,6 +52,14 @@ fn check_store(facts: &Facts<'_>, store: usize) -> Judgement {
         says: format!("{}: {}", node.label, verdict.says),
         evidence: verdict.evidence,
     }
+}
+
+/// Not inlined, so that the first page does without it.
+#[inline(never)]
+fn history_of_pairs(facts: &Facts<'_>, store: usize) -> History {
+    let observed = facts.observations_of(&facts.plan.shape.topology.nodes[store]);
+    let calls = with_second_keys(&facts.calls_of(store), observed);
+    history(&calls.iter().collect::<Vec<_>>())
 }
 
 fn history(calls: &[&StoreCall]) -> History {

@@ -20,7 +20,6 @@
 mod certifier;
 mod execution;
 mod expression;
-mod locks;
 mod versions;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -29,8 +28,8 @@ pub use execution::{Execution, Formula, Statement};
 pub use expression::Expression;
 pub use versions::Version;
 
+use super::locks::{Locks, Mode, Taken};
 use certifier::{Candidate, Certifier};
-use locks::{Locks, Mode, Taken};
 use versions::Versions;
 
 /// How far transactions are kept from noticing each other.

@@ -115,7 +115,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     },
     Mutant {
         name: "nobody looks for deadlocks",
-        file: "transactions/database/locks.rs",
+        file: "transactions/locks.rs",
         from: "self.closes_circle(transaction, item)",
         to: "false",
         seen_by: Claims("serializable-transfer"),
@@ -140,6 +140,13 @@ pub(super) static MUTANTS: &[Mutant] = &[
         from: "busy.moves = true",
         to: "()",
         seen_by: Claims("partitioning"),
+    },
+    Mutant {
+        name: "a transaction across two shards shares its locks",
+        file: "transactions/pairs.rs",
+        from: "Mode::Exclusive",
+        to: "Mode::Shared",
+        seen_by: Claims("sharding"),
     },
     Mutant {
         name: "a ring deals all keys anew when a shard joins",

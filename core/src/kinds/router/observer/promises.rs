@@ -13,7 +13,7 @@ use crate::topology::NodeShape;
 use crate::unit::Unit;
 use crate::vocabulary::{Observed, Outcome, Verb};
 
-pub(super) const VERDICTS: [VerdictDefinition; 2] = [
+pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "one-shard-a-key",
         name: "Each key at one shard",
@@ -26,6 +26,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
         applies: spans_regions,
         check: data_at_home,
     },
+    super::pairs::BOTH_OR_NEITHER,
 ];
 
 /// True if the shards of a router are not all in one region.

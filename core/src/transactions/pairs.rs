@@ -1,0 +1,316 @@
+//! Transactions on two keys in stores that know nothing of transactions. One process, through which all requests pass, has the locks and the log.
+//!
+//! ```text
+//! lock both --> read both --> decision on disk --> compare-and-set both, until each has answered --> reply, unlock
+//!                   | one fails: nothing was done
+//! restart --> lock what was decided and has not ended --> compare-and-set both
+//! ```
+//!
+//! Keys are locked in their order, so there is no deadlock. Requests for one key share its lock: they never see half of a transaction. A write
+//! expects the value that was read, so it may be repeated, or arrive late, without undoing a newer one.
+//!
+//! Unlike the participants of [two-phase commit](super::two_phase), the stores promise nothing, and cannot refuse. They must be linearizable. It
+//! costs two round trips and a disk, and a store that goes away after the decision keeps both keys locked until it is back.
+//!
+//! Sources: Das et al. 2010, "`G-Store`", section 4 (one owner locks and logs for a group of keys); Gray and Reuter 1992, "Transaction
+//! Processing", chapter 10 (redo must be idempotent).
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use super::locks::{Locks, Mode, Taken};
+
+/// A transaction. One that is asked for again writes only once.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Pair {
+    /// Number of the client's request.
+    pub request: u32,
+    /// Two different keys.
+    pub keys: [u32; 2],
+}
+
+/// The work of a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Work {
+    /// Anything with one key, which the driver does itself.
+    Single(u32),
+    /// Reading two keys.
+    Read(Pair),
+    /// Writing two keys.
+    Write(Pair),
+}
+
+/// Record of the log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Record {
+    /// A transaction will replace these values.
+    Committed(Pair, [u32; 2]),
+    /// It has done so.
+    Ended(Pair),
+}
+
+/// The half of a transaction that concerns one key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Part {
+    /// Number of the holder of the locks.
+    pub ticket: u32,
+    /// The key.
+    pub key: u32,
+}
+
+/// Output of the machine. `T` identifies a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Output<T> {
+    /// A request for one key may go on, with a ticket for [`Pairs::leave`].
+    Admit(T, u32),
+    /// A key is to be read; [`Pairs::read`] follows.
+    Read(T, Part),
+    /// Both keys were read, with these values.
+    Found(Pair, [u32; 2]),
+    /// A record is for the disk, on behalf of a ticket. Once a commit is durable, [`Pairs::durable`] follows.
+    Persist(Record, u32),
+    /// A key is to be written if it has this value, and again until its store answers; [`Pairs::written`] follows.
+    Swap(Pair, Part, u32),
+    /// A request succeeds, with the value of its first key if it reads, or fails.
+    Reply(T, Option<u32>),
+}
+
+/// The locks, and all that hold them or wait for them.
+#[derive(Debug)]
+pub struct Pairs<T> {
+    locks: Locks,
+    /// By ticket.
+    open: BTreeMap<u32, Open<T>>,
+    tickets: u32,
+    /// Tickets that may take their next lock.
+    woken: VecDeque<u32>,
+    committed: BTreeSet<Pair>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Open<T> {
+    /// `None` for a transaction that was decided before a crash.
+    request: Option<T>,
+    work: Work,
+    found: [u32; 2],
+    /// True if one store has answered in this phase.
+    is_half_done: bool,
+}
+
+impl Work {
+    /// The keys in the order in which they are locked, and the mode.
+    fn locks(self) -> ([u32; 2], Mode) {
+        match self {
+            Self::Single(key) => ([key; 2], Mode::Shared),
+            Self::Read(pair) | Self::Write(pair) => {
+                let [one, other] = pair.keys;
+                ([one.min(other), one.max(other)], Mode::Exclusive)
+            }
+        }
+    }
+}
+
+impl<T> Open<T> {
+    /// A store has answered. Returns true if it is the second in this phase.
+    fn count_answer(&mut self) -> bool {
+        self.is_half_done = !self.is_half_done;
+        !self.is_half_done
+    }
+}
+
+impl<T> Default for Pairs<T> {
+    fn default() -> Self {
+        Self {
+            locks: Locks::default(),
+            open: BTreeMap::new(),
+            tickets: 0,
+            woken: VecDeque::new(),
+            committed: BTreeSet::new(),
+        }
+    }
+}
+
+impl<T: Copy> Pairs<T> {
+    /// The machine at its start: it finishes all that its log has decided.
+    pub fn recover(log: &[Record], out: &mut Vec<Output<T>>) -> Self {
+        let (mut pairs, mut unfinished) = (Self::default(), BTreeMap::new());
+        for record in log {
+            match *record {
+                Record::Committed(pair, found) => {
+                    pairs.committed.insert(pair);
+                    unfinished.insert(pair, found)
+                }
+                Record::Ended(pair) => unfinished.remove(&pair),
+            };
+        }
+        for (pair, found) in unfinished {
+            pairs.enter(None, Work::Write(pair), found);
+        }
+        pairs.wake(out);
+        pairs
+    }
+
+    /// A request arrives.
+    pub fn begin(&mut self, request: T, work: Work, out: &mut Vec<Output<T>>) {
+        self.enter(Some(request), work, [0; 2]);
+        self.wake(out);
+    }
+
+    /// A request for one key has ended.
+    pub fn leave(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
+        self.release(ticket);
+        self.wake(out);
+    }
+
+    /// A read has found a value, or has failed.
+    pub fn read(&mut self, part: Part, value: Option<u32>, out: &mut Vec<Output<T>>) {
+        match value {
+            Some(value) => self.note(part, value, out),
+            None => self.end(part.ticket, None, out),
+        }
+        self.wake(out);
+    }
+
+    /// The decision is on disk: both keys are written.
+    pub fn durable(&self, ticket: u32, out: &mut Vec<Output<T>>) {
+        if let Some(open) = self.open.get(&ticket)
+            && let Work::Write(pair) = open.work
+        {
+            let parts = pair.keys.into_iter().zip(open.found);
+            out.extend(parts.map(|(key, found)| Output::Swap(pair, Part { ticket, key }, found)));
+        }
+    }
+
+    /// A store has written its key, now or earlier.
+    pub fn written(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
+        if let Some(open) = self.open.get_mut(&ticket)
+            && let Work::Write(pair) = open.work
+            && open.count_answer()
+        {
+            out.push(Output::Persist(Record::Ended(pair), ticket));
+            self.end(ticket, Some(0), out);
+            self.wake(out);
+        }
+    }
+
+    fn enter(&mut self, request: Option<T>, work: Work, found: [u32; 2]) {
+        self.tickets += 1;
+        let open = Open {
+            request,
+            work,
+            found,
+            is_half_done: false,
+        };
+        self.open.insert(self.tickets, open);
+        self.woken.push_back(self.tickets);
+    }
+
+    fn wake(&mut self, out: &mut Vec<Output<T>>) {
+        while let Some(ticket) = self.woken.pop_front() {
+            let (keys, mode) = self.open[&ticket].work.locks();
+            let is_granted = |key| self.locks.take(ticket, key, mode) == Taken::Granted;
+            if keys.into_iter().all(is_granted) {
+                self.start(ticket, out);
+            }
+        }
+    }
+
+    /// A ticket has all its locks.
+    fn start(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
+        let open = self.open[&ticket];
+        let Some(request) = open.request else {
+            return self.durable(ticket, out);
+        };
+        match open.work {
+            Work::Single(_) => out.push(Output::Admit(request, ticket)),
+            Work::Write(pair) if self.committed.contains(&pair) => self.end(ticket, Some(0), out),
+            Work::Read(pair) | Work::Write(pair) => {
+                out.extend(
+                    pair.keys
+                        .map(|key| Output::Read(request, Part { ticket, key })),
+                );
+            }
+        }
+    }
+
+    /// Notes a value, unless the other read has failed.
+    fn note(&mut self, Part { ticket, key }: Part, value: u32, out: &mut Vec<Output<T>>) {
+        if let Some(open) = self.open.get_mut(&ticket)
+            && let Work::Read(pair) | Work::Write(pair) = open.work
+        {
+            open.found[usize::from(key == pair.keys[1])] = value;
+            if open.count_answer() {
+                out.push(Output::Found(pair, open.found));
+                self.decide(ticket, out);
+            }
+        }
+    }
+
+    fn decide(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
+        let Open { work, found, .. } = self.open[&ticket];
+        let Work::Write(pair) = work else {
+            return self.end(ticket, Some(found[0]), out);
+        };
+        self.committed.insert(pair);
+        out.push(Output::Persist(Record::Committed(pair, found), ticket));
+    }
+
+    fn end(&mut self, ticket: u32, answer: Option<u32>, out: &mut Vec<Output<T>>) {
+        let request = self.release(ticket);
+        out.extend(request.map(|request| Output::Reply(request, answer)));
+    }
+
+    fn release(&mut self, ticket: u32) -> Option<T> {
+        self.woken.extend(self.locks.release(ticket));
+        self.open.remove(&ticket)?.request
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Output::{Admit, Found, Persist, Read, Reply, Swap};
+    use super::*;
+
+    const PAIR: Pair = Pair {
+        request: 9,
+        keys: [5, 2],
+    };
+    const DECIDED: Record = Record::Committed(PAIR, [50, 20]);
+    const PARTS: [Part; 2] = [Part { ticket: 1, key: 5 }, Part { ticket: 1, key: 2 }];
+
+    #[test]
+    fn nothing_is_written_before_the_decision_is_durable() {
+        let (mut pairs, out) = (Pairs::default(), &mut Vec::new());
+        pairs.begin('a', Work::Write(PAIR), out);
+        pairs.read(PARTS[1], Some(20), out);
+        pairs.read(PARTS[0], Some(50), out);
+        assert_eq!(out[..2], PARTS.map(|part| Read('a', part)));
+        assert_eq!(out[2..], [Found(PAIR, [50, 20]), Persist(DECIDED, 1)]);
+    }
+
+    #[test]
+    fn a_read_that_fails_frees_both_keys() {
+        let (mut pairs, out) = (Pairs::default(), &mut Vec::new());
+        pairs.begin('a', Work::Write(PAIR), out);
+        pairs.begin('b', Work::Single(2), out);
+        pairs.read(PARTS[0], None, out);
+        pairs.read(PARTS[1], Some(20), out);
+        assert_eq!(out[2..], [Reply('a', None), Admit('b', 2)]);
+    }
+
+    #[test]
+    fn a_restart_finishes_what_was_decided_first_and_once() {
+        let out = &mut Vec::new();
+        let mut pairs = Pairs::recover(&[DECIDED], out);
+        pairs.begin('a', Work::Write(PAIR), out);
+        pairs.begin('b', Work::Single(2), out);
+        pairs.written(1, out);
+        assert_eq!(*out, [Swap(PAIR, PARTS[0], 50), Swap(PAIR, PARTS[1], 20)]);
+        pairs.written(1, out);
+        let ended = Record::Ended(PAIR);
+        Pairs::recover(&[DECIDED, ended], out);
+        assert_eq!(
+            out[2..],
+            [Persist(ended, 1), Reply('a', Some(0)), Admit('b', 3)]
+        );
+    }
+}

@@ -1,0 +1,159 @@
+//! Transactions through a router stay whole while keys move and processes fail. `NETSPLIT_SEEDS=100` tries more seeds.
+
+use netsplit_core::experiment::{self, Run};
+use netsplit_core::summary::{Holds, Verdict};
+use netsplit_tests::dice::Dice;
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+const SEEDS: u32 = 4;
+
+/// Twelve busy keys on shards of a mode, which are dealt anew twice.
+fn scenario(mode: &Value) -> Value {
+    let store =
+        json!({ "kind": "store", "replication": mode, "read": "exp(2ms)", "write": "exp(4ms)" });
+    let (read, write) = (
+        json!({ "keys": 12 }),
+        json!({ "keys": 12, "does": "write" }),
+    );
+    let active = |at, value| json!({ "fault": "set", "at": at, "path": "nodes.router.active", "value": value });
+    let call = json!({ "timeout": "150ms" });
+    json!({
+        "v": 1, "duration": "6s", "warm_up": "0s",
+        "requests": { "look": read, "search": read, "audit": read, "post": write, "gift": write },
+        "nodes": {
+            "users": { "kind": "client" },
+            "router": {
+                "kind": "router", "shards": ["a", "b", "c"], "active": 2, "by": "modulo", "keys": 12, "pace": "8/s",
+                "everywhere": ["search"], "pairs": ["audit", "gift"], "distance": 5, "fsync": "exp(3ms)"
+            },
+            "a": store, "b": store, "c": store
+        },
+        "calls": { "users->router": { "timeout": "500ms" }, "router->a": call, "router->b": call, "router->c": call },
+        "network": { "latency": "exp(1ms)" },
+        "workload": { "users": { "loop": "open", "to": "router", "rate": "100/s", "mix": { "requests": ["look", "search", "audit", "post", "gift"] } } },
+        "faults": [active("1s", 3), active("2.5s", 2)]
+    })
+}
+
+/// A run in which a fault comes three times.
+fn run(mut scenario: Value, fault: &Value, seed: u32) -> Run {
+    let mut dice = Dice::new(seed.into());
+    for start in [1000, 1800, 2600] {
+        let mut fault = fault.clone();
+        fault["at"] = json!(format!("{}ms", start + dice.between(0, 300)));
+        fault["lasts"] = json!(format!("{}ms", dice.between(1, 400)));
+        scenario["faults"]
+            .as_array_mut()
+            .expect("a list")
+            .push(fault);
+    }
+    labs::run(&labs::document(scenario), seed)
+}
+
+fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
+    run.summary.verdict(id).expect("a router is judged by it")
+}
+
+fn check(scenario: &Value, fault: &Value) {
+    for seed in 1..=netsplit_tests::seeds(SEEDS) {
+        let run = run(scenario.clone(), fault, seed);
+        for id in ["both-or-neither", "linearizable", "one-shard-a-key"] {
+            let found = verdict(&run, id);
+            assert_eq!(found.holds, Holds::Yes, "{fault}, seed {seed}: {found:?}");
+        }
+        let all = run.recording.operations.iter();
+        let mut late = all.filter(|one| (5.0..5.4).contains(&one.arrived.as_secs()));
+        assert_eq!(
+            late.find(|one| !one.is_full()),
+            None,
+            "{fault}, seed {seed}: no lock is left"
+        );
+    }
+}
+
+fn crash(target: &str) -> Value {
+    json!({ "fault": "crash", "target": target })
+}
+
+#[test]
+fn no_fault_tears_a_transaction() {
+    let scenario = scenario(&json!({ "mode": "single" }));
+    for target in ["router", "a"] {
+        check(&scenario, &crash(target));
+        check(&scenario, &json!({ "fault": "pause", "target": target }));
+        check(&scenario, &json!({ "fault": "cut", "from": [target] }));
+    }
+}
+
+#[test]
+fn shards_may_be_replicated() {
+    check(&scenario(&json!({ "mode": "raft" })), &crash("leader:a"));
+}
+
+#[test]
+fn both_keys_may_be_at_one_shard_and_callers_may_retry() {
+    let mut scenario = scenario(&json!({ "mode": "single" }));
+    scenario["nodes"]["router"]["distance"] = json!(6);
+    scenario["calls"]["users->router"]["retry"] = json!({ "attempts": 3 });
+    scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "audit", "gift"]);
+    check(&scenario, &crash("router"));
+}
+
+#[test]
+fn a_shard_that_forgets_tears_transactions() {
+    let mut scenario = scenario(&json!({ "mode": "single", "durability": "memory" }));
+    scenario["nodes"]["a"]["fsync"] = json!("300ms");
+    let run = run(scenario, &crash("a"), 1);
+    assert_eq!(verdict(&run, "both-or-neither").holds, Holds::No);
+}
+
+#[test]
+fn transactions_that_cannot_be_are_refused() {
+    for (path, value, says) in [
+        (
+            "nodes.router.pairs",
+            json!(["swap"]),
+            "pairs: found \"swap\", allowed are the names",
+        ),
+        (
+            "nodes.router.pairs",
+            json!(["search"]),
+            "pairs: found search, which is in `everywhere`",
+        ),
+        (
+            "nodes.router.distance",
+            json!(12),
+            "distance: found 12, allowed are 1 to 11",
+        ),
+        (
+            "nodes.router.keys",
+            json!(1),
+            "keys: found 1, allowed are 2 or more",
+        ),
+        (
+            "nodes.b.replication",
+            json!({ "mode": "quorum" }),
+            "shards.1: found b, which has no compare-and-set",
+        ),
+    ] {
+        let mut document = labs::document(scenario(&json!({ "mode": "single" })));
+        document.set(path, value).expect("the path is there");
+        let refused = experiment::plan(&document).expect_err(says).to_string();
+        assert!(refused.contains(says), "{refused}");
+    }
+}
+
+/// The copy of a key times out at a slow shard, and is carried out when another copy and a transaction have overtaken it.
+#[test]
+fn a_late_copy_undoes_nothing() {
+    let mut scenario = scenario(&json!({ "mode": "single" }));
+    scenario["nodes"]["c"]["write"] = json!("exp(100ms)");
+    scenario["workload"]["users"]["rate"] = json!("40/s");
+    scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "gift"]);
+    for seed in 1..=40 {
+        let run = labs::run(&labs::document(scenario.clone()), seed);
+        let found = verdict(&run, "both-or-neither");
+        assert_eq!(found.holds, Holds::Yes, "seed {seed}: {found:?}");
+    }
+}
