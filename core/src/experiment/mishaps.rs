@@ -1,22 +1,54 @@
-//! What can go wrong with a part of a system.
+//! Faults that can hit a part of a system.
+
+use std::slice::from_ref;
 
 use serde_json::{Value, json};
 
 use super::plan;
-use crate::params::{Field, Issues, Path};
+use crate::params::{Field, Issue, Issues, Path};
 use crate::scenario::{ControlState, Document, Editor, Fault, FaultKind, apply, parameters};
 
 /// Everything that can go wrong with a part (a node, one of its processes, or a call), each as a fault with its defaults that begins at once.
 pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
-    let kinds = FaultKind::WORDS.iter();
+    let mut all = candidates(document, part);
+    let together = together(document, all.clone());
+    all.retain(|fault| together.contains(fault) || planned(document, from_ref(fault)).is_ok());
+    all
+}
+
+fn candidates(document: &Document, part: &str) -> Vec<Value> {
     let setting = setting(document, part);
-    let possible = kinds.filter_map(|kind| mishap(part, kind, setting.clone()));
-    let runs = |fault: &Value| {
-        let mut changed = document.clone();
-        changed.intervene(fault.clone());
-        plan(&changed).is_ok()
+    let kinds = FaultKind::WORDS.iter();
+    kinds
+        .filter_map(|kind| mishap(part, kind, setting.clone()))
+        .collect()
+}
+
+/// Faults that run together. Most do, which spares a plan for each.
+fn together(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
+    let own = document
+        .get("faults")
+        .and_then(Value::as_array)
+        .map_or(0, Vec::len);
+    let place = |issue: &Issue| {
+        let number = issue.path.strip_prefix("faults.")?.split('.').next()?;
+        number.parse::<usize>().ok()?.checked_sub(own)
     };
-    possible.filter(runs).collect()
+    while let Err(issues) = planned(document, &faults) {
+        match issues.0.iter().find_map(place) {
+            Some(blamed) if blamed < faults.len() => faults.remove(blamed),
+            _ => return Vec::new(),
+        };
+    }
+    faults
+}
+
+fn planned(document: &Document, faults: &[Value]) -> Result<(), Issues> {
+    let mut changed = document.clone();
+    for fault in faults {
+        changed.intervene(fault.clone());
+    }
+    plan(&changed).map(drop)
 }
 
 /// A fault of a kind that hits a part, whatever that kind calls its targets.
@@ -77,6 +109,17 @@ mod tests {
         let found = mishaps(&crate::presets::first().document(), part);
         let kind = |fault: &Value| fault["fault"].as_str().unwrap_or_default().to_owned();
         found.iter().map(kind).collect()
+    }
+
+    #[test]
+    fn the_faults_that_run_alone_run_together() {
+        let document = crate::presets::first().document();
+        for part in ["users", "app", "app/2", "db", "app->db"] {
+            let mut alone = candidates(&document, part);
+            let together = together(&document, alone.clone());
+            alone.retain(|fault| planned(&document, from_ref(fault)).is_ok());
+            assert_eq!(together, alone, "{part}");
+        }
     }
 
     #[test]

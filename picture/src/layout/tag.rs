@@ -91,13 +91,18 @@ struct Candidate {
 
 /// The free place that belongs most clearly to the curve.
 fn place(room: &Room, route: usize, curve: &Curve, clearest: f64) -> Option<Tag> {
-    let cost = |place: &Candidate| cost(room, route, place) + 10.0 * (place.share - clearest).abs();
-    candidates(curve)
-        .into_iter()
-        .filter(|place| room.is_free(&place.tag.rect))
-        .map(|place| (cost(&place), place.tag))
-        .min_by(|a, b| a.0.total_cmp(&b.0))
-        .map(|(_, tag)| tag)
+    let (mut best, mut least) = (None, f64::INFINITY);
+    for place in candidates(curve) {
+        let aside = 10.0 * (place.share - clearest).abs();
+        // Looking at the curves around a place takes longest, and only adds to that.
+        if aside < least && room.is_free(&place.tag.rect) {
+            let cost = aside + cost(room, route, &place);
+            if cost < least {
+                (best, least) = (Some(place.tag), cost);
+            }
+        }
+    }
+    best
 }
 
 /// Counts the curves that run through a place, and adds a fine if it would be taken for that of another call.
