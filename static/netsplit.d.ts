@@ -393,7 +393,7 @@ export interface Line {
 export interface Expected {
   /** Name of the line. */
   name: string;
-  /** What the model knows, in a sentence. */
+  /** The assumptions of the model, in a sentence. */
   says: string;
   /** The value at each point of the curve. */
   values: number[];

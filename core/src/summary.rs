@@ -165,7 +165,7 @@ pub struct Curve {
 pub struct Expected {
     /// Name of the line.
     pub name: String,
-    /// What the model knows, in a sentence.
+    /// The assumptions of the model, in a sentence.
     pub says: String,
     /// The value at each point of the curve.
     pub values: Vec<f64>,

@@ -230,7 +230,7 @@ impl Simulation {
 
     /// The same run up to a moment, and other luck from then on.
     ///
-    /// What was drawn before belongs to the past, even if it shows later: the arrival of a message that is under way, the end of a piece
+    /// An earlier draw belongs to the past, even if it shows later: the arrival of a message that is under way, the end of a piece
     /// of work that has begun, a timer that runs, the next request of a client.
     #[must_use]
     pub fn with_luck_from(mut self, moment: Instant, seed: Seed) -> Self {

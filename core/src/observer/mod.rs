@@ -291,7 +291,7 @@ pub struct ExpectationDefinition {
     pub curve: &'static str,
     /// Name of its line.
     pub name: &'static str,
-    /// What the model knows, in a sentence.
+    /// The assumptions of the model, in a sentence.
     pub says: &'static str,
     /// True for a scenario to which it applies.
     pub applies: fn(&Plan) -> bool,

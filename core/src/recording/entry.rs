@@ -12,7 +12,7 @@ pub struct Entry {
     pub what: What,
 }
 
-/// What can happen in a run, as an observer of the whole system sees it.
+/// An event of a run, as an observer of the whole system sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum What {
     /// A message left its sender.
@@ -23,7 +23,7 @@ pub enum What {
         request: u32,
         /// When it arrives, as far as is known when it leaves.
         arrives: Instant,
-        /// What it is.
+        /// The kind of message.
         kind: MessageKind,
         /// Attempt of the call that it belongs to, from 1.
         attempt: u16,
@@ -34,7 +34,7 @@ pub enum What {
         link: u32,
         /// The request of a client that it is about.
         request: u32,
-        /// What it is.
+        /// The kind of message.
         kind: MessageKind,
         /// Attempt of the call that it belongs to, from 1.
         attempt: u16,
@@ -45,7 +45,7 @@ pub enum What {
         link: u32,
         /// The request of a client that it is about.
         request: u32,
-        /// What it is.
+        /// The kind of message.
         kind: MessageKind,
         /// Attempt of the call that it belongs to, from 1.
         attempt: u16,
@@ -88,7 +88,7 @@ pub enum What {
     Fault {
         /// Index of the fault in the scenario.
         fault: u32,
-        /// Whether it began.
+        /// True if it began.
         begins: bool,
     },
     /// A client sent a request for the first time.

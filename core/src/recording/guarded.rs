@@ -16,7 +16,7 @@ pub struct Asked {
     pub at: Instant,
     /// The same by the caller's clock.
     pub local: Instant,
-    /// Whether it may.
+    /// True if it may.
     pub passed: bool,
 }
 
@@ -31,7 +31,7 @@ pub struct Guarded {
     pub told: Option<Told>,
 }
 
-/// What the end of a call told a breaker.
+/// The end of a call, as a breaker saw it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Told {
     /// When.
@@ -40,12 +40,12 @@ pub struct Told {
     pub local: Instant,
     /// Its turn among all that happens to breakers.
     pub turn: u32,
-    /// What it shows of the callee.
+    /// Its evidence about the callee.
     pub shows: Feedback,
 }
 
 impl Guarded {
-    /// What was known of it before a moment.
+    /// The part of it that was known before a moment.
     pub(super) fn as_known_before(self, moment: Instant) -> Self {
         Self {
             told: self.told.filter(|told| told.at < moment),

@@ -12,7 +12,7 @@ pub struct MessageNote {
     pub link: u32,
     /// The request that it is about.
     pub request: u32,
-    /// What it is.
+    /// The kind of message.
     pub kind: MessageKind,
     /// Attempt of the call.
     pub attempt: u16,

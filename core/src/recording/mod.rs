@@ -28,14 +28,14 @@ use crate::plan::{Plan, ResolvedTarget};
 use crate::time::{Instant, Span};
 use crate::vocabulary::{Outcome, RequestKind, Verb};
 
-/// What was observed of a run.
+/// The observed facts of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recording {
     /// When the run ended.
     pub end: Instant,
     /// Why it ended before its time, if it did.
     pub truncated: Option<Budget>,
-    /// How many events were simulated.
+    /// Number of simulated events.
     pub events: u64,
     /// Width of a bin of the series.
     pub bin: Span,
@@ -47,9 +47,9 @@ pub struct Recording {
     pub kinds: Vec<RequestKind>,
     /// Every call to a store, in the order in which they began.
     pub store_calls: Vec<StoreCall>,
-    /// What machines did, in the order in which it happened.
+    /// Actions of machines, in the order in which they happened.
     pub observations: Vec<Observation>,
-    /// What faults hit whose targets were known only when they began, in that order.
+    /// Targets that were known only when their faults began, in that order.
     pub resolved_targets: Vec<ResolvedTarget>,
     /// Every call that asked a breaker, in the order in which they did.
     pub guarded: Vec<Guarded>,
@@ -104,7 +104,7 @@ pub struct ClientRequest {
     pub client: u16,
     /// Which of the client's users sent it.
     pub user: u32,
-    /// What it does.
+    /// The operation.
     pub kind: Verb,
     /// The key.
     pub key: u32,
@@ -125,7 +125,7 @@ pub struct StoreCall {
     pub attempts: u16,
     /// The client's request that it was for.
     pub request: u32,
-    /// What it does.
+    /// The operation.
     pub kind: Verb,
     /// The key.
     pub key: u32,
@@ -152,20 +152,20 @@ impl ClientRequest {
         self.completed.min(end) - self.arrived
     }
 
-    /// Whether it ended with an answer to go on with, if only a fallback's, or a no for a good reason.
+    /// True if it ended with an answer to go on with, if only a fallback's, or a no for a good reason.
     pub fn is_success(&self) -> bool {
         let is_answer = |outcome: Outcome| outcome.is_success() || outcome == Outcome::Declined;
         self.outcome.is_some_and(is_answer)
     }
 
-    /// Whether it ended with all that was asked for, and no fallback on the way.
+    /// True if it ended with all that was asked for, and no fallback on the way.
     pub fn is_full(&self) -> bool {
         self.outcome == Some(Outcome::Success)
     }
 }
 
 impl Recording {
-    /// Whether a fault of the plan changes anything, given what it hit if that was settled only when it began.
+    /// True if a fault of the plan changes anything, given what it hit if that was settled only when it began.
     pub fn does_something(&self, plan: &Plan, fault: u32) -> bool {
         let mut resolved = self.resolved_targets.iter();
         let resolved = resolved.find(|resolved| resolved.fault == fault);
@@ -248,7 +248,7 @@ impl Recording {
 }
 
 impl StoreCall {
-    /// Whether it surely wrote nothing, because the first attempt already found another value than the expected one.
+    /// True if it surely wrote nothing, because the first attempt already found another value than the expected one.
     pub fn is_conflict(&self) -> bool {
         self.outcome == Some(Outcome::Conflict) && self.attempts == 1
     }

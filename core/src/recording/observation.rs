@@ -10,7 +10,7 @@ pub struct Observation {
     pub at: Instant,
     /// The process that runs the machine.
     pub process: u32,
-    /// What it did.
+    /// Its action.
     pub what: Observed,
 }
 

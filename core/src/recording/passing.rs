@@ -14,7 +14,7 @@ use crate::vocabulary::RequestKind;
 /// Requests that are not kept, if only a sample is.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Passing {
-    /// How many are gone.
+    /// Number of those that are gone.
     gone: u32,
     requests: VecDeque<ClientRequest>,
     /// The type of every request, kept or not, where there are types: an attempt may come late, and is still what it is.
@@ -52,7 +52,7 @@ impl Passing {
         self.requests.push_back(request);
     }
 
-    /// How many are remembered.
+    /// Number of those that are remembered.
     pub(super) fn count(&self) -> usize {
         self.requests.len()
     }

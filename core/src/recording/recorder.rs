@@ -41,7 +41,7 @@ pub struct Recorder {
     load_gap: Span,
     /// The next turn among all that happens to breakers.
     turn: u32,
-    /// What each process last reported of each part of its state, and when.
+    /// The last report of each process on each part of its state, and its time.
     reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
     /// By number, true for each request whose steps are taken down.
     pub(super) followed: Vec<bool>,
@@ -455,7 +455,7 @@ impl Recorder {
         node.wasted += if waits { 0 } else { u128::from(work.0) };
     }
 
-    /// Whether a client's request has ended.
+    /// True if a client's request has ended.
     pub fn has_ended(&self, request: u32) -> bool {
         self.request(request)
             .is_none_or(|request| request.outcome.is_some())

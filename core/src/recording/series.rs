@@ -7,14 +7,14 @@ use super::Digest;
 use crate::time::{Instant, Span};
 use crate::vocabulary::Outcome;
 
-/// What one process held, bin by bin.
+/// The load of one process, bin by bin.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ProcessSeries {
     /// Bin by bin.
     pub bins: Vec<ProcessBin>,
 }
 
-/// What one process held in one bin.
+/// The load of one process in one bin.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ProcessBin {
     /// Requests that held a slot, times nanoseconds.
@@ -25,7 +25,7 @@ pub struct ProcessBin {
     pub queue_max: u32,
 }
 
-/// What happened on one route, bin by bin, by the moment at which it happened.
+/// The events of one route, bin by bin, by the moment at which they happened.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct RouteSeries {
     /// Attempts that began.

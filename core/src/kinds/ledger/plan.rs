@@ -59,7 +59,7 @@ impl Ledger {
         all.map(|(topic, effect)| (topic.as_str(), effect))
     }
 
-    /// What it does not do for want of an event of the short form.
+    /// The step that it leaves out for want of an event of the short form.
     fn without(&self, effect: Effect) -> Option<&'static str> {
         match effect {
             Effect::Take => Some("it takes nothing"),

@@ -38,7 +38,7 @@ pub(super) struct ParticipantDriver {
     working: Vec<Taken>,
     /// Orders taken so far.
     taken: u32,
-    /// What one part of a transaction says to another one at the same participant.
+    /// Messages from one part of a transaction to another one at the same participant.
     own: VecDeque<PeerMessage>,
 }
 

@@ -211,7 +211,7 @@ pub enum Reply {
         /// Its timestamp.
         timestamp: u64,
     },
-    /// What the user has seen has not come here in time.
+    /// The version that the user has seen has not come here in time.
     Behind,
 }
 

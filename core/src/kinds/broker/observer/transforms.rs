@@ -19,7 +19,7 @@ pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
     check,
 };
 
-/// What the handler of a topic publishes.
+/// The events that the handler of a topic publishes.
 pub(super) struct Transform {
     from: RequestKind,
     /// The route to the subscriber.

@@ -54,7 +54,7 @@ pub enum PeerWord {
 /// A claim to decide: its round, and the part of who makes it.
 pub(super) type Claim = (u32, Reverse<u32>);
 
-/// What a participant does when the decision on a part does not come.
+/// The conduct of a participant when the decision on a part does not come.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Stance {
     /// It asks who may know it, and has done so that many times.

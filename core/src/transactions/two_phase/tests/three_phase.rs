@@ -186,7 +186,7 @@ impl World {
         }
     }
 
-    /// Who is down hears nothing.
+    /// A process that is down hears nothing.
     fn deliver(&mut self, Sent { from, to, word }: Sent) {
         if !self.is_up(to) {
             return;
