@@ -106,7 +106,7 @@ const LATE: &[&str] = &[
     "netsplit_core::observers::stores::bounded::check",
     "netsplit_core::observers::stores::causal::CAUSAL_READS::{closure#1}",
     "netsplit_core::observers::stores::dependencies",
-    "netsplit_core::observers::stores::linearizable::history_of_pairs",
+    "netsplit_core::observers::stores::linearizable::history_with_repetitions",
     "netsplit_core::observers::stores::ribbon",
     "netsplit_core::observers::stores::sequential",
     "netsplit_core::observers::stores::sessions",

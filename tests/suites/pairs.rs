@@ -157,3 +157,34 @@ fn a_late_copy_undoes_nothing() {
         assert_eq!(found.holds, Holds::Yes, "seed {seed}: {found:?}");
     }
 }
+
+#[test]
+fn a_shard_may_answer_a_repeated_write_from_its_idempotency_keys() {
+    for answers in [true, false] {
+        let mode = json!({ "mode": "single", "idempotency": { "answers": answers } });
+        check(&scenario(&mode), &crash("router"));
+    }
+}
+
+#[test]
+fn idempotency_keys_excuse_no_lost_write() {
+    let mut scenario =
+        scenario(&json!({ "mode": "single", "durability": "memory", "idempotency": {} }));
+    scenario["nodes"]["a"]["fsync"] = json!("300ms");
+    let run = run(scenario, &crash("a"), 1);
+    let says = &verdict(&run, "linearizable").says;
+    assert!(says.starts_with("a: Not linearizable"), "{says}");
+}
+
+/// Each retry of a user is a new call of the service, which the router answers from its log.
+#[test]
+fn a_transaction_may_be_repeated_through_a_service() {
+    let mut scenario = scenario(&json!({ "mode": "single" }));
+    scenario["nodes"]["app"] = json!({ "kind": "service", "concurrency": 100, "handlers": { "any": [{ "call": "router" }, { "work": "exp(50ms)" }] } });
+    scenario["calls"] = json!({ "users->app": { "timeout": "150ms", "retry": { "attempts": 3 } } });
+    scenario["workload"]["users"]["to"] = json!("app");
+    scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "gift"]);
+    let run = labs::run(&labs::document(scenario), 1);
+    let found = verdict(&run, "linearizable");
+    assert_eq!(found.holds, Holds::Yes, "{found:?}");
+}

@@ -1,8 +1,11 @@
 //! Is what callers saw of each store linearizable? Each call to a store is an operation, from its first attempt to its end.
 
+use std::collections::BTreeMap;
+
 use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value};
 use crate::observer::{Derived, Facts, Judgement};
 use crate::recording::{StoreCall, with_second_keys};
+use crate::sort;
 use crate::summary::Holds;
 use crate::time::Instant;
 use crate::verdicts::linearizability::{self, Finding, Options};
@@ -31,8 +34,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
 }
 
 fn check_store(facts: &Facts<'_>, store: usize) -> Judgement {
-    let history = if facts.plan.shape.traits[store].pairs_keys {
-        history_of_pairs(facts, store)
+    let traits = &facts.plan.shape.traits[store];
+    let history = if traits.pairs_keys || traits.remembers_requests {
+        history_with_repetitions(facts, store)
     } else {
         history(&facts.calls_of(store))
     };
@@ -54,12 +58,31 @@ fn check_store(facts: &Facts<'_>, store: usize) -> Judgement {
     }
 }
 
-/// Not inlined, so that the first page does without it.
+/// The history of a store that knows a write when it comes again. Not inlined, so that the first page does without it.
 #[inline(never)]
-fn history_of_pairs(facts: &Facts<'_>, store: usize) -> History {
-    let observed = facts.observations_of(&facts.plan.shape.topology.nodes[store]);
-    let calls = with_second_keys(&facts.calls_of(store), observed);
+fn history_with_repetitions(facts: &Facts<'_>, store: usize) -> History {
+    let node = &facts.plan.shape.topology.nodes[store];
+    let mut calls = with_second_keys(&facts.calls_of(store), facts.observations_of(node));
+    // Replicas know only the attempts of one call, which are one operation already.
+    if node.processes().count() == 1 {
+        allow_replays(&mut calls);
+    }
     history(&calls.iter().collect::<Vec<_>>())
+}
+
+/// A call that repeats a write may get the answer to the first one. So the write may be as old as that call, and the answer to a
+/// compare-and-set says nothing about the present value.
+fn allow_replays(calls: &mut [StoreCall]) {
+    let mut firsts = BTreeMap::new();
+    for call in calls.iter_mut().filter(|call| call.kind.mutates()) {
+        match firsts.get(&(call.key, call.value)) {
+            Some(_) if call.kind == Verb::CompareAndSet => call.outcome = None,
+            Some(first) => call.invoked = *first,
+            None if matches!(outcome(call), Completion::Failed | Completion::Mismatch) => {}
+            None => firsts.extend([((call.key, call.value), call.invoked)]),
+        }
+    }
+    sort::by_key(calls, |call| call.invoked);
 }
 
 fn history(calls: &[&StoreCall]) -> History {
