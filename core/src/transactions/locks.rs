@@ -43,35 +43,26 @@ pub(super) struct Locks {
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Lock {
-    holders: Vec<(u32, Mode)>,
+    holders: BTreeMap<u32, Mode>,
     queue: VecDeque<(u32, Mode)>,
 }
 
 impl Lock {
     /// True if a transaction may hold it in that mode beside the others that do.
     fn allows(&self, transaction: u32, mode: Mode) -> bool {
-        let mut others = self
-            .holders
-            .iter()
-            .filter(|(holder, _)| *holder != transaction);
-        others.all(|(_, held)| (*held, mode) == (Mode::Shared, Mode::Shared))
+        let mut holders = self.holders.iter();
+        // Several holders all share it, so one speaks for the rest.
+        let other = holders.find(|(holder, _)| **holder != transaction);
+        other.is_none_or(|(_, held)| (*held, mode) == (Mode::Shared, Mode::Shared))
     }
 
     fn mode_of(&self, transaction: u32) -> Option<Mode> {
-        let mut holders = self.holders.iter();
-        let own = holders.find(|(holder, _)| *holder == transaction);
-        own.map(|(_, mode)| *mode)
+        self.holders.get(&transaction).copied()
     }
 
     /// Makes a transaction a holder. Returns true if it was none.
     fn grant(&mut self, transaction: u32, mode: Mode) -> bool {
-        let mut holders = self.holders.iter_mut();
-        if let Some(own) = holders.find(|(holder, _)| *holder == transaction) {
-            own.1 = mode;
-            return false;
-        }
-        self.holders.push((transaction, mode));
-        true
+        self.holders.insert(transaction, mode).is_none()
     }
 }
 
@@ -90,7 +81,7 @@ impl Locks {
             }
             return Taken::Granted;
         }
-        if self.closes_circle(transaction, item) {
+        if self.held.contains_key(&transaction) && self.closes_circle(transaction, item) {
             return Taken::Deadlock;
         }
         self.waits_for.insert(transaction, item);
@@ -121,14 +112,10 @@ impl Locks {
 
     /// The items that the other holders of an item wait for.
     fn awaited_behind(&self, item: u32, transaction: u32) -> impl Iterator<Item = u32> {
-        let holders = self
-            .by_item
-            .get(&item)
-            .map_or(&[][..], |lock| &lock.holders);
-        let others = holders
-            .iter()
-            .filter(move |(holder, _)| *holder != transaction);
-        others.filter_map(|(holder, _)| self.waits_for.get(holder).copied())
+        let lock = self.by_item.get(&item).into_iter();
+        let holders = lock.flat_map(|lock| lock.holders.keys());
+        let others = holders.filter(move |holder| **holder != transaction);
+        others.filter_map(|holder| self.waits_for.get(holder).copied())
     }
 
     /// A transaction has ended. Returns those that have a lock now that they waited for.
@@ -144,7 +131,7 @@ impl Locks {
         let Some(lock) = self.by_item.get_mut(&item) else {
             return;
         };
-        lock.holders.retain(|(holder, _)| *holder != transaction);
+        lock.holders.remove(&transaction);
         while let Some(&(next, mode)) = lock.queue.front()
             && lock.allows(next, mode)
         {
