@@ -66,6 +66,11 @@ impl Writes {
         word.is_some_and(|word| word >> (write % 64) & 1 == 1)
     }
 
+    /// A number above those of all its writes.
+    fn end(&self) -> usize {
+        self.0.len() * 64
+    }
+
     fn add_all(&mut self, others: &Self) {
         let length = self.0.len().max(others.0.len());
         self.0.resize(length, 0);
@@ -123,8 +128,10 @@ impl<'a> Causality<'a> {
     /// A user has seen a write, and with it all that happened before it.
     fn see(&mut self, user: (u16, u32), write: usize) {
         let seen = self.seen.entry(user).or_default();
-        seen.add_all(&self.before[write]);
-        seen.add(write);
+        if !seen.has(write) {
+            seen.add_all(&self.before[write]);
+            seen.add(write);
+        }
     }
 
     /// The write that a read misses, if what it returned had happened before it. One that began earlier than that cannot be it.
@@ -134,7 +141,10 @@ impl<'a> Causality<'a> {
         if returned.is_none() && read.value != 0 {
             return None;
         }
-        let of_key = self.of_key.get(&read.key)?.iter().rev();
+        let all = self.of_key.get(&read.key)?;
+        let of_key = all[..all.partition_point(|write| *write < seen.end())]
+            .iter()
+            .rev();
         let newer = of_key.take_while(|write| returned.is_none_or(|returned| **write > returned));
         let mut missed = newer.filter(|write| {
             seen.has(**write) && returned.is_none_or(|returned| self.before[**write].has(returned))
