@@ -297,6 +297,60 @@ fn with_the_keys_that_move() {
     grows_by(TWICE, &with(1), &with(2));
 }
 
+/// Reads of one key, and transactions that write two, through a router.
+fn pairs(rate: u32, keys: u32, seconds: u32) -> Value {
+    let mut scenario = store(&replicated("single", 1), rate, keys, seconds);
+    scenario["requests"] =
+        json!({ "look": { "keys": keys }, "gift": { "keys": keys, "does": "write" } });
+    let nodes = &mut scenario["nodes"];
+    nodes["other"] = nodes["app"].clone();
+    nodes["router"] =
+        json!({ "kind": "router", "shards": ["app", "other"], "keys": keys, "pairs": ["gift"] });
+    scenario["workload"]["users"]["to"] = json!("router");
+    scenario["workload"]["users"]["mix"] = json!({ "requests": ["look", "gift"] });
+    scenario
+}
+
+#[test]
+#[ignore = "needs a build that counts"]
+fn with_the_transactions_of_a_router() {
+    grows_by(TWICE, &pairs(200, 20, 10), &pairs(200, 20, 20));
+    grows_by(TWICE, &pairs(200, 20, 10), &pairs(400, 40, 10));
+}
+
+/// While the shards are far away, many readers share the lock of a key.
+#[test]
+#[ignore = "needs a build that counts"]
+fn with_the_holders_of_a_lock() {
+    let with = |rate| {
+        let mut scenario = pairs(rate, 2, 5);
+        scenario["workload"]["users"]["mix"]["requests"] = json!(["look"]);
+        scenario["network"] = json!({ "latency": "1s" });
+        scenario
+    };
+    grows_by(TWICE, &with(500), &with(1000));
+}
+
+/// A request costs a step for each author that its user depends on, a small part of all, and none for the length of their histories.
+#[test]
+#[ignore = "needs a build that counts"]
+fn with_the_dependencies_of_writes() {
+    for mode in ["quorum", "multi-leader"] {
+        let with = |users: u32, seconds| {
+            let mut scenario = store(
+                &json!({ "mode": mode, "dependencies": true }),
+                200,
+                20,
+                seconds,
+            );
+            scenario["workload"]["users"]["users"] = json!(users);
+            scenario
+        };
+        grows_by(TWICE, &with(10, 10), &with(10, 20));
+        grows_by(SAME, &with(10, 10), &with(20, 10));
+    }
+}
+
 #[test]
 #[ignore = "needs a build that counts"]
 fn with_the_transactions_of_a_coordinator() {
