@@ -462,8 +462,8 @@ pub(crate) struct Check {
     #[arg(long, value_name = "MODEL")]
     pub(crate) model: Option<Judge>,
     /// The promise that the history must keep. Operations on keys: linearizable (usual), sequential, causal, read-your-writes, monotonic-reads,
-    /// monotonic-writes or writes-follow-reads. Transactions of list-append and rw-register: serializable (usual), snapshot-isolation or
-    /// read-committed.
+    /// monotonic-writes or writes-follow-reads. Transactions of list-append and rw-register: strict-serializable, serializable (usual),
+    /// snapshot-isolation or read-committed.
     #[arg(long, value_name = "WORD")]
     pub(crate) consistency: Option<Consistency>,
     /// Value of every key at first: nil, a number, a text ("\"3\"" in quotes for the text) or EDN such as :a.

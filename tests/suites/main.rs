@@ -35,6 +35,7 @@ mod mistakes;
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
 mod promises;
+mod real_time;
 #[cfg(not(target_arch = "wasm32"))]
 mod rollouts;
 #[cfg(not(target_arch = "wasm32"))]

@@ -46,7 +46,7 @@ fn pair(graph: &Graph) -> Option<Vec<Edge>> {
 fn longer(graph: &Graph, circles: &Components) -> Option<Vec<Edge>> {
     let mut steps = graph.edges().len() * STEPS;
     let mut best: Option<Vec<Edge>> = None;
-    for start in (0..graph.nodes()).filter(|node| circles.contains(*node)) {
+    for start in (0..graph.transactions()).filter(|node| circles.contains(*node)) {
         let found = shortest(graph, circles, start, &mut steps);
         let is_better =
             |circle: &Vec<Edge>| best.as_ref().is_none_or(|best| circle.len() < best.len());
@@ -67,6 +67,7 @@ fn shortest(
     start: u32,
     steps: &mut usize,
 ) -> Option<Vec<Edge>> {
+    let is_moment = |node| node >= graph.transactions();
     let mut came_by: BTreeMap<u32, Edge> = BTreeMap::new();
     let mut next = VecDeque::from([start]);
     while let Some(node) = next.pop_front() {
@@ -79,11 +80,21 @@ fn shortest(
             if came_by.contains_key(&edge.to) {
                 continue;
             }
-            came_by.insert(edge.to, *edge);
+            // A way through moments is one edge, from the transaction before them.
+            let from = if is_moment(node) {
+                came_by[&node].from
+            } else {
+                node
+            };
+            came_by.insert(edge.to, Edge { from, ..*edge });
             if edge.to == start {
                 return Some(way_to(start, &came_by));
             }
-            next.push_back(edge.to);
+            if is_moment(edge.to) {
+                next.push_front(edge.to);
+            } else {
+                next.push_back(edge.to);
+            }
         }
     }
     None

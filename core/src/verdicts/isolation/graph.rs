@@ -9,6 +9,8 @@ pub(super) struct Graph {
     edges: Vec<Edge>,
     /// For each transaction the place of its first edge, and the end of the last.
     first: Vec<u32>,
+    /// Number of nodes that are transactions; those after them are moments.
+    transactions: u32,
 }
 
 /// For each transaction the number of the largest set in which each reaches each.
@@ -42,11 +44,28 @@ impl Graph {
         sort::by_key(&mut edges, |edge| *edge);
         let first = (0..=nodes as u32).map(|node| edges.partition_point(|edge| edge.from < node));
         let first = first.map(|place| place as u32).collect();
-        Self { edges, first }
+        Self {
+            edges,
+            first,
+            transactions: nodes as u32,
+        }
+    }
+
+    /// The edges between so many transactions, and as many moments that are numbered after them.
+    pub(super) fn with_moments(transactions: usize, edges: &[Edge]) -> Self {
+        Self {
+            transactions: transactions as u32,
+            ..Self::new(2 * transactions, edges, |_| true)
+        }
     }
 
     /// Number of transactions.
-    pub(super) fn nodes(&self) -> u32 {
+    pub(super) fn transactions(&self) -> u32 {
+        self.transactions
+    }
+
+    /// Number of transactions and moments.
+    fn nodes(&self) -> u32 {
         self.first.len() as u32 - 1
     }
 

@@ -16,13 +16,16 @@ pub enum Level {
     /// As if they ran one after the other.
     #[default]
     Serializable,
+    /// The same, each after all that had ended when it began.
+    StrictSerializable,
 }
 
 /// All levels and their names, the weakest first.
-pub const LEVELS: [(Level, &str); 3] = [
+pub const LEVELS: [(Level, &str); 4] = [
     (Level::ReadCommitted, "read-committed"),
     (Level::Snapshot, "snapshot-isolation"),
     (Level::Serializable, "serializable"),
+    (Level::StrictSerializable, "strict-serializable"),
 ];
 
 impl FromStr for Level {
@@ -44,6 +47,7 @@ impl Level {
             Self::ReadCommitted => "read-committed",
             Self::Snapshot => "snapshot-isolation",
             Self::Serializable => "serializable",
+            Self::StrictSerializable => "strict-serializable",
         }
     }
 
@@ -54,7 +58,9 @@ impl Level {
             Self::Snapshot => {
                 two_updates(transactions, edges).or_else(|| without_neighbours(transactions, edges))
             }
-            Self::Serializable => cycles::smallest(&Graph::new(transactions, edges, |_| true)),
+            Self::Serializable | Self::StrictSerializable => {
+                cycles::smallest(&Graph::new(transactions, edges, |_| true))
+            }
         }
     }
 }
@@ -89,7 +95,7 @@ fn without_neighbours(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> 
                 }),
                 None,
             ],
-            Dependency::Overwritten | Dependency::Read => [
+            Dependency::Overwritten | Dependency::Read | Dependency::RealTime => [
                 Some(*edge),
                 Some(Edge {
                     from: edge.from + by_read,

@@ -16,6 +16,7 @@
 mod cycles;
 mod graph;
 mod level;
+mod real_time;
 #[cfg(test)]
 mod tests;
 
@@ -24,6 +25,7 @@ use std::collections::BTreeMap;
 use crate::sort;
 use graph::Graph;
 pub use level::{LEVELS, Level};
+pub use real_time::{Period, check_real_time};
 
 /// History of transactions, which are numbered by their places.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -76,6 +78,8 @@ pub enum Dependency {
     Read,
     /// It read a version, and the other one wrote the next.
     ReadBefore,
+    /// It had ended when the other one began. This is about no item.
+    RealTime,
 }
 
 /// A dependency between two transactions.
@@ -110,6 +114,14 @@ pub enum Anomaly {
     WriteSkew,
     /// A longer circle with several reads of what was overwritten (G2).
     AntiDependencyCycle,
+    /// The order of writes contradicts real time.
+    ReorderedWrite,
+    /// Somebody read what real time puts later.
+    FutureRead,
+    /// Somebody missed a write that real time puts earlier.
+    StaleRead,
+    /// Several reads of what was overwritten contradict real time together.
+    StaleReads,
 }
 
 impl Anomaly {
@@ -124,6 +136,10 @@ impl Anomaly {
             Self::ReadSkew => "read skew",
             Self::WriteSkew => "write skew",
             Self::AntiDependencyCycle => "a circle of overwritten reads",
+            Self::ReorderedWrite => "a write out of order",
+            Self::FutureRead => "a read from the future",
+            Self::StaleRead => "a stale read",
+            Self::StaleReads => "a circle of stale reads",
         }
     }
 
@@ -137,6 +153,10 @@ impl Anomaly {
             Self::LostUpdate => "lost-update",
             Self::ReadSkew => "G-single",
             Self::WriteSkew | Self::AntiDependencyCycle => "G2-item",
+            Self::ReorderedWrite => "G0-realtime",
+            Self::FutureRead => "G1c-realtime",
+            Self::StaleRead => "G-single-realtime",
+            Self::StaleReads => "G2-item-realtime",
         }
     }
 
@@ -181,7 +201,7 @@ pub fn check(history: &History) -> Report {
     check_at(history, Level::Serializable)
 }
 
-/// Finds out whether the transactions were as isolated as a level promises.
+/// Finds out whether the transactions were as isolated as a level promises, apart from real time: see [`check_real_time`].
 pub fn check_at(history: &History, level: Level) -> Report {
     let mut edges = dependencies(history);
     let all = Graph::new(history.transactions.len(), &edges, |_| true);

@@ -129,9 +129,9 @@ pub struct Link {
     pub from: u32,
     /// The transaction that comes after, likewise.
     pub to: u32,
-    /// The key that both are about.
+    /// The key that both are about; empty for real time.
     pub key: String,
-    /// Letters for the dependency, as in papers: `ww`, `wr` or `rw`.
+    /// Letters for the dependency, as in papers: `ww`, `wr`, `rw`, or `rt` for real time.
     pub code: &'static str,
     /// Description in a sentence.
     pub says: String,

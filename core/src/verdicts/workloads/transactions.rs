@@ -7,7 +7,9 @@ use crate::history::Value;
 use crate::history::workload::End;
 use crate::params::{Issue, capital};
 use crate::sort;
-use crate::verdicts::isolation::{self, Dependency, Edge, Finding, History, Level, Transaction};
+use crate::verdicts::isolation::{
+    self, Dependency, Edge, Finding, History, Level, Period, Transaction,
+};
 
 /// Writes of a key that are placed although their order is not known, at most: each follows all readers of the version before them, so without
 /// a limit the dependencies would grow with the square of the history.
@@ -147,8 +149,12 @@ pub(super) fn judged(
     mut evidence: Vec<Fault>,
     level: Level,
 ) -> Judgement {
-    let report = isolation::check_at(history, level);
-    if let Some(finding) = &report.finding {
+    let mut finding = isolation::check_at(history, level).finding;
+    if level == Level::StrictSerializable && finding.is_none() && evidence.is_empty() {
+        let periods: Vec<_> = steps.iter().map(|step| period(step, keys)).collect();
+        finding = isolation::check_real_time(history, &periods);
+    }
+    if let Some(finding) = &finding {
         evidence.insert(0, told(finding, steps, keys));
     }
     let count = steps.len();
@@ -157,6 +163,18 @@ pub(super) fn judged(
         format!("{count} transactions: not {}.", level.name()),
         evidence,
     )
+}
+
+/// Only a transaction that was confirmed comes before those that begin later.
+fn period(step: &Step, keys: &Keys<'_>) -> Period {
+    let is_done = step.end == End::Done;
+    let parts = parts(step).into_iter().flatten();
+    let writes = parts.filter(|(word, ..)| is_done && *word != "r");
+    Period {
+        began: step.turns.0,
+        ended: if is_done { step.turns.1 } else { u32::MAX },
+        written: writes.map(|(_, key, _)| keys.0[key]).collect(),
+    }
 }
 
 /// An anomaly with its name, its circle and a sentence for each dependency.
@@ -181,7 +199,7 @@ fn told(finding: &Finding, steps: &[Step], keys: &Keys<'_>) -> Fault {
 
 fn link(edge: &Edge, steps: &[Step], keys: &Keys<'_>) -> Link {
     let [one, other] = [edge.from, edge.to].map(|transaction| &steps[transaction as usize]);
-    let (from, to, key) = (one.line, other.line, keys.name(edge.item));
+    let (from, to, mut key) = (one.line, other.line, keys.name(edge.item));
     let (code, says) = match edge.dependency {
         Dependency::Overwritten => (
             "ww",
@@ -195,6 +213,10 @@ fn link(edge: &Edge, steps: &[Step], keys: &Keys<'_>) -> Link {
             "rw",
             format!("Line {from} read key {key} before line {to} wrote it."),
         ),
+        Dependency::RealTime => {
+            key.clear();
+            ("rt", format!("Line {from} had ended when line {to} began."))
+        }
     };
     Link {
         from: one.turns.0,

@@ -110,6 +110,7 @@ fn tell(settings: &Settings, ended: &[Ended], edge: &Edge) -> String {
     match edge.dependency {
         Dependency::Overwritten => format!("request {to} wrote {item} after request {from} had"),
         Dependency::Read => format!("request {to} read {item} as request {from} had written it"),
+        Dependency::RealTime => format!("request {from} had ended when request {to} began"),
         Dependency::ReadBefore => {
             format!("request {from} read {item} as it was before request {to} wrote it")
         }

@@ -1,0 +1,132 @@
+//! Strict serializability: a transaction comes after all that had ended when it began.
+//!
+//! ```text
+//! T1 ---------------.        T2        T3
+//! ^                  \       ^         ^
+//! start of T1 ------> start of T2 --> start of T3
+//! ```
+//!
+//! An edge for each such pair would make the square of the history. So the starts are nodes of their own, in a chain, and a transaction
+//! leads to the first start after its end: three edges for each, however many overlap.
+
+use std::collections::BTreeMap;
+
+use super::graph::Graph;
+use super::{Anomaly, Dependency, Edge, Finding, History, Update, cycles, dependencies};
+
+/// The time in which a transaction ran, and its writes.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Period {
+    /// The moment of its start.
+    pub began: u32,
+    /// The moment at which its commit was confirmed; `u32::MAX` if it never was.
+    pub ended: u32,
+    /// The items that it has surely written.
+    pub written: Vec<u32>,
+}
+
+/// Finds a circle through real time in a serializable history. Each transaction has a period, and they are in the order of their starts.
+pub fn check_real_time(history: &History, periods: &[Period]) -> Option<Finding> {
+    let edges = circle(history, periods).or_else(|| {
+        let mut history = history.clone();
+        history.updates.extend(updates(&history, periods));
+        circle(&history, periods)
+    })?;
+    let anomaly = anomaly(&edges);
+    Some(Finding { anomaly, edges })
+}
+
+fn anomaly(circle: &[Edge]) -> Anomaly {
+    let count = |kind| circle.iter().filter(|edge| edge.dependency == kind).count();
+    match (count(Dependency::ReadBefore), count(Dependency::Read)) {
+        (0, 0) => Anomaly::ReorderedWrite,
+        (0, _) => Anomaly::FutureRead,
+        (1, _) => Anomaly::StaleRead,
+        (_, _) => Anomaly::StaleReads,
+    }
+}
+
+fn circle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
+    let mut edges = dependencies(history);
+    pair(&edges, periods).or_else(|| {
+        edges.extend(chain(periods));
+        cycles::smallest(&Graph::with_moments(periods.len(), &edges))
+    })
+}
+
+/// A dependency that goes back in time, and the way forth.
+fn pair(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
+    let goes_back =
+        |edge: &&Edge| periods[edge.to as usize].ended < periods[edge.from as usize].began;
+    let back = edges
+        .iter()
+        .filter(goes_back)
+        .min_by_key(|edge| edge.dependency)?;
+    Some(vec![*back, before(back.to, back.from)])
+}
+
+/// The edges to, between and from the starts.
+fn chain(periods: &[Period]) -> impl Iterator<Item = Edge> {
+    let count = periods.len() as u32;
+    let edges = (0..).zip(periods).flat_map(move |(own, period)| {
+        let next = periods.partition_point(|other| other.began <= period.ended) as u32;
+        let start = count + own;
+        [
+            before(start, own),
+            before(start, start + 1),
+            before(own, count + next),
+        ]
+    });
+    edges.filter(move |edge| edge.to < 2 * count)
+}
+
+fn before(from: u32, to: u32) -> Edge {
+    Edge {
+        from,
+        to,
+        dependency: Dependency::RealTime,
+        item: 0,
+    }
+}
+
+/// The order of versions that time tells: of the writers that began when a version was surely there, the first to end.
+fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
+    let writers = first_to_end(periods);
+    let update = |((item, before), since)| {
+        let (_, &by) = writers.range((item, since)..=(item, u32::MAX)).next()?;
+        Some(Update { item, before, by })
+    };
+    known_since(history, periods)
+        .into_iter()
+        .filter_map(update)
+        .collect()
+}
+
+/// By item and start of a writer: the first to end of those that began then or later.
+fn first_to_end(periods: &[Period]) -> BTreeMap<(u32, u32), u32> {
+    let (mut firsts, mut writers) = (BTreeMap::new(), BTreeMap::new());
+    for (number, period) in periods.iter().enumerate().rev() {
+        let own = (period.ended, number as u32);
+        for &item in &period.written {
+            let first = firsts.entry(item).or_insert(own);
+            *first = own.min(*first);
+            writers.insert((item, period.began), first.1);
+        }
+    }
+    writers
+}
+
+/// By item and writer of each version that was read: the first moment at which its writer or a reader had ended.
+fn known_since(history: &History, periods: &[Period]) -> BTreeMap<(u32, Option<u32>), u32> {
+    let mut known = BTreeMap::new();
+    for (reader, period) in history.transactions.iter().zip(periods) {
+        for read in &reader.reads {
+            let written = read
+                .writer
+                .map_or(0, |writer| periods[writer as usize].ended);
+            let since = known.entry((read.item, read.writer)).or_insert(written);
+            *since = period.ended.min(*since);
+        }
+    }
+    known
+}

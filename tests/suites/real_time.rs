@@ -1,0 +1,102 @@
+//! Histories of transactions that are serializable, and strictly so or not.
+
+use netsplit_core::history::workload::{self, End, Step};
+use netsplit_core::verdicts::isolation::Level;
+use netsplit_core::verdicts::linearizability::Options;
+use netsplit_core::verdicts::workloads::Workload::{self, ListAppend, RwRegister};
+use netsplit_core::verdicts::workloads::check;
+
+/// Confirmed transactions, one a line, each with its start and its end.
+fn steps(all: &[(u32, u32, &str)]) -> Vec<Step> {
+    let step = |(line, &(began, ended, parts))| {
+        let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{parts}]}}");
+        let step = workload::read(text.as_bytes())
+            .expect("written for a test")
+            .remove(0);
+        Step {
+            line,
+            turns: (began, ended),
+            end: End::Done,
+            ..step
+        }
+    };
+    (1..).zip(all).map(step).collect()
+}
+
+/// The anomaly that only real time shows; empty if there is none.
+fn anomaly(workload: Workload, steps: &[Step]) -> String {
+    let [plain, strict] = [Level::Serializable, Level::StrictSerializable].map(|level| {
+        let found =
+            check(workload, steps, level, &Options::default()).expect("they are transactions");
+        found
+            .evidence
+            .into_iter()
+            .map(|fault| fault.says)
+            .collect::<String>()
+    });
+    assert_eq!(plain, "");
+    strict
+}
+
+#[test]
+fn a_read_may_miss_only_a_write_that_was_not_confirmed() {
+    for (workload, write) in [(ListAppend, "[:append 7 1]"), (RwRegister, "[:w 7 1]")] {
+        let found = |ended, end| {
+            let mut steps = steps(&[(0, ended, write), (2, 4, "[:r 7 nil]")]);
+            steps[0].end = end;
+            anomaly(workload, &steps)
+        };
+        let stale = "A stale read (G-single-realtime): Line 2 read key 7 before line 1 wrote it. Line 1 had ended when line 2 began.";
+        assert_eq!(found(1, End::Done), stale);
+        assert_eq!(found(3, End::Done), "");
+        assert_eq!(found(1, End::Failed), "");
+        assert_eq!(found(1, End::Unknown), "");
+    }
+}
+
+#[test]
+fn anomalies_have_the_names_that_elle_gives_them() {
+    let has = |code, all: &[_]| anomaly(ListAppend, &steps(all)).contains(code);
+    let (one, two) = ("[:append x 1]", "[:append x 2]");
+    assert!(has(
+        "(G0-realtime)",
+        &[(0, 1, one), (2, 3, two), (4, 5, "[:r x [2 1]]")]
+    ));
+    assert!(has("(G1c-realtime)", &[(0, 1, "[:r x [1]]"), (2, 3, one)]));
+    let slow = (0, 9, "[:r x []] [:append y 1]");
+    assert!(has(
+        "(G2-item-realtime)",
+        &[slow, (1, 2, one), (3, 4, "[:r y []]")]
+    ));
+}
+
+#[test]
+fn real_time_orders_the_versions_of_a_register() {
+    let found = |ended, read| {
+        let all = [
+            (0, ended, "[:w x 1]"),
+            (2, 20, "[:w x 3]"),
+            (3, 5, "[:w x 2]"),
+            (6, 7, read),
+        ];
+        anomaly(RwRegister, &steps(&all))
+    };
+    assert!(found(1, "[:r x 1]").contains("Line 3 had ended when line 4 began."));
+    assert_eq!(found(1, "[:r x 2]"), "");
+    assert_eq!(found(1, "[:r x 3]"), "");
+    assert_eq!(found(4, "[:r x 1]"), "");
+}
+
+/// Two crowds, one after the other, are 25 million pairs.
+#[test]
+fn a_circle_leaves_out_all_that_ran_meanwhile() {
+    let mut all = vec![(0, 30_000, "[:append 7 1]"), (1, 2, "[:r 7 [1]]")];
+    let crowds = (10..5010).chain(10_010..15_010);
+    all.extend(crowds.map(|began| (began, began + 5000, "[:r 8 []]")));
+    all.push((25_000, 25_001, "[:r 7 []]"));
+    assert_eq!(
+        anomaly(ListAppend, &steps(&all)),
+        "A stale read (G-single-realtime): Line 2 read of key 7 what line 1 wrote. Line 2 had ended when line 10003 began. \
+         Line 10003 read key 7 before line 1 wrote it."
+    );
+}
