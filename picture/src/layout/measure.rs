@@ -157,8 +157,12 @@ fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing:
         crowd.bar = Rect::new(0.0, 4.0, text_width.max(200.0), 14.0);
         return crowd;
     }
+    let has_zones = blocks.iter().any(|block| !block.label.is_empty());
     let (pitch, across) = match form {
-        Form::Circles if spacing == Spacing::Close => (2.0 * RADIUS + 8.0, 4),
+        // No wider than the words, so that a further replica moves no other box. Frames of zones take the room of one more.
+        Form::Circles if spacing == Spacing::Close => {
+            (2.0 * RADIUS + 8.0, 3 + u32::from(has_zones))
+        }
         Form::Circles => (2.0 * RADIUS + 8.0, 6),
         Form::Cells | Form::Bar => (CELL + 2.0, 10),
     };

@@ -30,6 +30,14 @@ export const tests = {
     assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "the diagram fits");
   },
 
+  "on a phone, the node that a link selects stands above its sheet": async (world) => {
+    const page = await world.open("?lab=start&select=app", { viewport: { width: 390, height: 844 } });
+    await page.waitForFunction(() => {
+      const [box, sheet] = ['[data-node="app"]', ".inspector"].map((part) => document.querySelector(part).getBoundingClientRect());
+      return box.top >= 0 && box.bottom <= sheet.top + 2;
+    });
+  },
+
   "nothing jumps with the cursor or the tab": async (world) => {
     const page = await world.open(`?lab=${LAB}`, { viewport: { width: 1440, height: 900 } });
     await whole(page);

@@ -83,7 +83,7 @@ pub fn App(props: &AppProps) -> Html {
                 <Story outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()} done={state.done()} dispatch={state.dispatcher()} />
             }
             { middle(&state, &embed, step) }
-            { side(&state, &embed) }
+            { side(&state, &embed, step) }
             if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
                 <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
                     playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
@@ -233,7 +233,7 @@ fn notices(state: &State) -> Html {
     }
 }
 
-fn side(state: &Handle, embed: &Embed) -> Html {
+fn side(state: &Handle, embed: &Embed, step: Step) -> Html {
     if embed.on && embed.controls.as_ref().is_some_and(Vec::is_empty) {
         return Html::default();
     }
@@ -267,7 +267,7 @@ fn side(state: &Handle, embed: &Embed) -> Html {
                 }) }
             </section>
             if !embed.on {
-                { inspector(state) }
+                { inspector(state, step) }
                 { compare(state) }
                 { faults(state) }
             }
@@ -328,7 +328,7 @@ fn faults(state: &Handle) -> Html {
     }
 }
 
-fn inspector(state: &Handle) -> Html {
+fn inspector(state: &Handle, step: Step) -> Html {
     let Some(((summary, frame), selection)) = state
         .summary
         .clone()
@@ -346,7 +346,7 @@ fn inspector(state: &Handle) -> Html {
         .unwrap_or_default();
     html! {
         <Inspector {selection} {summary} {frame} {state_tables} editing={state.editing.is_some()} design={state.design().clone()} original={state.original.clone()}
-            entries={state.entries.clone()} dispatch={state.dispatcher()} />
+            entries={state.entries.clone()} drawn={step == Step::Shown} dispatch={state.dispatcher()} />
     }
 }
 

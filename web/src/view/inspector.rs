@@ -1,5 +1,6 @@
 //! The inspector: the selected part at the cursor, actions on it, and all of its parameters.
 
+use gloo_timers::callback::Timeout;
 use js_sys::futures::spawn_local;
 use netsplit_core::frame::Frame;
 use netsplit_core::panel::StateTable;
@@ -37,6 +38,8 @@ pub struct InspectorProps {
     pub design: Shared<Design>,
     /// The scenario that changes are compared with.
     pub original: Shared<Design>,
+    /// The first drawing of the page is done.
+    pub drawn: bool,
     /// The design is being changed.
     pub editing: bool,
     /// Values that were refused, or are not accepted yet.
@@ -65,7 +68,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     // These come after the parameters: only then the column has its whole length.
     let shown = (place.clone(), props.selection.clone(), possible.is_current);
     use_effect_with(shown, |(place, ..)| bring_up(place));
-    use_effect_with(props.selection.clone(), |_| show_selected());
+    use_in_sight(props);
     let usual = use_usual(&props.selection);
     let name = props.selection.name();
     let close = {
@@ -126,6 +129,16 @@ fn bring_up(place: &NodeRef) {
     {
         column.set_scroll_top(section.offset_top() - ABOVE - 12);
     }
+}
+
+/// Keeps a part in sight when it is selected. A link selects it before there is a diagram, or a page that can be scrolled.
+#[hook]
+fn use_in_sight(props: &InspectorProps) {
+    use_effect_with(props.selection.clone(), |_| show_selected());
+    use_effect_with(props.drawn, |drawn| {
+        let later = drawn.then(|| Timeout::new(0, show_selected));
+        move || drop(later)
+    });
 }
 
 /// Scrolls to the selected part in the diagram: on a phone the sheet below would cover it.
