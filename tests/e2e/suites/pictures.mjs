@@ -88,7 +88,7 @@ export const tests = {
     await share(page);
     const text = await dialog(page).getByLabel("Element", { exact: true }).inputValue();
     const [, source] = text.match(/<img src="(data:[^"]+)"/);
-    assert.ok(decodeURIComponent(source).includes(`App servers ${CONTROL.high}`), "it has the servers of this state");
+    assert.ok(decodeURIComponent(source).includes(`Servers ${CONTROL.high}`), "it has the servers of this state");
     await page.evaluate((src) => Object.assign(new Image(), { src }).decode(), source);
   },
 
