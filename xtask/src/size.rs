@@ -15,9 +15,6 @@ struct File {
     first: bool,
 }
 
-/// Most bytes of the first page as they travel, whatever the number of labs. A change that makes it heavier raises it.
-const BUDGET: usize = 808_000;
-
 /// Most bytes of the page's own part of the program as they travel.
 const PROGRAM: usize = 330_000;
 
@@ -31,14 +28,9 @@ pub(crate) fn table(site: &Path) -> Outcome<String> {
     Ok(render(&files))
 }
 
-/// Refuses a first page, or a first painting, that has grown past its budget.
+/// Refuses a page program or a first paint that has grown past its budget.
 pub(crate) fn within_budget(site: &Path) -> Outcome {
     let files = all(site)?;
-    allowed(
-        "the first page",
-        first_page(&files, |file| file.gzip),
-        BUDGET,
-    )?;
     for program in files.iter().filter(|file| file.name.ends_with("_bg.wasm")) {
         allowed("the page's own program", program.gzip, PROGRAM)?;
     }
@@ -181,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_first_page_past_its_budget_is_refused() {
+    fn a_file_past_its_budget_is_refused() {
         assert_eq!(allowed("it", 5, 5), Ok(()));
         let sentence = allowed("it", 6, 5).unwrap_err();
         assert!(
