@@ -8,17 +8,25 @@ mod hostile;
 mod validation;
 
 #[cfg(not(target_arch = "wasm32"))]
+mod advice;
+#[cfg(not(target_arch = "wasm32"))]
 mod claims;
 #[cfg(not(target_arch = "wasm32"))]
 mod commits;
+#[cfg(not(target_arch = "wasm32"))]
+mod compatibility;
 #[cfg(not(target_arch = "wasm32"))]
 mod connections;
 #[cfg(not(target_arch = "wasm32"))]
 mod conservation;
 #[cfg(not(target_arch = "wasm32"))]
+mod consumer;
+#[cfg(not(target_arch = "wasm32"))]
 mod controls;
 #[cfg(not(target_arch = "wasm32"))]
 mod deliveries;
+#[cfg(not(target_arch = "wasm32"))]
+mod explanations;
 #[cfg(not(target_arch = "wasm32"))]
 mod faults;
 #[cfg(not(target_arch = "wasm32"))]
@@ -31,6 +39,12 @@ mod histories;
 mod links;
 #[cfg(not(target_arch = "wasm32"))]
 mod mistakes;
+#[cfg(not(target_arch = "wasm32"))]
+mod oracle;
+#[cfg(not(target_arch = "wasm32"))]
+mod ordinary_designs;
+#[cfg(not(target_arch = "wasm32"))]
+mod outcomes;
 #[cfg(not(target_arch = "wasm32"))]
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
