@@ -195,16 +195,28 @@ pub struct Verdict {
     pub evidence: Option<Evidence>,
 }
 
-/// Outcome of a check or of an objective.
+/// Outcome of every verdict, objective, claim and report: passed, failed or inconclusive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Holds {
-    /// It holds.
+    /// Passed: cases were examined, and none violates it.
     Yes,
-    /// It is violated.
+    /// Failed: there is a violation.
     No,
-    /// It could not be decided within the limit.
+    /// Inconclusive: there was nothing to check, work was unfinished, or a limit was reached.
     Undecided,
+}
+
+impl Holds {
+    /// The outcome of requiring all of them: failed if any failed, else inconclusive if any is.
+    pub fn all(outcomes: impl IntoIterator<Item = Self>) -> Self {
+        let worse = |one, other| match (one, other) {
+            (Self::No, _) | (_, Self::No) => Self::No,
+            (Self::Undecided, _) | (_, Self::Undecided) => Self::Undecided,
+            (Self::Yes, Self::Yes) => Self::Yes,
+        };
+        outcomes.into_iter().fold(Self::Yes, worse)
+    }
 }
 
 /// Evidence that something does not hold.
@@ -271,6 +283,12 @@ impl FaultSpan {
 }
 
 impl Summary {
+    /// The outcome of all objectives together. A truncated run does not pass.
+    pub fn outcome(&self) -> Holds {
+        let truncated = self.truncated.as_ref().map(|_| Holds::Undecided);
+        Holds::all(self.objectives.iter().map(|one| one.holds).chain(truncated))
+    }
+
     /// Objectives that the run violates, and verdicts that are none of these.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
         let objectives = self.objectives.iter().filter(|one| one.holds == Holds::No);

@@ -162,6 +162,16 @@ pub trait Driver {
     fn under_way(&self) -> Vec<Instant> {
         Vec::new()
     }
+
+    /// Client requests for which it has stored work to do later, such as the events in an outbox.
+    fn deferred_requests(&self) -> Vec<u32> {
+        Vec::new()
+    }
+
+    /// True while it restores its state after a restart.
+    fn is_recovering(&self) -> bool {
+        false
+    }
 }
 
 /// The environment of a driver.

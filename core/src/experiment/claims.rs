@@ -7,9 +7,13 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use super::{catalogue, objective, plan, summarise_plan};
+use super::judge::objective_of;
+use super::{catalogue, plan, record};
+use crate::observer::Facts;
+use crate::observers;
 use crate::params::{Issue, Issues, Path};
 use crate::plan::{Catalogue, Goal, Plan};
+use crate::recording::Level;
 use crate::scenario::{Claim, Document, changed};
 use crate::summary::Holds;
 
@@ -100,7 +104,9 @@ impl ClaimGroup {
 
     /// Runs one seed and judges each claim that is tested on it.
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
-        let summary = summarise_plan(&self.plan, seed);
+        let recording = record(&self.plan, seed, Level::Totals);
+        let facts = Facts::new(&self.plan, &recording);
+        let (metrics, verdicts) = (observers::measure(&facts), observers::check(&facts));
         let members = self.members.iter().filter(|member| seed <= member.seeds);
         members
             .map(|member| {
@@ -108,7 +114,7 @@ impl ClaimGroup {
                 ClaimRun {
                     claim: member.claim,
                     seed,
-                    holds: objective(want, goal, &summary.metrics, &summary.verdicts).holds,
+                    holds: objective_of(&facts, want, goal, &metrics, &verdicts).holds,
                 }
             })
             .collect()
@@ -161,6 +167,18 @@ pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
 }
 
 impl ClaimResult {
+    /// Inconclusive if the claim does not hold, but could have if its undecided seeds had agreed.
+    pub fn outcome(&self) -> Holds {
+        let undecided = f64::from(self.undecided) / f64::from(self.seeds.max(1));
+        if self.holds {
+            Holds::Yes
+        } else if self.undecided > 0 && self.share + undecided >= self.needed - 1e-9 {
+            Holds::Undecided
+        } else {
+            Holds::No
+        }
+    }
+
     fn of(claim: &Claim, runs: &[&ClaimRun]) -> Self {
         let wanted = if claim.holds.is_some() {
             Holds::Yes

@@ -4,7 +4,7 @@ use crate::ENGINE;
 use crate::observer::Facts;
 use crate::observers::{self, requests::Latencies};
 use crate::plan::{Comparison, Goal, Plan};
-use crate::recording::{Budget, Recording};
+use crate::recording::{Budget, ClientRequest, Recording};
 use crate::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
 
 /// Summary of a run.
@@ -15,7 +15,7 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
     let objectives = plan
         .goals
         .iter()
-        .map(|(want, goal)| objective(want, goal, &metrics, &verdicts))
+        .map(|(want, goal)| objective_of(&facts, want, goal, &metrics, &verdicts))
         .collect();
     Summary {
         engine: ENGINE.to_owned(),
@@ -33,7 +33,9 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
         objectives,
         faults: fault_spans(plan, recording),
         notices: notices(plan, recording),
-        truncated: recording.truncated.map(|budget| budget.says(recording)),
+        truncated: recording
+            .truncated
+            .map(|budget| budget.says(plan, recording)),
         events: recording.events,
         // It takes longer than the rest together, and is seldom needed.
         digest: None,
@@ -41,10 +43,13 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
 }
 
 impl Budget {
-    fn says(self, recording: &Recording) -> String {
+    fn says(self, plan: &Plan, recording: &Recording) -> String {
         let why = match self {
             Self::Events => format!("it may have {} events", recording.events),
-            Self::Memory => "it may take 64 MB of memory".to_owned(),
+            Self::Memory => format!(
+                "it may take {} MB of memory",
+                plan.limits.memory.0 as f64 / 1e6
+            ),
             Self::Time => "simulating the rest would take too long".to_owned(),
         };
         format!(
@@ -95,7 +100,40 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
     plan.faults.iter().enumerate().map(span).collect()
 }
 
-/// Result of an objective.
+/// Result of an objective in a run. A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+pub(super) fn objective_of(
+    facts: &Facts<'_>,
+    want: &str,
+    goal: &Goal,
+    metrics: &[Metric],
+    verdicts: &[Verdict],
+) -> ObjectiveResult {
+    let result = objective(want, goal, metrics, verdicts);
+    let Goal::Metric { id, .. } = goal else {
+        return result;
+    };
+    let recording = facts.recording;
+    let is_zero = |metric: &Metric| metric.id == *id && metric.value == Some(0.0);
+    let is_idle = || {
+        let has_load = facts.plan.expected.requests > 0.0;
+        has_load && !recording.operations.iter().any(ClientRequest::is_success)
+    };
+    let reason = if recording.truncated.is_some() {
+        let end = recording.end.as_secs();
+        format!("The run was truncated at {end:.3} s. Up to then:")
+    } else if result.holds == Holds::Yes && metrics.iter().any(is_zero) && is_idle() {
+        "No request succeeded, so this shows nothing:".to_owned()
+    } else {
+        return result;
+    };
+    ObjectiveResult {
+        holds: Holds::Undecided,
+        says: format!("{reason} {}", result.says),
+        ..result
+    }
+}
+
+/// Compares an objective with metrics and verdicts. [`judge`] also takes into account whether the run was truncated.
 pub fn objective(
     want: &str,
     goal: &Goal,

@@ -70,7 +70,10 @@ pub fn catalogue() -> Catalogue {
 /// # Errors
 /// All problems: where, what was found, what is allowed.
 pub fn plan(document: &Document) -> Result<Plan, Issues> {
-    Plan::new(&*document.scenario()?, &catalogue())
+    Ok(Plan {
+        limits: document.limits(),
+        ..Plan::new(&*document.scenario()?, &catalogue())?
+    })
 }
 
 /// Runs a scenario to its end.

@@ -25,10 +25,13 @@ use crate::unit::Unit;
 #[derive(Clone, Debug)]
 pub struct Design(Arc<Plan>);
 
+/// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
+const COMPLETES: &str = "The run completes";
+
 /// The answers of one run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Answers {
-    /// Its metrics.
+    /// Its metrics. They have no values if the run was truncated.
     pub metrics: Vec<Metric>,
     /// Names of its objectives and verdicts, and whether they hold.
     pub holds: Vec<(String, Holds)>,
@@ -60,7 +63,15 @@ impl Design {
 
     /// Runs it on a seed.
     pub fn run(&self, seed: u32) -> Answers {
-        let summary = summarise_plan(&self.0, seed);
+        let mut summary = summarise_plan(&self.0, seed);
+        if summary.truncated.is_some() {
+            for metric in &mut summary.metrics {
+                metric.value = None;
+            }
+        }
+        let truncated = summary
+            .truncated
+            .map(|_| (COMPLETES.to_owned(), Holds::Undecided));
         let objectives = summary.objectives.into_iter();
         let verdicts = summary.verdicts.into_iter();
         let verdicts = verdicts.map(|verdict| (verdict.name, verdict.holds));
@@ -69,12 +80,24 @@ impl Design {
             holds: objectives
                 .map(|objective| (objective.want, objective.holds))
                 .chain(verdicts)
+                .chain(truncated)
                 .collect(),
         }
+    }
+
+    /// True if a run of this design was truncated, or left one of its objectives inconclusive.
+    pub fn is_inconclusive(&self, answers: &Answers) -> bool {
+        let mut objectives = answers.holds.iter().take(self.0.goals.len());
+        answers.is_truncated() || objectives.any(|(_, holds)| *holds == Holds::Undecided)
     }
 }
 
 impl Answers {
+    /// True if the run reached a limit before its end.
+    pub fn is_truncated(&self) -> bool {
+        self.outcome(COMPLETES).is_some()
+    }
+
     /// The value of a metric, if it was measured.
     pub fn value(&self, id: &str) -> Option<f64> {
         let metric = self.metrics.iter().find(|metric| metric.id == id);
@@ -93,7 +116,7 @@ pub fn judged(answers: &[Answers]) -> Vec<&str> {
     let all = answers.first().map_or(&[][..], |answers| &answers.holds);
     let mut names: Vec<&str> = Vec::new();
     for (name, _) in all {
-        if !names.contains(&name.as_str()) {
+        if name != COMPLETES && !names.contains(&name.as_str()) {
             names.push(name);
         }
     }
@@ -134,10 +157,16 @@ impl Estimate {
         })
     }
 
-    /// The mean of a metric over runs that measured it.
+    /// The mean of a metric over runs that measured it. There is none if any run was truncated: the others are a biased sample.
     pub fn of_metric<'a>(id: &str, answers: impl IntoIterator<Item = &'a Answers>) -> Option<Self> {
-        let values = answers.into_iter().filter_map(|answers| answers.value(id));
-        Self::of(&values.collect::<Vec<_>>())
+        let mut values = Vec::new();
+        for answers in answers {
+            if answers.is_truncated() {
+                return None;
+            }
+            values.extend(answers.value(id));
+        }
+        Self::of(&values)
     }
 
     /// True if the interval leaves out zero: what is estimated differs from it.
@@ -204,7 +233,12 @@ impl Compared {
 }
 
 /// Compares the metrics that both designs have, from their answers to the same seeds in the same order.
+///
+/// No metric is compared if any run was truncated: the others are a biased sample.
 pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {
+    if a.iter().chain(b).any(Answers::is_truncated) {
+        return Vec::new();
+    }
     let first = a.first().map_or(&[][..], |answers| &answers.metrics);
     let compared = |metric: &Metric| {
         let pairs = a.iter().zip(b);

@@ -70,12 +70,19 @@ impl Limit {
             format!("at {} and not at {}", values[yes], values[no])
         });
         let tips: Vec<_> = tips.collect();
-        let at = match means.iter().flatten().next() {
-            _ if !tips.is_empty() => tips.join(", "),
-            Some(mean) if self.holds(mean.mean) => "at all of these values".to_owned(),
-            _ => "at none of these values".to_owned(),
+        let unknown = values.iter().zip(means).filter(|(_, mean)| mean.is_none());
+        let unknown: Vec<_> = unknown.map(|(value, _)| value.as_str()).collect();
+        let (these, rest) = match unknown.join(", ") {
+            list if list.is_empty() => ("these", list),
+            list => ("the measured", format!(" It is inconclusive at {list}.")),
         };
-        format!("On average, {} holds {at}.", self.want)
+        let at = match means.iter().flatten().next() {
+            None => return format!("{} is inconclusive at all of these values.", self.want),
+            Some(_) if !tips.is_empty() => tips.join(", "),
+            Some(mean) if self.holds(mean.mean) => format!("at all of {these} values"),
+            Some(_) => format!("at none of {these} values"),
+        };
+        format!("On average, {} holds {at}.{rest}", self.want)
     }
 }
 

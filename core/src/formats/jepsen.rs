@@ -11,10 +11,13 @@
 use serde_json::{Value, json};
 
 use crate::experiment::Run;
+use crate::history::Completion;
+use crate::observer::Facts;
+use crate::observers::{completion, deciding_history};
 use crate::params::Issue;
-use crate::recording::{StoreCall, with_second_keys};
+use crate::recording::StoreCall;
 use crate::sort;
-use crate::time::Instant;
+use crate::time::{Instant, Span};
 use crate::views::Lanes;
 use crate::vocabulary::{Outcome, Verb};
 
@@ -30,21 +33,18 @@ pub(super) struct Event {
     error: Option<&'static str>,
 }
 
-/// The history of the first store that is called, each event in a line.
+/// The history on which the run's verdict `linearizable` rests, one event a line: a checker of it must agree with the run.
 pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, Issue> {
-    let calls = &run.recording.store_calls;
-    let Some(store) = calls.first().map(|call| call.store) else {
+    let Some(calls) = deciding_history(&Facts::new(&run.plan, &run.recording)) else {
         return Err(Issue::whole("this run has no calls to a store"));
     };
-    let own = calls.iter().filter(|call| call.store == store);
-    let process = run.plan.shape.topology.nodes[store as usize].first;
-    let observed = run
-        .recording
-        .observations
-        .iter()
-        .filter(|seen| seen.process == process);
-    let own = with_second_keys(&own.collect::<Vec<_>>(), observed);
-    let lines = events(own.iter()).iter().map(line).collect::<Vec<_>>();
+    let is_violated = run.summary.violated().any(|name| name == "linearizable");
+    if let Some(why) = run.summary.truncated.as_ref().filter(|_| !is_violated) {
+        return Err(Issue::whole(format!(
+            "expected a complete run, found a truncated one, whose history could pass a check that the whole run fails. {why}"
+        )));
+    }
+    let lines = events(calls.iter()).iter().map(line).collect::<Vec<_>>();
     Ok(lines.join("\n") + "\n")
 }
 
@@ -53,11 +53,11 @@ fn events<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> Vec<Event> {
     let mut processes = Lanes::default();
     for call in calls {
         let end = end(call);
-        let is_known = end != "info";
-        let until = if is_known {
-            call.completed
-        } else {
+        // Operations that touch at one instant are concurrent, so they need different processes.
+        let until = if end == "info" || call.completed == Instant::NEVER {
             Instant::NEVER
+        } else {
+            call.completed + Span(1)
         };
         let process = processes.give(call.store, call.invoked, until);
         let event = |at, kind, value| Event {
@@ -86,8 +86,7 @@ fn events<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> Vec<Event> {
             });
         }
     }
-    // What ends at a moment ends before anything begins there: else a process would have two operations at once.
-    sort::by_key(&mut events, |event| (event.at, event.kind == "invoke"));
+    sort::by_key(&mut events, |event| (event.at, event.kind != "invoke"));
     events
 }
 
@@ -101,12 +100,11 @@ fn function(kind: Verb) -> &'static str {
 
 /// The end of a call, as far as its caller knows.
 fn end(call: &StoreCall) -> &'static str {
-    if call.outcome == Some(Outcome::Success) {
-        "ok"
-    } else if call.kind == Verb::Read || call.is_untouched() {
-        "fail"
-    } else {
-        "info"
+    match completion(call) {
+        Completion::Done | Completion::Returned(_) => "ok",
+        Completion::Failed | Completion::Mismatch => "fail",
+        Completion::Unknown if call.kind == Verb::Read => "fail",
+        Completion::Unknown => "info",
     }
 }
 

@@ -6,12 +6,6 @@
 use super::simulation::Simulation;
 use crate::recording::Budget;
 
-/// A run has at most so many events unless it is told otherwise.
-pub(super) const EVENTS: u64 = 20_000_000;
-
-/// The most memory that a run may take, in bytes: its recording, and all that is in flight.
-const MEMORY: u64 = 64_000_000;
-
 /// Memory is looked at every so many events: one event may begin a thousand calls.
 const NOW_AND_THEN: u64 = 256;
 
@@ -33,7 +27,9 @@ impl Simulation {
     pub(super) fn over_budget(&mut self) -> Option<Budget> {
         if self.events >= self.budget {
             self.truncated = Some(Budget::Events);
-        } else if self.events.is_multiple_of(NOW_AND_THEN) && self.memory() > MEMORY {
+        } else if self.events.is_multiple_of(NOW_AND_THEN)
+            && self.memory() > self.plan.limits.memory.0
+        {
             self.truncated = Some(Budget::Memory);
         }
         self.truncated
@@ -115,7 +111,11 @@ mod tests {
         for step in [json!({ "work": "1h" }), json!({ "parallel": crowd })] {
             let mut run = simulation(flood(step));
             while run.advance(1000) == Progress::Running {
-                assert!(run.memory() < MEMORY * 2, "{} bytes", run.memory());
+                assert!(
+                    run.memory() < run.plan.limits.memory.0 * 2,
+                    "{} bytes",
+                    run.memory()
+                );
             }
             assert_eq!(run.truncated, Some(Budget::Memory));
         }

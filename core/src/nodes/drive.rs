@@ -14,7 +14,7 @@ use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 /// The machine that a process runs beside its slots.
 pub(super) struct Machine {
     /// The driver; `None` while it acts.
-    driver: Option<Box<dyn Driver>>,
+    pub(super) driver: Option<Box<dyn Driver>>,
     /// Number of times that it came up: work begun by an earlier life is of no use to this one.
     life: u32,
     /// Syncs so far, of all lives.

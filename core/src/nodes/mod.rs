@@ -15,6 +15,7 @@ mod simulation;
 mod startup;
 mod task;
 mod timers;
+mod unfinished;
 
 pub use event::Event;
 pub use simulation::{Progress, Simulation};

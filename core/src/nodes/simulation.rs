@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use slotmap::SlotMap;
 
-use super::budget::EVENTS;
 use super::call::{Call, Caller, Cancelling, ErrandEnd, Learned, Versions};
 use super::client::User;
 use super::connections::Connections;
@@ -191,7 +190,7 @@ impl Simulation {
             recorder: Recorder::new(&plan, level),
             end: Instant::ZERO + plan.duration,
             events: 0,
-            budget: EVENTS,
+            budget: plan.limits.events,
             truncated: None,
             shape,
             plan,
@@ -304,8 +303,13 @@ impl Simulation {
             self.recorder.still_inside(end, task.process, task.arrived);
         }
         self.work_still_inside(end);
-        self.recorder
-            .close(end, self.events, in_flight, self.truncated)
+        let unfinished = self.unfinished();
+        Recording {
+            unfinished,
+            ..self
+                .recorder
+                .close(end, self.events, in_flight, self.truncated)
+        }
     }
 
     #[inline]

@@ -5,11 +5,13 @@
 
 mod course;
 mod facts;
+mod judgement;
 mod moment;
 mod quantile;
 
 pub use course::{Course, levels, ratio};
 pub use facts::{Derived, Facts, share};
+pub use judgement::Judgement;
 pub use moment::{FlightState, Moment, NodeTable, ProcessState, State};
 pub use quantile::{histogram, mean, quantiles};
 
@@ -17,7 +19,7 @@ use crate::frame::Row;
 use crate::panel::{Mark, StateTimeline};
 use crate::plan::Plan;
 use crate::recording::{Observation, Recording};
-use crate::summary::{Better, Curve, Evidence, Expected, Holds, Line, Metric, Verdict};
+use crate::summary::{Better, Curve, Expected, Line, Metric, Verdict};
 use crate::time::Instant;
 use crate::unit::Unit;
 use crate::vocabulary::written_by;
@@ -179,33 +181,6 @@ pub struct VerdictDefinition {
     pub check: fn(&Facts<'_>) -> Judgement,
 }
 
-/// Result of a check.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Judgement {
-    /// The result.
-    pub holds: Holds,
-    /// One sentence on what was checked and found.
-    pub says: String,
-    /// Evidence of a violation.
-    pub evidence: Option<Evidence>,
-}
-
-impl Judgement {
-    /// Holds unless there is evidence against it.
-    pub fn by(says: String, evidence: Option<Evidence>) -> Self {
-        let holds = if evidence.is_some() {
-            Holds::No
-        } else {
-            Holds::Yes
-        };
-        Self {
-            holds,
-            says,
-            evidence,
-        }
-    }
-}
-
 impl VerdictDefinition {
     /// The verdict on a run, if it applies.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Verdict> {
@@ -214,7 +189,7 @@ impl VerdictDefinition {
                 holds,
                 says,
                 evidence,
-            } = (self.check)(facts);
+            } = (self.check)(facts).unless_truncated(facts);
             Verdict {
                 id: self.id.to_owned(),
                 name: self.name.to_owned(),

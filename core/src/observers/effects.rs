@@ -2,13 +2,14 @@
 //!
 //! That a system recovers and that faults stay where they are is no promise of any part, so it is judged only where an objective asks for it.
 
+use super::recovery;
 use crate::observer::{
-    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note, share,
+    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
-use crate::plan::{Plan, PlannedFault};
-use crate::recording::{ClientRequest, Observation};
+use crate::plan::{Plan, PlannedFault, RoutePlan};
+use crate::recording::Observation;
 use crate::summary::{Better, Evidence};
-use crate::time::{Instant, Span};
+use crate::time::Instant;
 use crate::unit::Unit;
 use crate::vocabulary::Observed;
 
@@ -22,9 +23,9 @@ pub(super) const EFFECTS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: Some(("availability", "availability")),
-            text: "Time from the end of the last fault until availability is back for good: at least 95 % of what it was before the first one, in every later second. Nothing if that never came.",
-            applies: |plan| is_over_in_time(plan) || plan.wants("recovery"),
-            measure: |facts| recovery(facts).map(Span::as_secs),
+            text: "Time from the end of the last fault, or from the start of a permanent one, until availability is back for good: at least 95 % of its level before the first fault, in every later second. No value if the run shows no recovery.",
+            applies: |plan| recovery::faults_end_in_time(plan) || plan.wants("recovery"),
+            measure: recovery::time,
             note: no_note,
         },
         MetricDefinition {
@@ -45,7 +46,7 @@ pub(super) const EFFECTS: Observer = Observer {
             id: "recovers",
             name: "Well again after the faults",
             applies: |plan| plan.wants("recovers"),
-            check: check_recovery,
+            check: recovery::check,
         },
         VerdictDefinition {
             id: "contained",
@@ -75,82 +76,6 @@ fn duplicates(facts: &Facts<'_>) -> usize {
     let all = facts.recording.observations.iter();
     let repeated = all.filter(|one| matches!(one.what, Observed::Repeated { .. }));
     repeated.count()
-}
-
-/// Faults that change something, from the first to the last moment at which one does.
-fn trouble(plan: &Plan) -> Option<(Instant, Instant)> {
-    let faults = || {
-        let faults = plan.faults.iter();
-        faults.filter(|fault| fault.effect.is_some() && fault.does_something())
-    };
-    let first = faults().map(|fault| fault.from).min()?;
-    let last = faults().map(|fault| fault.to).max()?;
-    Some((first, last))
-}
-
-/// Time after the last fault without which nothing can be said of a recovery.
-const LEAST: Span = Span::from_millis(2_000);
-
-/// True if there are faults, and the measured window goes on after the last of them.
-fn is_over_in_time(plan: &Plan) -> bool {
-    trouble(plan).is_some_and(|(_, last)| last + LEAST <= plan.window.1)
-}
-
-/// Share of availability that counts as back.
-const BACK: f64 = 0.95;
-
-/// Fewest requests by which availability is judged.
-const ENOUGH: usize = 20;
-
-/// Time from the end of the last fault until all is well for good, if it ever is.
-fn recovery(facts: &Facts<'_>) -> Option<Span> {
-    let Some((first, last)) = trouble(facts.plan) else {
-        return Some(Span::ZERO);
-    };
-    let all = facts.measured();
-    let (before, rest) = all.split_at(all.partition_point(|one| one.arrived < first));
-    let mut after = &rest[rest.partition_point(|one| one.arrived < last)..];
-    let usual = available(before).unwrap_or(1.0);
-    let mut well_from = last;
-    while let Some(next) = after.first() {
-        let second = next.arrived + Span::from_millis(1_000);
-        let many = after.partition_point(|one| one.arrived < second);
-        let (now, later) = after.split_at(many.max(ENOUGH).min(after.len()));
-        if available(now).is_some_and(|share| share < BACK * usual) {
-            // The end of this stretch; at the end of the window it was never well.
-            well_from = later.first()?.arrived;
-        }
-        after = later;
-    }
-    Some(well_from - last)
-}
-
-fn available(requests: &[ClientRequest]) -> Option<f64> {
-    let successes = requests.iter().filter(|one| one.is_success());
-    share(successes.count() as u64, requests.len() as u64)
-}
-
-fn check_recovery(facts: &Facts<'_>) -> Judgement {
-    if let Some(after) = recovery(facts) {
-        let seconds = after.as_secs();
-        let says = format!("Requests are answered as before {seconds:.1} s after the last fault.");
-        return Judgement::by(says, None);
-    }
-    let last = trouble(facts.plan).map_or(Instant::ZERO, |(_, last)| last);
-    let all = facts.measured();
-    let end = &all[all.len().saturating_sub(ENOUGH)..];
-    let share = available(end).unwrap_or_default() * 100.0;
-    let says = format!(
-        "The last fault ended at {last}, and the system is still down: of the last {} requests {share:.0} % were answered.",
-        end.len()
-    );
-    let evidence = Evidence {
-        at: facts.window().1.as_secs(),
-        requests: Vec::new(),
-        processes: Vec::new(),
-        says: says.clone(),
-    };
-    Judgement::by(says, Some(evidence))
 }
 
 /// Nodes whose processes faults hit, each with the first moment.
@@ -196,17 +121,23 @@ struct Cascade {
     at: Instant,
 }
 
-/// The first node that another one has taken down.
-fn cascade(facts: &Facts<'_>) -> Option<Cascade> {
+/// Routes that carried calls from a healthy service to a faulty node, each with the start of the fault.
+fn exposed_routes<'a>(facts: &Facts<'a>) -> Vec<(&'a RoutePlan, Instant)> {
     let shape = &facts.plan.shape;
     let hit = hit_nodes(facts.plan);
-    let routes = shape.routes.iter();
-    let from_well_to_hit = routes.filter_map(|route| {
+    let routes = shape.routes.iter().zip(&facts.recording.routes);
+    let exposed = routes.filter_map(|(route, series)| {
         let from = hit.iter().find(|(node, _)| *node == route.to)?.1;
         let is_hit = hit.iter().any(|(node, _)| *node == route.from);
-        (!is_hit && !shape.is_client(route.from)).then_some((route, from))
+        let was_used = from < facts.recording.end && series.was_used();
+        (was_used && !is_hit && !shape.is_client(route.from)).then_some((route, from))
     });
-    let down = from_well_to_hit.filter_map(|(route, from)| {
+    exposed.collect()
+}
+
+/// The first node that another one has taken down.
+fn cascade(facts: &Facts<'_>, exposed: &[(&RoutePlan, Instant)]) -> Option<Cascade> {
+    let down = exposed.iter().filter_map(|&(route, from)| {
         let bin = drowned(facts, route.from, from)?;
         Some(Cascade {
             node: route.from,
@@ -218,14 +149,16 @@ fn cascade(facts: &Facts<'_>) -> Option<Cascade> {
 }
 
 fn check_cascade(facts: &Facts<'_>) -> Judgement {
+    let exposed = exposed_routes(facts);
     let Some(Cascade {
         node,
         because_of,
         at,
-    }) = cascade(facts)
+    }) = cascade(facts, &exposed)
     else {
         let says = "No node ran out of slots because of a fault in one that it calls.";
-        return Judgement::by(says.to_owned(), None);
+        let cases = "calls from a healthy service to a faulty node";
+        return Judgement::checked(exposed.len(), cases, says.to_owned(), None);
     };
     let nodes = &facts.plan.shape.topology.nodes;
     let (own, other) = (&nodes[node as usize], &nodes[because_of as usize]);
@@ -244,5 +177,5 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
             .collect(),
         says: says.clone(),
     };
-    Judgement::by(says, Some(evidence))
+    Judgement::failed(says, evidence)
 }

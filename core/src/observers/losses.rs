@@ -6,6 +6,7 @@ use crate::observer::{
 use crate::plan::Plan;
 use crate::summary::{Better, Evidence};
 use crate::unit::Unit;
+use crate::vocabulary::Outcome;
 
 /// Losses, whoever has them.
 pub(super) const LOSSES: Observer = Observer {
@@ -49,11 +50,26 @@ impl Derived for All {
     }
 }
 
+/// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
+fn confirmed_writes(facts: &Facts<'_>) -> usize {
+    let calls = facts.recording.store_calls.iter();
+    let calls = calls.map(|call| (call.kind, call.outcome));
+    let requests = facts.recording.operations.iter();
+    let all = calls.chain(requests.map(|request| (request.kind, request.outcome)));
+    all.filter(|(verb, outcome)| verb.mutates() && *outcome == Some(Outcome::Success))
+        .count()
+}
+
 fn check(facts: &Facts<'_>) -> Judgement {
     let losses = facts.get::<All>();
     let Some(first) = losses.0.first() else {
         let says = "No write that was confirmed is missing.";
-        return Judgement::by(says.to_owned(), None);
+        return Judgement::checked(
+            confirmed_writes(facts),
+            "confirmed writes",
+            says.to_owned(),
+            None,
+        );
     };
     let name = facts.plan.process_label(first.process);
     let says = format!(
@@ -72,5 +88,5 @@ fn check(facts: &Facts<'_>) -> Judgement {
         processes: vec![first.process],
         says,
     };
-    Judgement::by(all, Some(evidence))
+    Judgement::failed(all, evidence)
 }

@@ -5,12 +5,14 @@ mod cost;
 mod effects;
 mod losses;
 mod processes;
+mod recovery;
 pub mod requests;
 mod stores;
 #[cfg(test)]
 mod tests;
 mod totals;
 
+pub(crate) use stores::{completion, deciding_history};
 pub use totals::{node_summaries, route_summaries};
 
 use crate::observer::{Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition};

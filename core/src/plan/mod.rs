@@ -31,6 +31,7 @@ pub use settings::{
 pub use shape::{Distance, ProcessPlan, RoutePlan, Shape, Traits};
 
 use crate::driver::Leadership;
+use crate::scenario::RunLimits;
 use crate::time::{Instant, Span};
 use crate::topology::NodeShape;
 
@@ -65,6 +66,8 @@ pub struct Plan {
     pub stale_costs: Vec<f64>,
     /// Price of all processes, in dollars a month.
     pub price: f64,
+    /// Limits at which a run is truncated.
+    pub limits: RunLimits,
 }
 
 /// Extent of the trace of a run. It depends on what is expected of the load, never on faults, so that an

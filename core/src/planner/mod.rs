@@ -19,7 +19,7 @@ use std::sync::Arc;
 use crate::kinds;
 use crate::params::{Issues, Path};
 use crate::plan::{Catalogue, Goal, Plan, Shape, Tables, Tracing};
-use crate::scenario::Scenario;
+use crate::scenario::{RunLimits, Scenario};
 use crate::time::{Instant, Span};
 
 /// A run that is expected to have at most so many events is traced in full.
@@ -78,6 +78,7 @@ impl Plan {
                 .map(|node| kinds::of(node).hosting())
                 .map(|hosting| hosting.price.0 * f64::from(hosting.processes()))
                 .sum(),
+            limits: RunLimits::default(),
         })
     }
 }

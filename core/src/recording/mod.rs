@@ -13,6 +13,7 @@ mod passing;
 mod recorder;
 mod series;
 mod steps;
+mod unfinished;
 
 pub use digest::Digest;
 pub use entry::{Entry, What};
@@ -23,6 +24,7 @@ pub use pairs::with_second_keys;
 pub use recorder::Recorder;
 pub use series::{NodeTotals, NodeWindow, ProcessBin, ProcessSeries, RouteSeries, RouteWindow};
 pub use steps::{Step, Stepped};
+pub use unfinished::Unfinished;
 
 use crate::plan::{Plan, ResolvedTarget};
 use crate::time::{Instant, Span};
@@ -67,6 +69,8 @@ pub struct Recording {
     pub entries: Vec<Entry>,
     /// The steps of the requests that were followed. Not part of the digest.
     pub steps: Vec<Step>,
+    /// Work that was unfinished at the end. Not part of the digest.
+    pub unfinished: Unfinished,
 }
 
 /// How much of a run is kept.

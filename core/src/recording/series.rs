@@ -234,6 +234,11 @@ impl ProcessSeries {
 }
 
 impl RouteSeries {
+    /// True if the route carried any attempt or message.
+    pub(crate) fn was_used(&self) -> bool {
+        self.attempts.iter().any(|count| *count > 0)
+    }
+
     pub(super) fn new(bins: usize) -> Self {
         Self {
             attempts: vec![0; bins],

@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use serde_json::{Map, Value};
 
-use super::{Scenario, VERSION};
+use super::{RunLimits, Scenario, VERSION};
 use crate::params::{Field, Issue, Issues, item_name, place};
 
 /// A JSON document that should be a scenario. Whatever stands in it is kept, so nothing is lost on the way.
@@ -13,6 +13,8 @@ pub struct Document {
     value: Value,
     /// The document as typed values, once somebody has wanted them: a move of a slider wants them five times.
     read: OnceLock<Arc<Scenario>>,
+    /// Limits of its runs; clones and edits keep them, text and links do not.
+    limits: RunLimits,
 }
 
 impl PartialEq for Document {
@@ -73,6 +75,7 @@ impl Document {
         Self {
             value: scenario.write(),
             read: OnceLock::from(Arc::new(scenario)),
+            limits: RunLimits::default(),
         }
     }
 
@@ -80,7 +83,19 @@ impl Document {
         Self {
             value,
             read: OnceLock::new(),
+            limits: RunLimits::default(),
         }
+    }
+
+    /// The same scenario with other limits for its runs.
+    #[must_use]
+    pub fn with_limits(self, limits: RunLimits) -> Self {
+        Self { limits, ..self }
+    }
+
+    /// The limits of its runs.
+    pub fn limits(&self) -> RunLimits {
+        self.limits
     }
 
     /// The value, to be changed: what was read of it holds no longer.

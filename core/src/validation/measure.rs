@@ -176,7 +176,11 @@ impl Quantity {
             Self::Verdict(id) => {
                 let verdict = summary.verdicts.iter().find(|verdict| verdict.id == *id);
                 let verdict = verdict.ok_or_else(|| missing("verdict", id))?;
-                Ok(f64::from(u8::from(verdict.holds == Holds::Yes)))
+                match verdict.holds {
+                    Holds::Yes => Ok(1.0),
+                    Holds::No => Ok(0.0),
+                    Holds::Undecided => Err(format!("{id} is inconclusive: {}", verdict.says)),
+                }
             }
             Self::Quantile(share) => {
                 let [found] = quantiles(&mut latencies(run), [*share]);

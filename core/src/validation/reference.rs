@@ -8,7 +8,7 @@ use super::{Magnitude, Measure, Row, Statistic, Tolerance};
 use crate::experiment::{self, Run};
 use crate::link::Link;
 use crate::params::{Field, Issue, Issues, Path, declare};
-use crate::scenario::Document;
+use crate::scenario::{Document, RunLimits};
 
 declare! {
     /// References on one topic, and the scenarios in which they are measured.
@@ -116,7 +116,20 @@ impl Topic {
     /// # Errors
     /// If the scenario is refused, or lacks a measurement.
     pub fn sample(&self, reference: &Reference, run: u32) -> Result<Vec<f64>, Issues> {
-        let document = self.document(reference, run)?;
+        self.sample_within(reference, run, RunLimits::default())
+    }
+
+    /// The same with other limits for the run.
+    ///
+    /// # Errors
+    /// If the scenario is refused, or lacks a measurement.
+    pub fn sample_within(
+        &self,
+        reference: &Reference,
+        run: u32,
+        limits: RunLimits,
+    ) -> Result<Vec<f64>, Issues> {
+        let document = self.document(reference, run)?.with_limits(limits);
         let seen = experiment::run(&document, run)?;
         if let Some(problem) = &seen.summary.truncated {
             return Err(reference.issue("scenario", problem).into());

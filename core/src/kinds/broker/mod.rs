@@ -23,4 +23,4 @@ mod replicated;
 #[cfg(test)]
 mod tests;
 
-pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS};
+pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, is_pending};

@@ -209,8 +209,12 @@ impl Driver for EventStoreDriver {
         self.report(run);
     }
 
+    fn is_recovering(&self) -> bool {
+        matches!(self.stage, Stage::Replays { .. })
+    }
+
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
-        if matches!(self.stage, Stage::Replays { .. }) {
+        if self.is_recovering() {
             return run.reply(task, Outcome::ServiceUnavailable, 0);
         }
         match request.verb {

@@ -105,6 +105,20 @@ impl LedgerDriver {
         self.report(run);
     }
 
+    /// The durable outgoing events that the disk does not mark as relayed.
+    fn outbox(&self) -> BTreeMap<u32, Outgoing> {
+        let mut waiting = BTreeMap::new();
+        for record in self.disk.durable() {
+            match record {
+                Record::Heard { told, .. } => waiting.extend(told.iter().copied()),
+                Record::Relayed(event) => {
+                    waiting.remove(event);
+                }
+            }
+        }
+        waiting
+    }
+
     fn report(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Taken, self.ledger.taken())]);
         if self.settings.rule == Rule::Sequence {
@@ -119,27 +133,26 @@ impl Driver for LedgerDriver {
         for topic in &self.settings.subscribed {
             run.sequences().follow(self.settings.node, topic.0);
         }
-        let mut waiting = BTreeMap::new();
         for record in self.disk.durable().to_vec() {
-            match record {
-                Record::Heard {
-                    request,
-                    willing,
-                    settings,
-                    told,
-                } => {
-                    self.hear(&request, willing, &settings, run);
-                    waiting.extend(told);
-                }
-                Record::Relayed(event) => {
-                    waiting.remove(&event);
-                }
+            if let Record::Heard {
+                request,
+                willing,
+                settings,
+                ..
+            } = record
+            {
+                self.hear(&request, willing, &settings, run);
             }
         }
-        for (number, event) in waiting {
+        for (number, event) in self.outbox() {
             self.relay.add(number, event, self.settings.poll, run);
         }
         self.report(run);
+    }
+
+    fn deferred_requests(&self) -> Vec<u32> {
+        let events = self.outbox().into_values();
+        events.map(|event| event.request.request).collect()
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::plan::Settings;
 use crate::events::Change;
+use crate::kinds::broker::is_pending;
 use crate::observer::{
     Derived, Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
     quantiles,
@@ -62,7 +63,7 @@ pub(in crate::kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Orders of the measured window on which the ledgers do not agree at the end of the run: some have something taken for them, others have less or nothing.",
+            text: "Orders of the measured window on which the ledgers do not agree at the end of the run: some have something taken for them, others have less or nothing. Orders with pending events do not count.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, |order| !order.is_whole())),
             note: no_note,
@@ -137,8 +138,8 @@ impl Order {
     }
 }
 
-/// Every order of the measured window, by the number of its request. The cool-down gives all ledgers the time to follow.
-struct Orders(BTreeMap<u32, Order>);
+/// The orders of the measured window by request, and the number left out because they are half done with events still pending.
+struct Orders(BTreeMap<u32, Order>, usize);
 
 impl Derived for Orders {
     fn of(facts: &Facts<'_>) -> Self {
@@ -161,7 +162,10 @@ impl Derived for Orders {
         }
         // An order that has only changed its state is neither done nor undone.
         orders.retain(|_, order| order.0.iter().any(|share| *share != Share::default()));
-        Self(orders)
+        let (is_pending, all) = (is_pending(facts), orders.len());
+        orders.retain(|number, order| order.is_whole() || !is_pending(*number));
+        let pending = all - orders.len();
+        Self(orders, pending)
     }
 }
 
@@ -216,7 +220,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
             says: format!("Order {number}: {}.", says.collect::<Vec<_>>().join(", ")),
         }
     });
-    Judgement::by(says, evidence)
+    Judgement::checked(orders.0.len(), "orders", says, evidence)
+        .unless_unfinished(orders.1, "orders")
+        .of_final_state(facts)
 }
 
 /// The states that an order went through at a ledger: they show where its events crossed.

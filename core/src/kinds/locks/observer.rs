@@ -102,10 +102,18 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
     };
     let [refused, written] = [true, false].map(|wanted| outdated(wanted).count());
     let print = |count: usize| Unit::Count.print(count as f64);
-    let mut leases = facts.recording.observations.iter();
-    let is_used = leases.any(|seen| matches!(seen.what, Observed::Lease { .. }));
+    let leases = all.clone().filter_map(|seen| match seen.what {
+        Observed::Lease { change, .. } => Some(change),
+        _ => None,
+    });
+    let is_transaction = |seen: &Observation| matches!(seen.what, Observed::Transaction { .. });
+    if leases.clone().any(|change| change == LeaseChange::Expired)
+        && !all.clone().any(is_transaction)
+    {
+        let says = "A lease expired, so two owners may have overlapped. Only transactions at a database can show that, and this run has none.";
+        return Judgement::inconclusive(says.to_owned());
+    }
     let says = match (written, refused) {
-        (0, 0) if !is_used => "Nobody has asked for a lock.".to_owned(),
         (0, 0) => "Nobody wrote after somebody else had got the lock.".to_owned(),
         (0, _) => format!(
             "Nobody wrote after somebody else had got the lock. Refused by their tokens: {}.",
@@ -128,7 +136,7 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
                 format!("Request {request} wrote under a lock that request {newer} had got since.")
             },
         });
-    Judgement::by(says, evidence)
+    Judgement::checked(leases.count(), "granted locks", says, evidence)
 }
 
 fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {

@@ -205,7 +205,18 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
             start.given_up.len()
         ),
     });
-    Judgement::by(says, evidence)
+    let ready = starts.all.iter().filter(|start| start.ready.is_some());
+    let starting = starts
+        .all
+        .iter()
+        .filter(|start| start.ready.is_none() && !start.is_broken_off);
+    Judgement::checked(
+        ready.count(),
+        "completed starts of a process",
+        says,
+        evidence,
+    )
+    .unless_unfinished(starting.count(), "starts")
 }
 
 fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {

@@ -67,6 +67,21 @@ impl TableDriver {
         }
     }
 
+    /// The durable transactions that the disk does not mark as relayed.
+    fn outbox(&self) -> BTreeMap<u32, Request> {
+        let mut waiting = BTreeMap::new();
+        for record in self.disk.durable() {
+            match *record {
+                Record::Committed {
+                    transaction,
+                    request,
+                } => waiting.extend([(transaction, request)]),
+                Record::Relayed(event) => waiting = waiting.split_off(&(event + 1)),
+            }
+        }
+        waiting
+    }
+
     fn report(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Keys, self.rows.len() as u64)]);
         if self.settings.poll.is_some() {
@@ -78,25 +93,21 @@ impl TableDriver {
 impl Driver for TableDriver {
     /// The relay goes on with what it had not published, or does not know to be.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        let mut waiting = BTreeMap::new();
         for record in self.disk.durable() {
-            match record {
-                Record::Committed {
-                    transaction,
-                    request,
-                } => {
-                    self.rows.insert(request.key, request.written());
-                    waiting.insert(*transaction, *request);
-                }
-                Record::Relayed(event) => {
-                    waiting = waiting.split_off(&(event + 1));
-                }
+            if let Record::Committed { request, .. } = record {
+                self.rows.insert(request.key, request.written());
             }
         }
-        for (transaction, request) in waiting {
+        for (transaction, request) in self.outbox() {
             self.relay(transaction, request, run);
         }
         self.report(run);
+    }
+
+    fn deferred_requests(&self) -> Vec<u32> {
+        let outbox = self.settings.poll.map(|_| self.outbox());
+        let requests = outbox.into_iter().flat_map(BTreeMap::into_values);
+        requests.map(|request| request.request).collect()
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {

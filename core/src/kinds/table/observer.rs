@@ -86,8 +86,8 @@ impl Pair {
     }
 }
 
-/// Rows and events of the requests of the measured window, by number. The cool-down gives both sides the time to follow.
-struct Pairs(BTreeMap<u32, Pair>);
+/// Rows and events of the measured window by request, and the number of requests left out because their second half is still pending.
+struct Pairs(BTreeMap<u32, Pair>, usize);
 
 impl Pairs {
     fn count(&self, which: impl Fn(&Pair) -> bool) -> usize {
@@ -123,7 +123,12 @@ impl Derived for Pairs {
                 _ => {}
             }
         }
-        Self(pairs)
+        let (unfinished, all) = (&facts.recording.unfinished, pairs.len());
+        pairs.retain(|request, pair| {
+            pair.row.is_some() && pair.event.is_some() || !unfinished.has(*request)
+        });
+        let pending = all - pairs.len();
+        Self(pairs, pending)
     }
 }
 
@@ -156,5 +161,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
             says,
         }
     });
-    Judgement::by(says, evidence)
+    Judgement::checked(pairs.0.len(), "rows or events", says, evidence)
+        .unless_unfinished(pairs.1, "writes")
+        .of_final_state(facts)
 }

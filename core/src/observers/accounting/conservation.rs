@@ -37,11 +37,16 @@ fn judge(recording: &Recording) -> Judgement {
             operations.len()
         )
     };
-    Judgement {
-        holds: if violated { Holds::No } else { Holds::Yes },
-        says,
-        evidence,
+    if violated {
+        // No request is the evidence if more are in flight than were sent.
+        let holds = Holds::No;
+        return Judgement {
+            holds,
+            says,
+            evidence,
+        };
     }
+    Judgement::checked(operations.len(), "requests", says, None)
 }
 
 fn first(operations: &[ClientRequest], wanted: impl Fn(&ClientRequest) -> bool) -> Option<u32> {

@@ -37,7 +37,8 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         ),
         (None, None) => "There is no node.".to_owned(),
     };
-    Judgement::by(says, evidence)
+    let used = recording.nodes.iter().filter(|node| node.arrived > 0);
+    Judgement::checked(used.count(), "requests", says, evidence)
 }
 
 fn sides(node: &NodeTotals, seconds: f64) -> String {

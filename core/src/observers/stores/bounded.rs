@@ -15,7 +15,7 @@ use crate::driver::ReadPromise;
 use crate::observer::{Facts, Judgement, VerdictDefinition};
 use crate::plan::Plan;
 use crate::recording::StoreCall;
-use crate::summary::{Evidence, Holds};
+use crate::summary::Evidence;
 use crate::time::Span;
 
 /// Judged where a store promises a bound.
@@ -41,17 +41,18 @@ fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
 fn check(facts: &Facts<'_>) -> Judgement {
     let mut bounds = bounds(facts.plan).peekable();
     if bounds.peek().is_none() {
-        return Judgement {
-            holds: Holds::Undecided,
-            says: "No store promises a bound: a leader with followers does where `reads` are `bounded`.".to_owned(),
-            evidence: None,
-        };
+        return Judgement::inconclusive(
+            "No store promises a bound: a leader with followers does where `reads` are `bounded`."
+                .to_owned(),
+        );
     }
     let found =
         bounds.find_map(|(store, bound, versions)| first_late(facts, store, bound, versions));
     let says = "No read was further behind than its store's bound.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
-    Judgement::by(says.to_owned(), found)
+    let calls = self::bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
+    let reads = calls.filter(|call| is_read(call)).count();
+    Judgement::checked(reads, "successful reads of a store", says.to_owned(), found)
 }
 
 /// The first read of a store that was further behind, and how many were.

@@ -19,7 +19,7 @@ use super::sessions::{Turn, Turns};
 use crate::driver::ReadPromise;
 use crate::observer::{Derived, Facts, Judgement, VerdictDefinition};
 use crate::recording::ClientRequest;
-use crate::summary::{Evidence, Holds};
+use crate::summary::Evidence;
 use crate::vocabulary::written_by;
 
 /// Judged where a store promises it or an objective asks for it.
@@ -198,27 +198,21 @@ fn gaps(operations: &[ClientRequest], turns: &[Turn]) -> (u32, Vec<Gap>) {
 /// Why nothing can be said of sessions.
 pub(super) const NOBODY_CAME_BACK: &str = "No user came back: in an open loop each request comes from somebody new, unless it has `users`.";
 
-pub(super) fn undecided(says: String) -> Judgement {
-    Judgement {
-        holds: Holds::Undecided,
-        says,
-        evidence: None,
-    }
-}
-
 fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     let writes = operations.iter().filter(|own| own.kind.mutates()).count();
     if writes > WRITES {
-        return undecided(format!(
+        return Judgement::inconclusive(format!(
             "{writes} writes are too many to tell what happened before what: {WRITES} can be compared."
         ));
     }
     let (judged, gaps) = gaps(operations, turns);
     if judged == 0 {
-        return undecided(NOBODY_CAME_BACK.to_owned());
+        return Judgement::inconclusive(NOBODY_CAME_BACK.to_owned());
     }
     let Some(first) = gaps.first() else {
-        return Judgement::by(
+        return Judgement::checked(
+            judged as usize,
+            "reads",
             "No user saw something without what had happened before it.".to_owned(),
             None,
         );
@@ -238,13 +232,14 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
         processes: Vec::new(),
         says: says.clone(),
     };
-    Judgement::by(says, Some(evidence))
+    Judgement::failed(says, evidence)
 }
 
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
     use crate::observers::stores::sessions::turns;
+    use crate::summary::Holds;
     use crate::time::Instant;
     use crate::vocabulary::{Outcome, Verb};
 

@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-use super::causal::{NOBODY_CAME_BACK, undecided};
+use super::causal::NOBODY_CAME_BACK;
 use super::sessions::{Turn, Turns, is_older, source};
 use crate::observer::{Derived, Facts, Judgement};
 use crate::recording::ClientRequest;
@@ -96,19 +96,24 @@ impl Known<'_> {
                 }
             }
             if self.steps / STEPS > self.operations.len() {
-                return undecided(format!(
+                return Judgement::inconclusive(format!(
                     "Stale reads depend on too many authors: {STEPS} for each request can be compared."
                 ));
             }
         }
         if !came_back {
-            return undecided(NOBODY_CAME_BACK.to_owned());
+            return Judgement::inconclusive(NOBODY_CAME_BACK.to_owned());
         }
         let says = format!(
             "Whoever saw a write also saw what its author had {} before.",
             self.done()
         );
-        Judgement::by(says, None)
+        let cases = if self.of_writes {
+            "confirmed writes"
+        } else {
+            "reads of a written value"
+        };
+        Judgement::checked(self.causes.len(), cases, says, None)
     }
 
     /// A request has ended.
@@ -179,7 +184,7 @@ impl Known<'_> {
             processes: Vec::new(),
             says: says.clone(),
         };
-        Judgement::by(says, Some(evidence))
+        Judgement::failed(says, evidence)
     }
 }
 

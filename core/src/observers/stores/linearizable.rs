@@ -11,35 +11,46 @@ use crate::time::Instant;
 use crate::verdicts::linearizability::{self, Finding, Options};
 use crate::vocabulary::{Outcome, Verb};
 
-/// The worst of the verdicts on all stores.
-pub(super) struct Judged(pub(super) Judgement);
+/// The verdict on all stores, and the index of the store that decides it.
+pub(super) struct Judged(pub(super) Judgement, Option<usize>);
 
 impl Derived for Judged {
+    /// The worst result counts, and of equal ones the first. A store that nobody read shows nothing.
     fn of(facts: &Facts<'_>) -> Self {
-        Self(check(facts))
+        let traits = facts.plan.shape.traits.iter().enumerate();
+        let stores = traits.filter(|(_, traits)| traits.is_store);
+        let found = stores.filter_map(|(store, _)| {
+            let calls = operations(facts, store);
+            let is_read = calls.iter().any(observes_value);
+            is_read.then(|| Self(check_store(facts, store, &calls), Some(store)))
+        });
+        let worst = found.min_by_key(|found| match found.0.holds {
+            Holds::No => 0,
+            Holds::Undecided => 1,
+            Holds::Yes => 2,
+        });
+        worst.unwrap_or_else(|| Self(Judgement::empty("successful reads of a store"), None))
     }
 }
 
-/// Checks every store of a recording; of several the worst is shown.
-fn check(facts: &Facts<'_>) -> Judgement {
-    let traits = facts.plan.shape.traits.iter().enumerate();
-    let stores = traits.filter(|(_, traits)| traits.is_store);
-    let found = stores.map(|(store, _)| check_store(facts, store));
-    let worst = found.min_by_key(|found| match found.holds {
-        Holds::No => 0,
-        Holds::Undecided => 1,
-        Holds::Yes => 2,
-    });
-    worst.unwrap_or_else(|| Judgement::by("There is no store.".to_owned(), None))
+/// The operations of the store that decides the verdict `linearizable`; if no store was read, those of the first that was called.
+pub(crate) fn deciding_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
+    let first_called = facts.recording.store_calls.first()?.store;
+    let store = facts.get::<Judged>().1.unwrap_or(first_called.into());
+    Some(operations(facts, store))
 }
 
-fn check_store(facts: &Facts<'_>, store: usize) -> Judgement {
-    let traits = &facts.plan.shape.traits[store];
-    let history = if traits.pairs_keys || traits.remembers_requests {
-        history_with_repetitions(facts, store)
-    } else {
-        history(&facts.calls_of(store))
-    };
+/// True if the outcome of a call depends on the stored value.
+fn observes_value(call: &StoreCall) -> bool {
+    match completion(call) {
+        Completion::Returned(_) | Completion::Mismatch => true,
+        Completion::Done => call.kind == Verb::CompareAndSet,
+        Completion::Failed | Completion::Unknown => false,
+    }
+}
+
+fn check_store(facts: &Facts<'_>, store: usize, calls: &[StoreCall]) -> Judgement {
+    let history = history(&calls.iter().collect::<Vec<_>>());
     let finding =
         linearizability::check(&history, &Options::default()).unwrap_or_else(|issue| Finding {
             holds: Holds::Undecided,
@@ -58,16 +69,19 @@ fn check_store(facts: &Facts<'_>, store: usize) -> Judgement {
     }
 }
 
-/// The history of a store that knows a write when it comes again. Not inlined, so that the first page does without it.
-#[inline(never)]
-fn history_with_repetitions(facts: &Facts<'_>, store: usize) -> History {
+/// The calls to a store as operations on single keys, in the order of their invocations.
+fn operations(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
+    let (traits, calls) = (&facts.plan.shape.traits[store], facts.calls_of(store));
+    if !traits.pairs_keys && !traits.remembers_requests {
+        return calls.into_iter().copied().collect();
+    }
     let node = &facts.plan.shape.topology.nodes[store];
-    let mut calls = with_second_keys(&facts.calls_of(store), facts.observations_of(node));
+    let mut calls = with_second_keys(&calls, facts.observations_of(node));
     // Replicas know only the attempts of one call, which are one operation already.
     if node.processes().count() == 1 {
         allow_replays(&mut calls);
     }
-    history(&calls.iter().collect::<Vec<_>>())
+    calls
 }
 
 /// A call that repeats a write may get the answer to the first one. So the write may be as old as that call, and the answer to a
@@ -78,7 +92,7 @@ fn allow_replays(calls: &mut [StoreCall]) {
         match firsts.get(&(call.key, call.value)) {
             Some(_) if call.kind == Verb::CompareAndSet => call.outcome = None,
             Some(first) => call.invoked = *first,
-            None if matches!(outcome(call), Completion::Failed | Completion::Mismatch) => {}
+            None if matches!(completion(call), Completion::Failed | Completion::Mismatch) => {}
             None => firsts.extend([((call.key, call.value), call.invoked)]),
         }
     }
@@ -103,7 +117,7 @@ fn history(calls: &[&StoreCall]) -> History {
         },
         invoked: moment(call.invoked),
         completed: (call.completed != Instant::NEVER).then(|| moment(call.completed)),
-        outcome: outcome(call),
+        outcome: completion(call),
         source: call.request,
     };
     History {
@@ -130,7 +144,7 @@ fn moment(instant: Instant) -> Moment {
 }
 
 /// The outcome, as far as the caller knows it.
-fn outcome(call: &StoreCall) -> Completion {
+pub(crate) fn completion(call: &StoreCall) -> Completion {
     match (call.outcome, call.kind) {
         (Some(Outcome::Success), Verb::Write | Verb::CompareAndSet | Verb::Event) => {
             Completion::Done
@@ -202,7 +216,7 @@ mod tests {
             (Write, Some(Outcome::Timeout), 1, Completion::Unknown),
             (Write, None, 1, Completion::Unknown),
         ] {
-            let found = super::outcome(&call(kind, outcome, attempts));
+            let found = completion(&call(kind, outcome, attempts));
             assert_eq!(found, expected, "{kind:?} {outcome:?} after {attempts}");
         }
     }
@@ -261,7 +275,7 @@ mod tests {
                 store_calls: vec![read(lies, 5), read(1 - lies, 0)],
                 ..Recording::default()
             };
-            let verdict = check(&Facts::new(&plan, &recording));
+            let verdict = Judged::of(&Facts::new(&plan, &recording)).0;
             assert_eq!(verdict.holds, Holds::No);
             let label = ["left: ", "right: "][usize::from(lies)];
             assert!(verdict.says.starts_with(label), "{}", verdict.says);

@@ -12,6 +12,8 @@ mod sessions;
 mod settled;
 mod staleness;
 
+pub(crate) use linearizable::{completion, deciding_history};
+
 use crate::driver::ReadPromise;
 use crate::observer::{
     ChartDefinition, Course, CurveDefinition, Facts, MetricDefinition, Observer, Shown,

@@ -16,7 +16,7 @@ use super::{SESSIONS, has_promise};
 use crate::driver::ReadPromise;
 use crate::observer::{Derived, Facts, Judgement, VerdictDefinition};
 use crate::recording::ClientRequest;
-use crate::summary::{Evidence, Holds};
+use crate::summary::Evidence;
 use crate::time::Instant;
 use crate::vocabulary::{Verb, written_by};
 
@@ -59,8 +59,10 @@ struct Step {
 /// All sessions of a run.
 #[derive(Default)]
 struct Sessions {
-    /// Reads of users who had read or written the key before.
-    judged: u32,
+    /// Reads of users who had written the key before.
+    after_writes: usize,
+    /// Reads of users who had read a value of the key before.
+    after_reads: usize,
     back: Vec<Step>,
 }
 
@@ -196,7 +198,8 @@ impl Sessions {
             arrived: at,
             ..
         } = operations[read as usize];
-        self.judged += u32::from(past.written.or(past.read).is_some());
+        self.after_writes += usize::from(past.written.is_some());
+        self.after_reads += usize::from(past.read.is_some());
         let [written, seen] = [past.written, past.read].map(|seen| newer(operations, seen, value));
         let seen = seen.or(past.trail.left.get(&value).copied());
         for (verb, before) in [(Verb::Write, written), (Verb::Read, seen)] {
@@ -211,22 +214,24 @@ impl Sessions {
     }
 
     fn judge(&self, verb: Verb) -> Judgement {
-        if self.judged == 0 {
-            return Judgement {
-                holds: Holds::Undecided,
-                says: "No user read a key again: in an open loop each request comes from somebody new, unless it has `users`.".to_owned(),
-                evidence: None,
-            };
+        if self.after_writes + self.after_reads == 0 {
+            return Judgement::inconclusive("No user read a key again: in an open loop each request comes from somebody new, unless it has `users`.".to_owned());
         }
         let broken: Vec<_> = self.back.iter().filter(|step| step.verb == verb).collect();
         let Some(first) = broken.first() else {
-            let says = match verb {
-                Verb::Read => "No user read something older than before.",
-                Verb::Write | Verb::CompareAndSet | Verb::Event => {
-                    "Every user who read a key again saw their own write, or a later one."
-                }
+            let (count, cases, says) = match verb {
+                Verb::Read => (
+                    self.after_reads,
+                    "repeated reads of a key by one user",
+                    "No user read something older than before.",
+                ),
+                Verb::Write | Verb::CompareAndSet | Verb::Event => (
+                    self.after_writes,
+                    "reads of a key by a user who wrote it",
+                    "Every user who read a key again saw their own write, or a later one.",
+                ),
             };
-            return Judgement::by(says.to_owned(), None);
+            return Judgement::checked(count, cases, says.to_owned(), None);
         };
         let what = match verb {
             Verb::Read => "had read a newer value",
@@ -246,7 +251,7 @@ impl Sessions {
             processes: Vec::new(),
             says: says.clone(),
         };
-        Judgement::by(says, Some(evidence))
+        Judgement::failed(says, evidence)
     }
 }
 
@@ -258,7 +263,7 @@ mod tests {
     use crate::experiment;
     use crate::observers::stores::causal::tests::requests;
     use crate::scenario::Document;
-    use crate::summary::Summary;
+    use crate::summary::{Holds, Summary};
     use crate::vocabulary::Outcome;
 
     /// The two verdicts on users who read and write the same few keys at replicas that are 50 ms apart.

@@ -73,10 +73,11 @@ pub(in crate::stores) fn judge(
     let wanted = groups.0.iter();
     let wanted = wanted.filter(|(first, ..)| gives(facts.plan, *first));
     let findings = wanted.map(|(_, label, checker)| (label, promise(checker)));
-    let worst = findings.min_by_key(|(_, finding)| finding.broken.is_none());
+    let worst =
+        findings.min_by_key(|(_, finding)| (finding.broken.is_none(), finding.cases.0 == 0));
     match worst {
         Some((label, finding)) => judgement(facts.plan, label, finding),
-        None => Judgement::by("There is no group.".to_owned(), None),
+        None => Judgement::empty("consensus groups"),
     }
 }
 
@@ -102,5 +103,6 @@ fn judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
         Some(evidence) => format!("{label}: {}", evidence.says),
         None => format!("{label}: {}", finding.says),
     };
-    Judgement::by(says, evidence)
+    let (count, cases) = finding.cases;
+    Judgement::checked(count, cases, says, evidence)
 }

@@ -131,7 +131,10 @@ pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
     let splits = facts.get::<Splits>();
     let Some(split) = splits.0.first() else {
         let says = "At no moment could two majorities decide without a replica in common.";
-        return Judgement::by(says.to_owned(), None);
+        let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
+        let changes = seen
+            .filter(|seen| seen.at > Instant::ZERO && matches!(seen.what, Observed::Configured(_)));
+        return Judgement::checked(changes.count(), "membership changes", says.to_owned(), None);
     };
     let names = |side: u16| {
         let inside = move |replica: &u32| side >> replica & 1 == 1;
@@ -159,7 +162,7 @@ pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
             .flat_map(|(_, side)| names(*side))
             .collect(),
     };
-    Judgement::by(says, Some(evidence))
+    Judgement::failed(says, evidence)
 }
 
 /// State timelines of the members, as each replica knew them: one for each group.

@@ -1,13 +1,13 @@
 //! Journeys of events to their subscribers, folded from the actions of the broker and of the subscribers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::events::EventChange;
 use crate::kinds::broker::plan::Settings;
 use crate::observer::{Derived, Facts};
 use crate::plan::{Plan, Shape};
 use crate::recording::Observation;
-use crate::time::Instant;
+use crate::time::{Instant, Span};
 use crate::vocabulary::{EventId, Observed, RequestKind};
 
 /// The way of an event to one subscriber.
@@ -78,8 +78,33 @@ impl Derived for Journeys {
                 fold.take(seen, event, change, key);
             }
         }
+        for own in &mut fold.journeys {
+            own.end = own.end.filter(|_| !is_being_delivered(facts, own));
+        }
         Self(fold.journeys)
     }
+}
+
+/// Time for which a delivery without an answer counts as in transit.
+const IN_TRANSIT: Span = Span::from_millis(1_000);
+
+/// True if the broker has let go of an event (at-most-once) that is in transit or queued at the subscriber when the run ends.
+fn is_being_delivered(facts: &Facts<'_>, own: &Journey) -> bool {
+    let (Fate::Lost(at), recording) = (own.fate(), facts.recording) else {
+        return false;
+    };
+    let route = &facts.plan.shape.routes[own.to as usize];
+    let has_work = |node| recording.unfinished.has_at(own.request, node);
+    has_work(route.to) || has_work(route.from) && recording.end - at < IN_TRANSIT
+}
+
+/// Returns a test for client requests that have unfinished work or undelivered events when the run ends.
+pub(in crate::kinds) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
+    let journeys = facts.get::<Journeys>();
+    let waiting = journeys.0.iter().filter(|own| own.fate() == Fate::Waits);
+    let waiting: BTreeSet<u32> = waiting.map(|own| own.request).collect();
+    let unfinished = &facts.recording.unfinished;
+    move |request| waiting.contains(&request) || unfinished.has(request)
 }
 
 /// The routes to the subscribers of each topic.

@@ -21,6 +21,7 @@ use crate::summary::{Better, Line};
 use crate::time::{Instant, Span};
 use crate::unit::Unit;
 use crate::vocabulary::Observed;
+pub(in crate::kinds) use journeys::is_pending;
 use journeys::{Fate, Journey, Journeys};
 
 /// Events.

@@ -60,7 +60,12 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         );
         evidence(shape, own, *at, requests, says)
     });
-    Judgement::by(says, evidence)
+    Judgement::checked(
+        handled + dead,
+        "finished deliveries of an event",
+        says,
+        evidence,
+    )
 }
 
 fn check_repetitions(facts: &Facts<'_>) -> Judgement {
@@ -86,7 +91,8 @@ fn check_repetitions(facts: &Facts<'_>) -> Judgement {
         );
         evidence(shape, own, *second, requests, says)
     });
-    Judgement::by(says, evidence)
+    let handled = all.0.iter().filter(|own| own.fate() == Fate::Handled);
+    Judgement::checked(handled.count(), "handled events", says, evidence)
 }
 
 /// Each event must be handled after those of its topic and key that were published before it, as far as those ever were.
@@ -95,11 +101,11 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     let handled = all.0.iter().filter_map(|own| Some((own, own.handled[0]?)));
     let mut handled: Vec<_> = handled.collect();
     handled.sort_by_key(|(own, _)| (own.to, own.event.topic(), own.key, own.event));
+    let of_one = |own: &Journey| (own.to, own.event.topic(), own.key);
     let neighbours = handled.windows(2).filter_map(|pair| {
         let [(before, first), (after, second)] = *pair else {
             return None;
         };
-        let of_one = |own: &Journey| (own.to, own.event.topic(), own.key);
         (of_one(before) == of_one(after) && second < first)
             .then_some((before, first, after, second))
     });
@@ -122,21 +128,29 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
         let requests = vec![before.request, after.request];
         evidence(shape, after, *second, requests, says)
     });
-    Judgement::by(says, evidence)
+    let pairs = handled
+        .windows(2)
+        .filter(|pair| of_one(pair[0].0) == of_one(pair[1].0));
+    Judgement::checked(
+        pairs.count(),
+        "handled events that share a key",
+        says,
+        evidence,
+    )
 }
 
 /// The event as people name it: `order-created 17`.
-fn name(shape: &Shape, own: &Journey) -> String {
+pub(super) fn name(shape: &Shape, own: &Journey) -> String {
     let topic = shape.topic_name(own.event.topic());
     format!("{topic} {}", own.event.number())
 }
 
-fn subscriber<'a>(shape: &'a Shape, own: &Journey) -> &'a str {
+pub(super) fn subscriber<'a>(shape: &'a Shape, own: &Journey) -> &'a str {
     let node = shape.routes[own.to as usize].to;
     &shape.topology.nodes[node as usize].label
 }
 
-fn evidence(
+pub(super) fn evidence(
     shape: &Shape,
     own: &Journey,
     at: Instant,

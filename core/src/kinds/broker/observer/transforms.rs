@@ -5,7 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use super::journeys::{Fate, Journey, Journeys};
+use super::journeys::{Fate, Journey, Journeys, is_pending};
+use super::promises;
 use crate::kinds::broker::plan::{Settings, SubscriptionPlan};
 use crate::observer::{Facts, Judgement, VerdictDefinition};
 use crate::plan::{Op, Plan};
@@ -70,13 +71,55 @@ pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> BTreeMap<u32
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let journeys = facts.get::<Journeys>();
+    let (journeys, transforms) = (facts.get::<Journeys>(), transforms(facts.plan));
+    let is_in_chain = |own: &Journey| {
+        let topic = own.event.topic();
+        let mut ways = transforms.iter();
+        ways.any(|way| way.to == topic || way.from == topic && way.by == own.to)
+    };
+    // A subscriber that publishes nothing has no output but its handling of the event.
+    let sinks = journeys.0.iter().filter(|own| !is_in_chain(own));
+    let sinks = check_sinks(facts, sinks);
+    if transforms.is_empty() || sinks.evidence.is_some() {
+        return sinks;
+    }
+    check_transforms(facts, &journeys, &transforms)
+}
+
+/// Each event must be handled once: neither lost nor repeated.
+fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + Clone) -> Judgement {
+    let repeated = all
+        .clone()
+        .filter_map(|own| Some((own, own.handled[1]?, "was handled again")));
+    let lost = all.clone().filter_map(|own| match own.fate() {
+        Fate::Lost(at) => Some((own, at, "was lost")),
+        Fate::Handled | Fate::Dead | Fate::Waits => None,
+    });
+    let handled = all.filter(|own| own.fate() == Fate::Handled).count();
+    let (twice, never) = (repeated.clone().count(), lost.clone().count());
+    let says = format!(
+        "Events handled once: {}; more than once: {twice}; lost: {never}.",
+        handled - twice
+    );
+    let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);
+    let violation = first.map(|(own, at, what)| {
+        let shape = &facts.plan.shape;
+        let (event, to) = (promises::name(shape, own), promises::subscriber(shape, own));
+        let says = format!("At {to}, {event} {what} at {:.3} s.", at.as_secs());
+        promises::evidence(shape, own, at, vec![own.request], says)
+    });
+    Judgement::checked(handled, "handled events", says, violation)
+}
+
+/// Each input event must lead to the events that its handler publishes, once.
+fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transform]) -> Judgement {
     let (from, to) = facts.window();
-    let (mut right, mut never, mut often) = (0, 0, 0);
+    let is_pending = is_pending(facts);
+    let (mut right, mut never, mut often, mut pending) = (0, 0, 0, 0);
     let mut first: Option<(&Journey, RequestKind, usize)> = None;
-    for way in transforms(facts.plan) {
-        let made = published(&journeys, way.to);
-        let causes = published(&journeys, way.from);
+    for way in transforms {
+        let made = published(journeys, way.to);
+        let causes = published(journeys, way.from);
         let handled = journeys.0.iter().filter(|own| {
             own.event.topic() == way.from
                 && own.to == way.by
@@ -89,6 +132,10 @@ fn check(facts: &Facts<'_>) -> Judgement {
             let (found, due) = (count(&made), count(&causes) * way.times);
             match found.cmp(&due) {
                 std::cmp::Ordering::Equal => right += 1,
+                std::cmp::Ordering::Less if is_pending(own.request) => {
+                    pending += 1;
+                    continue;
+                }
                 std::cmp::Ordering::Less => never += 1,
                 std::cmp::Ordering::Greater => often += 1,
             }
@@ -101,10 +148,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
         "Of {} events that lead to others, {right} did so once, {often} more often, and {never} not at all.",
         right + never + often
     );
-    Judgement::by(
-        says,
-        first.map(|(own, to, found)| evidence(facts, own, to, found)),
-    )
+    let violation = first.map(|(own, to, found)| evidence(facts, own, to, found));
+    Judgement::checked(right, "handled events", says, violation)
+        .unless_unfinished(pending, "events")
 }
 
 fn evidence(facts: &Facts<'_>, own: &Journey, to: RequestKind, found: usize) -> Evidence {

@@ -180,7 +180,15 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
         None => "No two processes of a cluster took themselves for its leader at once.",
         Some(_) => "Two processes of a cluster took themselves for its leader at once.",
     };
-    Judgement::by(says.to_owned(), evidence)
+    // A leader is displaced only by suspicion, which needs the failure detectors to run.
+    let routes = facts.plan.shape.routes.iter().zip(&facts.recording.routes);
+    let active = routes.filter(|(route, series)| route.from == route.to && series.was_used());
+    Judgement::checked(
+        active.count(),
+        "messages within a cluster",
+        says.to_owned(),
+        evidence,
+    )
 }
 
 /// Lines for the processes that are down, and for those that somebody thinks to have failed.

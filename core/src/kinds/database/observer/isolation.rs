@@ -64,8 +64,8 @@ fn history(ended: &[Ended]) -> History {
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
-    let committed = all.ended().filter(|one| one.commit().is_some()).count();
-    let committed = Unit::Count.print(committed as f64);
+    let count = all.ended().filter(|one| one.commit().is_some()).count();
+    let committed = Unit::Count.print(count as f64);
     let databases = facts.plan.nodes_with::<Settings>();
     let mut each = databases.zip(all.0.iter().zip(&reports.0));
     let found = each.find_map(|((_, settings), (ended, report))| {
@@ -75,14 +75,14 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         let says = format!(
             "The {committed} transactions that committed could have run one after the other."
         );
-        return Judgement::by(says, None);
+        return Judgement::checked(count, "committed transactions", says, None);
     };
     let entangled = Unit::Count.print(reports.entangled(&all).count() as f64);
     let says = format!(
         "There is {}: of {committed} transactions that committed {entangled} fit into no order, one after the other.",
         finding.anomaly.name()
     );
-    Judgement::by(says, Some(evidence(settings, ended, finding)))
+    Judgement::failed(says, evidence(settings, ended, finding))
 }
 
 fn evidence(settings: &Settings, ended: &[Ended], finding: &Finding) -> Evidence {

@@ -67,8 +67,8 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
         broken.collect::<Vec<_>>()
     });
     let breaches: Vec<_> = breaches.collect();
-    let commits = all.ended().filter(|one| !one.writes.is_empty()).count();
-    let commits = Unit::Count.print(commits as f64);
+    let count = all.ended().filter(|one| !one.writes.is_empty()).count();
+    let commits = Unit::Count.print(count as f64);
     let says = match breaches.first() {
         None => format!("All rules held after each of {commits} commits that wrote something."),
         Some(first) => format!(
@@ -77,29 +77,36 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
             first.condition.text()
         ),
     };
-    Judgement::by(says, breaches.first().map(evidence))
+    Judgement::checked(
+        count,
+        "committed writes",
+        says,
+        breaches.first().map(evidence),
+    )
 }
 
 /// At the end, in rows that no request is at work on any more.
 pub(super) fn at_rest(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Transactions>();
-    let (mut resting, mut breaches) = (0, Vec::new());
+    let (mut count, mut breaches) = (0, Vec::new());
     for ((_, settings), ended) in facts.plan.nodes_with::<Settings>().zip(&all.0) {
         let last = written(settings, ended).map(|row| (row.number, row));
         let last: BTreeMap<_, _> = last.collect();
         for row in last.into_values() {
             let request = facts.recording.operations.get(row.ended.request as usize);
-            if request.is_none_or(|request| request.outcome.is_none()) {
+            if request.is_none_or(|request| request.outcome.is_none())
+                || facts.recording.unfinished.has(row.ended.request)
+            {
                 continue;
             }
-            resting += 1;
+            count += 1;
             let mut conditions = settings.at_rest.iter();
             let broken = conditions.find(|condition| !holds(condition, &row.after));
             breaches.extend(broken.map(|condition| breach(settings, condition, row)));
         }
     }
     sort::by_key(&mut breaches, |breach| breach.ended.at);
-    let resting = Unit::Count.print(f64::from(resting));
+    let resting = Unit::Count.print(count as f64);
     let says = match breaches.first() {
         None => format!("At the end each of {resting} rows that had been written added up."),
         Some(first) => format!(
@@ -108,7 +115,13 @@ pub(super) fn at_rest(facts: &Facts<'_>) -> Judgement {
             first.condition.text()
         ),
     };
-    Judgement::by(says, breaches.first().map(evidence))
+    Judgement::checked(
+        count,
+        "written rows at rest",
+        says,
+        breaches.first().map(evidence),
+    )
+    .of_final_state(facts)
 }
 
 fn breach<'a>(settings: &'a Settings, condition: &'a Formula, row: Row<'a>) -> Breach<'a> {

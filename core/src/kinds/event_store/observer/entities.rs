@@ -282,7 +282,12 @@ fn wrong_answers(facts: &Facts<'_>) -> Option<f64> {
 
 fn check(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<Histories>();
-    let accounts = histories.0.iter().flat_map(|own| own.accounts.values());
+    // A store that is down or replaying has no state to compare yet.
+    let (replaying, ready): (Vec<_>, Vec<_>) = histories.0.iter().partition(|own| {
+        let process = facts.plan.shape.topology.nodes[own.node].first;
+        facts.recording.unfinished.is_unready(process)
+    });
+    let accounts = ready.iter().flat_map(|own| own.accounts.values());
     let (entities, wrong) = (
         accounts.clone().count(),
         accounts.clone().filter(|own| own.is_wrong()).count(),
@@ -297,10 +302,10 @@ fn check(facts: &Facts<'_>) -> Judgement {
             "Of {entities} entities {wrong} have a balance that is not the sum of their events."
         )
     };
-    Judgement::by(
-        says,
-        histories.0.iter().find_map(|own| evidence(facts, own)),
-    )
+    let violation = ready.iter().find_map(|own| evidence(facts, own));
+    Judgement::checked(events as usize, "stored events", says, violation)
+        .unless_unfinished(replaying.len(), "restarts of an event store")
+        .of_final_state(facts)
 }
 
 /// The entity whose balance has been wrong for longest.

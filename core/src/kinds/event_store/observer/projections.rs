@@ -156,6 +156,13 @@ impl Follower {
         self.shown.resize(most, at);
     }
 
+    /// True if it made no progress in the cool-down, nor for twice its longest earlier pause.
+    fn has_stalled(&self, cool_down: Instant, end: Instant) -> bool {
+        let last = self.steps.last().map_or(Instant::ZERO, |(at, _)| *at);
+        let pauses = self.steps.windows(2).map(|pair| pair[1].0 - pair[0].0);
+        last < cool_down && end - last > pauses.max().unwrap_or(Span::ZERO) * 2
+    }
+
     /// Number of events that it shows at a moment.
     fn at(&self, at: Instant) -> u32 {
         let steps = self.steps.partition_point(|(step, _)| *step <= at);
@@ -204,16 +211,19 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     vec![Line::new("most", course.moments().map(most).collect())]
 }
 
-/// The cool-down gives projections the time to follow.
+/// A projection that is behind at the end fails only if it has stalled. One that still makes progress has a backlog.
 fn check(facts: &Facts<'_>) -> Judgement {
     let (views, (_, to)) = (facts.get::<Views>(), facts.window());
     let wanted = |own: &Follower| views.appended[own.store].partition_point(|at| *at < to);
     let end = facts.recording.end;
-    let mut late = views.followers.iter();
-    let late = late.find(|own| (own.at(end) as usize) < wanted(own));
-    let Some(own) = late else {
+    let behind = views.followers.iter();
+    let behind = behind.filter(|own| (own.at(end) as usize) < wanted(own));
+    let Some(own) = behind.clone().find(|own| own.has_stalled(to, end)) else {
         let says = "Every projection shows all events of the measured window.".to_owned();
-        return Judgement::by(says, None);
+        let events = views.followers.iter().map(wanted).sum();
+        return Judgement::checked(events, "events for a projection", says, None)
+            .unless_unfinished(behind.count(), "projections")
+            .of_final_state(facts);
     };
     let name = facts.plan.process_label(own.process);
     let (shown, wanted) = (own.at(end), wanted(own));
@@ -225,5 +235,5 @@ fn check(facts: &Facts<'_>) -> Judgement {
         processes: vec![own.process],
         says: format!("The first that it does not show came at {first}."),
     };
-    Judgement::by(says, Some(evidence))
+    Judgement::failed(says, evidence).of_final_state(facts)
 }

@@ -6,7 +6,7 @@ use super::routers;
 use crate::observer::{Facts, Judgement, VerdictDefinition};
 use crate::plan::Plan;
 use crate::recording::{Observation, StoreCall};
-use crate::summary::{Evidence, Holds};
+use crate::summary::Evidence;
 use crate::time::Instant;
 use crate::topology::NodeShape;
 use crate::unit::Unit;
@@ -173,21 +173,14 @@ fn commits(facts: &Facts<'_>) -> [u32; 2] {
 
 fn check(facts: &Facts<'_>) -> Judgement {
     if let Some(fault) = first_fault(facts) {
-        return Judgement::by(
-            "A transaction on two keys is not whole.".to_owned(),
-            Some(fault),
-        );
+        let says = "A transaction on two keys is not whole.".to_owned();
+        return Judgement::failed(says, fault);
     }
     let counts = commits(facts);
-    if counts[0] == 0 {
-        return Judgement {
-            holds: Holds::Undecided,
-            says: "No transaction has written two keys.".to_owned(),
-            evidence: None,
-        };
-    }
     let [all, across] = counts.map(|count| Unit::Count.print(f64::from(count)));
-    Judgement::by(
+    Judgement::checked(
+        counts[0] as usize,
+        "committed transactions on two keys",
         format!(
             "Nobody saw half of any of {all} transactions, {across} of them across two shards."
         ),
@@ -198,6 +191,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::summary::Holds;
 
     fn faults(observed: &[Observed], repeated: &[u32]) -> Vec<Vec<u32>> {
         let (mut history, repeated) = (History::default(), repeated.iter().copied().collect());

@@ -58,7 +58,7 @@ fn writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a Store
 }
 
 fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
-    let mut written = 0;
+    let mut written = 0_u32;
     for (_, own) in routers(facts.plan) {
         let turns = turns(facts, own);
         let mut places: BTreeMap<u32, usize> = BTreeMap::new();
@@ -77,7 +77,7 @@ fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
         "Each of {} writes went to the shard that had the key then.",
         Unit::Count.print(f64::from(written))
     );
-    Judgement::by(says, None)
+    Judgement::checked(written as usize, "confirmed writes", says, None)
 }
 
 /// Everything that says where a key is, at the shards of a router, in order. Whoever moves it, it has moved.
@@ -126,10 +126,7 @@ fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
         processes: shards.iter().map(|shard| nodes[*shard].first).collect(),
         says,
     };
-    Judgement::by(
-        "A key was written at two shards.".to_owned(),
-        Some(evidence),
-    )
+    Judgement::failed("A key was written at two shards.".to_owned(), evidence)
 }
 
 fn data_at_home(facts: &Facts<'_>) -> Judgement {
@@ -149,9 +146,12 @@ fn data_at_home(facts: &Facts<'_>) -> Judgement {
             }
         }
     }
+    let count = all as usize;
     let [all, abroad] = [all, abroad].map(|count| Unit::Count.print(f64::from(count)));
     let says = format!("{abroad} of {all} writes were kept in another region than their client's.");
-    Judgement::by(
+    Judgement::checked(
+        count,
+        "confirmed writes",
         says,
         first.map(|(call, shard)| left_home(plan, call, shard)),
     )

@@ -31,7 +31,9 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "nothing-stuck",
         name: "Nothing is stuck",
         applies: Plan::has_sagas,
-        check: |facts| nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0),
+        check: |facts| {
+            nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0).of_final_state(facts)
+        },
     },
 ];
 
@@ -82,7 +84,8 @@ fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
         );
         evidence(saga, says)
     });
-    Judgement::by(says, evidence)
+    let over = sagas.iter().filter(|saga| !saga.is_under_way());
+    Judgement::checked(over.count(), "finished sagas", says, evidence)
 }
 
 fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
@@ -112,7 +115,7 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
         );
         evidence(saga, says)
     });
-    Judgement::by(says, evidence)
+    Judgement::checked(over.len(), "finished sagas", says, evidence)
 }
 
 /// An amount as people read it.
@@ -154,7 +157,7 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
         };
         evidence(saga, says)
     });
-    Judgement::by(says, evidence)
+    Judgement::checked(sagas.len() - under_way, "finished sagas", says, evidence)
 }
 
 fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
@@ -265,7 +268,7 @@ mod tests {
             (saga(COMPLETED, [Some(Acted), None]), Holds::No),
             (saga(BACK, [Some(Compensated), Some(Refused)]), Holds::Yes),
             (saga(BACK, [Some(Acted), Some(Refused)]), Holds::No),
-            (half_way(), Holds::Yes),
+            (half_way(), Holds::Undecided),
             (given_up(turning_back()), Holds::No),
             (
                 given_up(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
@@ -301,7 +304,8 @@ mod tests {
 
     #[test]
     fn money_under_way_is_not_lost_and_money_left_behind_is() {
-        let verdict = money_conserved(&plan(), &[half_way()]);
+        let done = saga(COMPLETED, [Some(Acted); 2]);
+        let verdict = money_conserved(&plan(), &[done, half_way()]);
         assert_eq!(verdict.holds, Holds::Yes);
         assert_eq!(
             verdict.says,
@@ -319,7 +323,7 @@ mod tests {
     fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
         // Half as long again as 50, 100 and 200 ms.
         for (saga, end, holds) in [
-            (half_way(), 1_525, Holds::Yes),
+            (half_way(), 1_525, Holds::Undecided),
             (half_way(), 1_526, Holds::No),
             (given_up(turning_back()), 1_001, Holds::No),
             (saga(COMPLETED, [Some(Acted); 2]), 9_000, Holds::Yes),

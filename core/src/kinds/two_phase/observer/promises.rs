@@ -50,7 +50,7 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
     if let Some(first) = losses.next() {
         let (count, all) = (losses.count() + 1, all.len());
         let says = format!("A part that was committed is lost in {count} of {all} transactions.");
-        return Judgement::by(says, Some(first));
+        return Judgement::failed(says, first);
     }
     let torn = all.iter().find(|one| is_torn(one));
     let decided = |decision| all.iter().filter(move |one| one.decision == Some(decision));
@@ -72,7 +72,8 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
         );
         evidence(one, one.begun, says)
     });
-    Judgement::by(says, evidence)
+    let count = all.iter().filter(|one| one.decision.is_some()).count();
+    Judgement::checked(count, "decided transactions", says, evidence)
 }
 
 fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
@@ -107,7 +108,9 @@ fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
         );
         evidence(one, *since, says)
     });
-    Judgement::by(says, evidence)
+    let parts = all.0.iter().flat_map(|one| &one.parts);
+    let prepared = parts.filter(|part| part.promised.is_some()).count();
+    Judgement::checked(prepared, "prepared transactions", says, evidence).of_final_state(facts)
 }
 
 fn label(plan: &Plan, process: u32) -> String {

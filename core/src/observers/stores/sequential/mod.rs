@@ -17,7 +17,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::causal::{NOBODY_CAME_BACK, undecided};
+use super::causal::NOBODY_CAME_BACK;
 use super::sessions::{Turn, Turns, source};
 use crate::observer::{Derived, Facts, Judgement};
 use crate::params::listed;
@@ -117,16 +117,19 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
         STEPS.saturating_mul(all),
     );
     if graph.nodes[..all].iter().all(|one| one.after[0].is_none()) {
-        return undecided(NOBODY_CAME_BACK.to_owned());
+        return Judgement::inconclusive(NOBODY_CAME_BACK.to_owned());
     }
     match graph.order(&mut steps) {
         Ok(()) => {
             let says =
                 "One order of all requests, which keeps that of each user, explains every read.";
-            Judgement::by(says.to_owned(), None)
+            let reads = operations
+                .iter()
+                .filter(|own| own.is_full() && !own.kind.mutates());
+            Judgement::checked(reads.count(), "successful reads", says.to_owned(), None)
         }
         Err(Failure::Cycle(nodes)) => earliest(operations, turns, nodes, steps),
-        Err(Failure::Exhausted) => undecided(format!(
+        Err(Failure::Exhausted) => Judgement::inconclusive(format!(
             "{STEPS} steps for each request found neither an order nor that there is none."
         )),
     }
@@ -169,5 +172,5 @@ fn broken(operations: &[ClientRequest], nodes: &BTreeSet<usize>, read: usize) ->
         processes: Vec::new(),
         says: says.clone(),
     };
-    Judgement::by(says, Some(evidence))
+    Judgement::failed(says, evidence)
 }

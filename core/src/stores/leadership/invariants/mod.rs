@@ -16,6 +16,8 @@ pub(in crate::stores) struct Finding {
     pub(super) broken: Option<Breach>,
     /// The extent of the check in one sentence, where there is no breach.
     pub(super) says: String,
+    /// The number of cases that were examined, and their name.
+    pub(super) cases: (usize, &'static str),
 }
 
 /// How a promise was broken.
@@ -230,6 +232,7 @@ impl InvariantChecker {
     pub(super) fn election_safety(&self) -> Finding {
         Finding {
             broken: self.two_leaders.clone(),
+            cases: (self.leaders.len(), "elected leaders"),
             says: format!(
                 "{} led, each term at most one replica.",
                 counted(self.leaders.len(), "term was", "terms were")
@@ -241,6 +244,7 @@ impl InvariantChecker {
         let entries = counted(self.originals.len(), "entry is", "entries are");
         Finding {
             broken: self.mismatch.clone(),
+            cases: (self.originals.len(), "log entries"),
             says: format!("{entries} the same in every log that has them, and so is all before."),
         }
     }
@@ -248,6 +252,7 @@ impl InvariantChecker {
     pub(super) fn leader_completeness(&self) -> Finding {
         Finding {
             broken: self.incomplete.clone(),
+            cases: (self.elections as usize, "elected leaders"),
             says: format!(
                 "in {} the new leader had all that was committed before.",
                 counted(self.elections as usize, "election", "elections")
@@ -259,6 +264,7 @@ impl InvariantChecker {
         let entries = counted(self.committed.len(), "entry was", "entries were");
         Finding {
             broken: self.differs.clone(),
+            cases: (self.committed.len(), "committed entries"),
             says: format!(
                 "{entries} carried out, the same at each index on all of {} replicas.",
                 self.agreed.len()

@@ -2,6 +2,7 @@
 
 use super::writes::{AllWrites, Disorder, Made, Writes};
 use crate::observer::{Facts, Judgement};
+use crate::replication::multi_leader::MultiLeaderSettings;
 use crate::summary::Evidence;
 use crate::time::Instant;
 use crate::vocabulary::written_by;
@@ -10,13 +11,38 @@ use crate::vocabulary::written_by;
 pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let writes = facts.get::<AllWrites>();
-    let found = writes.0.iter().find_map(|store| {
-        let unequal = store.unequal.map(|(key, at)| unequal(store, key, at));
-        unequal.or_else(|| missing(facts, store, to))
-    });
+    let mut stores = writes.0.iter();
+    let diverged = stores.find_map(|store| store.unequal.map(|(key, at)| unequal(store, key, at)));
+    if let Some(evidence) = diverged {
+        return Judgement::failed(evidence.says.clone(), evidence);
+    }
+    let (mut count, mut replicating, mut overdue) = (0, 0, None);
+    let healed = last_repair(facts);
+    let settings = facts.plan.nodes_with::<MultiLeaderSettings>();
+    for (store, (_, settings)) in writes.0.iter().zip(settings) {
+        // The replication lag, and two rounds of anti-entropy.
+        let allowed = settings.lag + settings.exchange + settings.exchange;
+        for (write, own) in store.durable().take_while(|(_, own)| own.at < to) {
+            match store.lacking(write) {
+                None => count += 1,
+                Some(_) if own.at.max(healed) + allowed > facts.recording.end => replicating += 1,
+                Some(replica) => overdue = overdue.or(Some((store.first + replica, own))),
+            }
+        }
+    }
+    let found = overdue.map(|(process, own)| missing(facts, process, own));
     let says = "At the end every replica has every write of the measured window, and where they had the same writes they had the same values.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
-    Judgement::by(says.to_owned(), found)
+    Judgement::checked(count, "stored writes", says.to_owned(), found)
+        .unless_unfinished(replicating, "replication of writes")
+        .of_final_state(facts)
+}
+
+/// When the last fault that ends within the run does so.
+fn last_repair(facts: &Facts<'_>) -> Instant {
+    let ends = facts.plan.faults.iter().map(|fault| fault.to);
+    let ends = ends.filter(|end| *end <= facts.recording.end);
+    ends.max().unwrap_or(Instant::ZERO)
 }
 
 fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
@@ -32,12 +58,9 @@ fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
 }
 
 /// A write that some replica never got.
-fn missing(facts: &Facts<'_>, store: &Writes, to: Instant) -> Option<Evidence> {
-    let mut made = store.durable().take_while(|(_, own)| own.at < to);
-    let (own, lacking) = made.find_map(|(write, own)| Some((own, store.lacking(write)?)))?;
-    let process = store.first + lacking;
+fn missing(facts: &Facts<'_>, process: u32, own: &Made) -> Evidence {
     let name = facts.plan.process_label(process);
-    Some(Evidence {
+    Evidence {
         at: facts.recording.end.as_secs(),
         requests: request(own).into_iter().collect(),
         processes: vec![process],
@@ -47,7 +70,7 @@ fn missing(facts: &Facts<'_>, store: &Writes, to: Instant) -> Option<Evidence> {
             own.key,
             own.at.as_secs()
         ),
-    })
+    }
 }
 
 pub(super) fn request(write: &Made) -> Option<u32> {
@@ -72,7 +95,8 @@ pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
             first.says
         ),
     };
-    Judgement::by(says, first)
+    let made = writes.0.iter().map(|store| store.made.len()).sum();
+    Judgement::checked(made, "stored writes", says, first)
 }
 
 fn disorder(facts: &Facts<'_>, store: &Writes, found: &Disorder) -> Evidence {

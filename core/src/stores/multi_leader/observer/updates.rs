@@ -46,7 +46,18 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let first = facts.get::<Undone>().first.clone();
     let says = "Every counter and every set held what the updates at its replica came to.";
     let says = first.as_ref().map_or(says, |evidence| &evidence.says);
-    Judgement::by(says.to_owned(), first)
+    let updates = facts
+        .get::<AllWrites>()
+        .0
+        .iter()
+        .map(|store| store.applied.len())
+        .sum();
+    Judgement::checked(
+        updates,
+        "updates of a counter or a set",
+        says.to_owned(),
+        first,
+    )
 }
 
 /// Name of an item of a set.

@@ -16,7 +16,7 @@ pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<All>();
     let worst = all.0.iter().min_by_key(|(_, store)| store.breach.is_none());
     let Some((label, store)) = worst else {
-        return Judgement::by("There is no store.".to_owned(), None);
+        return Judgement::empty("Paxos stores");
     };
     let evidence = store.breach.as_ref();
     let evidence = evidence.map(|breach| evidence_of(facts.plan, store, breach));
@@ -24,7 +24,14 @@ pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
         Some(evidence) => evidence.says.clone(),
         None => holds(store),
     };
-    Judgement::by(format!("{label}: {says}"), evidence)
+    let decrees = all.0.iter().flat_map(|(_, store)| store.all());
+    let chosen = decrees.filter(|decree| decree.chosen.is_some()).count();
+    Judgement::checked(
+        chosen,
+        "chosen values",
+        format!("{label}: {says}"),
+        evidence,
+    )
 }
 
 fn holds(store: &Decrees) -> String {

@@ -6,7 +6,7 @@ use super::stores;
 use crate::observer::{Course, Derived, Facts, Judgement};
 use crate::recording::Observation;
 use crate::summary::{Evidence, Line};
-use crate::time::Instant;
+use crate::time::{Instant, Span};
 use crate::topology::NodeShape;
 use crate::vocabulary::{Observed, written_by};
 
@@ -157,11 +157,18 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     lines.collect()
 }
 
+/// Time for which a write that a replica lacks may still be on its way there.
+const IN_TRANSIT: Span = Span::from_millis(1_000);
+
 /// Every replica has every write of the measured window when the run ends, or a newer one of the key.
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let copies = facts.get::<AllCopies>();
-    let first = copies.0.iter().find_map(|store| store.missing(to).next());
+    let overdue = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
+    let first = copies
+        .0
+        .iter()
+        .find_map(|store| store.missing(overdue).next());
     let found = first.map(|(replica, key, (.., value), at)| {
         let name = facts.plan.process_label(replica);
         Evidence {
@@ -176,5 +183,9 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     });
     let says = "At the end every replica has every write of the measured window, or a newer one of its key.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
-    Judgement::by(says.to_owned(), found)
+    let keys = copies.0.iter().flat_map(|store| store.keys.values());
+    let written = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));
+    Judgement::checked(written.count(), "stored writes", says.to_owned(), found)
+        .unless_unfinished(count(facts), "replication of writes")
+        .of_final_state(facts)
 }

@@ -52,10 +52,15 @@ struct Changed {
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let mut accounts = BTreeMap::new();
     match go_through(facts.plan, &steps(facts.recording), &mut accounts) {
-        Ok(()) => Judgement::by(summary(&accounts), None),
+        Ok(()) => Judgement::checked(
+            accounts.len(),
+            "calls through a circuit breaker",
+            summary(&accounts),
+            None,
+        ),
         Err((step, wrong)) => {
             let evidence = evidence(facts.plan, &step, wrong);
-            Judgement::by(evidence.says.clone(), Some(evidence))
+            Judgement::failed(evidence.says.clone(), evidence)
         }
     }
 }
