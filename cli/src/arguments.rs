@@ -1,6 +1,7 @@
 //! Commands, their arguments, and their help.
 
 mod guidance;
+mod limits;
 mod search;
 mod seeds;
 
@@ -8,7 +9,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
-use clap::{Args, Parser, Subcommand};
+use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use netsplit_core::exports::Format;
 use netsplit_core::formats;
 use netsplit_core::history::{Keys, Value};
@@ -21,6 +22,7 @@ use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
 
 use crate::{REFUSED, output, source};
 pub(crate) use guidance::{Guide, Lint, New};
+pub(crate) use limits::{max_events, run_limits};
 pub(crate) use search::{Inevitable, Search};
 pub(crate) use seeds::{Compare, Output, Sweep, Values};
 
@@ -34,6 +36,22 @@ pub(crate) struct Arguments {
     /// The command.
     #[command(subcommand)]
     pub(crate) command: Command,
+}
+
+impl Arguments {
+    /// Parses the command line.
+    ///
+    /// # Errors
+    /// If it asks for help, or is wrong.
+    pub(crate) fn read() -> Result<Self, clap::Error> {
+        let matches = Self::program().try_get_matches()?;
+        limits::remember(&matches);
+        Self::from_arg_matches(&matches)
+    }
+
+    fn program() -> clap::Command {
+        limits::declare(Self::command())
+    }
 }
 
 /// The command.
@@ -102,8 +120,8 @@ Start here:
   netsplit check jepsen.log                      judge what another system did
   netsplit validate                              judge Netsplit itself, by published figures
 
-Exit codes: 0 if all that was asked for holds, 1 if something does not, 2 if the input is refused,
-3 if a check cannot decide.";
+Exit codes: 0 if all that was asked for passed, 1 if something failed, 2 if the input is refused,
+3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.";
 
 const SOURCES: &str = "\
 A lab (\"start\"), a file (\"mine.json\", or \"./start\" if it is called like a lab), \
@@ -189,7 +207,7 @@ pub(crate) struct Why {
 #[derive(Args)]
 #[command(after_help = "\
 Formats:
-  edn, jsonl   the calls to the first store as a history of Jepsen, for Knossos, Elle and `netsplit check`
+  edn, jsonl   the Jepsen history of the store that decides `linearizable`, for Knossos and `netsplit check`
   csv          every line of every chart, a row for each value
   perfetto     requests, calls, load and faults over time, for ui.perfetto.dev and chrome://tracing
   mermaid      the architecture as a flowchart, for Markdown
@@ -227,7 +245,7 @@ Examples:
   netsplit claims load-balancing --seeds 20
   netsplit claims mine.json --json
 
-Exit codes: 0 if all claims hold, 1 if one does not, 2 if the input is refused.")]
+Exit codes: 0 if all claims hold, 1 if one fails or is inconclusive, 2 if the input is refused.")]
 pub(crate) struct Claims {
     /// Source of the claims: a lab, a file, a link or -; without it, every lab.
     #[arg(value_name = "LAB")]
@@ -577,11 +595,10 @@ fn sentence(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clap::CommandFactory;
 
     #[test]
     fn the_commands_are_declared_well() {
-        Arguments::command().debug_assert();
+        Arguments::program().debug_assert();
     }
 
     #[test]

@@ -13,17 +13,16 @@ mod trials;
 use std::process::ExitCode;
 
 use arguments::Arguments;
-use clap::Parser;
 use netsplit_core::summary::Holds;
 
 /// Exit code for input that is refused.
 const REFUSED: u8 = 2;
 
-/// Exit code for a history that is too hard to decide.
+/// Exit code for an inconclusive result.
 const UNDECIDED: u8 = 3;
 
 fn main() -> ExitCode {
-    let arguments = match Arguments::try_parse() {
+    let arguments = match Arguments::read() {
         Ok(arguments) => arguments,
         Err(error) => return arguments::answer(&error),
     };

@@ -65,6 +65,9 @@ pub(crate) fn complain(issues: &Issues) {
     }
 }
 
+/// What to do about a truncated run.
+pub(crate) const RAISE_LIMITS: &str = "Raise --max-memory or --max-events, or shorten `duration`.";
+
 /// Prints a note on standard error.
 pub(crate) fn note(text: &str) {
     // A failure to write to standard error cannot be reported.

@@ -17,6 +17,12 @@ const LARGEST: usize = 2_000_000;
 /// # Errors
 /// If there is none of this name, or it cannot be read.
 pub(crate) fn open(text: &str) -> Result<Link, Issues> {
+    let mut link = find(text)?;
+    link.document = link.document.with_limits(crate::arguments::run_limits());
+    Ok(link)
+}
+
+fn find(text: &str) -> Result<Link, Issues> {
     if text == "-" {
         return document(name(text), read(io::stdin().lock()));
     }

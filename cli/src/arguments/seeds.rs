@@ -23,7 +23,9 @@ Examples:
   netsplit compare before.json after.json --json
 
 Both designs run with the luck of the same seeds, so that small differences show. One counts as better or worse only
-if chance does not explain it: the interval of 95 % confidence leaves out zero.")]
+if chance does not explain it: the interval of 95 % confidence leaves out zero.
+
+Exit codes: 0 after a comparison, 2 if the input is refused, 3 if a run was truncated or an objective is inconclusive.")]
 pub(crate) struct Compare {
     /// Design A.
     #[command(flatten)]
@@ -51,7 +53,9 @@ Examples:
   netsplit sweep start --over rate=100/s..500/s
   netsplit sweep hedged-requests --over after=5ms,20ms,100ms,1s --metric p99 --metric amplification
   netsplit sweep mine.json --over nodes.app.replicas=1..8 --seeds 100 --output csv > replicas.csv
-  netsplit sweep mine.json --over rate=10/s..900/s --output json --shard 2/4   one of four machines; join the outputs")]
+  netsplit sweep mine.json --over rate=10/s..900/s --output json --shard 2/4   one of four machines; join the outputs
+
+Exit codes: 0 after a sweep, 2 if the input is refused, 3 if a run was truncated or an objective is inconclusive.")]
 pub(crate) struct Sweep {
     /// The design.
     #[command(flatten)]

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, claim_results};
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
+use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use rayon::prelude::*;
 use serde::Serialize;
@@ -19,6 +20,7 @@ struct Tested {
     lab: String,
     says: String,
     holds: bool,
+    outcome: Holds,
     share: f64,
     needed: f64,
     seeds: u32,
@@ -44,6 +46,11 @@ pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
                 break;
             }
         }
+    }
+    if all.iter().any(|tested| tested.undecided > 0) {
+        output::note(
+            "A seed is undecided if its run was truncated or had nothing to check; `netsplit run` says which.",
+        );
     }
     if claims.json {
         output::print_json(&all)?;
@@ -80,6 +87,7 @@ fn test(lab: &str, document: &Document, seeds: Option<u32>) -> Result<Vec<ClaimR
 fn tested(lab: &str, result: ClaimResult) -> Tested {
     Tested {
         lab: lab.to_owned(),
+        outcome: result.outcome(),
         says: result.says,
         holds: result.holds,
         share: result.share,
@@ -91,7 +99,11 @@ fn tested(lab: &str, result: ClaimResult) -> Tested {
 }
 
 fn line(tested: &Tested) -> String {
-    let word = if tested.holds { "holds" } else { "fails" };
+    let word = match tested.outcome {
+        Holds::Yes => "holds",
+        Holds::No => "fails",
+        Holds::Undecided => "undecided",
+    };
     let share = Unit::Share.print(tested.share);
     let seeds = tested.seeds;
     format!(

@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Estimate};
 use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::{self, Document};
+use netsplit_core::scenario;
 use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use rayon::prelude::*;
@@ -41,7 +41,7 @@ impl From<Estimate> for Shown {
 ///
 /// # Errors
 /// Everything that is wrong with either of them.
-pub(super) fn compare(compare: &Compare) -> Result<bool, Issues> {
+pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let link = compare.selection.load()?;
     let mut other = match &compare.other {
         Some(other) => source::open(other)?.document,
@@ -52,21 +52,46 @@ pub(super) fn compare(compare: &Compare) -> Result<bool, Issues> {
         None => link.document.clone(),
     };
     scenario::change(&mut other, &compare.with)?;
-    let (a, b) = (answers(&link.document, compare)?, answers(&other, compare)?);
+    let designs = [Design::new(&link.document)?, Design::new(&other)?];
+    let [a, b] = designs.each_ref().map(|design| answers(design, compare));
     let rows = seeds::compare(&a, &b);
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
     } else {
         output::print(&output::harmless(&text(&rows, &a, &b)))?;
     }
-    Ok(true)
+    let runs = designs.iter().zip([&a, &b]);
+    Ok(conclude(runs.flat_map(|(design, runs)| {
+        runs.iter().map(move |run| (design, run))
+    })))
 }
 
-fn answers(document: &Document, compare: &Compare) -> Result<Vec<Answers>, Issues> {
-    let design = Design::new(document)?;
+/// The result of a study over many runs. If it is inconclusive, a note says why.
+pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone) -> Holds {
+    let all = runs.clone().count();
+    let truncated = runs.clone().filter(|(_, run)| run.is_truncated()).count();
+    let inconclusive = runs
+        .filter(|(design, run)| design.is_inconclusive(run))
+        .count();
+    if truncated > 0 {
+        output::note(&format!(
+            "Inconclusive: {truncated} of {all} runs were truncated, so their metrics are left out. {}",
+            output::RAISE_LIMITS
+        ));
+    } else if inconclusive > 0 {
+        output::note(&format!(
+            "Inconclusive: in {inconclusive} of {all} runs an objective could not be decided; `netsplit run` says why."
+        ));
+    } else {
+        return Holds::Yes;
+    }
+    Holds::Undecided
+}
+
+fn answers(design: &Design, compare: &Compare) -> Vec<Answers> {
     let runs = (1..=compare.seeds).into_par_iter();
     let runs = runs.map(|seed| design.run(seed));
-    Ok(trials::on(compare.jobs, || runs.collect()))
+    trials::on(compare.jobs, || runs.collect())
 }
 
 fn row(compared: &Compared) -> Row<'_> {
@@ -108,13 +133,24 @@ pub(super) fn print(unit: Unit, estimate: Estimate) -> String {
     }
 }
 
-/// How often objectives and verdicts were violated that both designs have.
+/// How often each objective and verdict of either design was violated, and how often undecided.
 fn violations(a: &[Answers], b: &[Answers]) -> String {
-    let violated =
-        |answers: &[Answers], name: &str| seeds::count(answers, name, Holds::No).to_string();
+    let violated = |answers: &[Answers], name: &str| {
+        let count = |outcome| seeds::count(answers, name, outcome);
+        match [Holds::Yes, Holds::No, Holds::Undecided].map(count) {
+            [0, 0, 0] => "not checked".to_owned(),
+            [_, failed, 0] => failed.to_string(),
+            [_, failed, undecided] => format!("{failed} ({undecided} undecided)"),
+        }
+    };
+    let mut names = seeds::judged(a);
+    let only_b = seeds::judged(b)
+        .into_iter()
+        .filter(|name| !names.contains(name));
+    names.extend(only_b.collect::<Vec<_>>());
     let mut table = Table::new(1..3);
     table.row(&["", "A", "B"]);
-    for name in seeds::judged(a) {
+    for name in names {
         table.row(&[name, &violated(a, name), &violated(b, name)]);
     }
     table.text()

@@ -2,17 +2,23 @@
 
 use netsplit_core::experiment;
 use netsplit_core::params::Issues;
+use netsplit_core::summary::Holds;
 
 use crate::arguments;
 use crate::output;
 
-/// Prints the run.
+/// Prints the run. The result is inconclusive if the run was truncated.
 ///
 /// # Errors
 /// The problems of the scenario, or if the run has nothing that the format could hold.
-pub(super) fn record(asked: &arguments::Record) -> Result<bool, Issues> {
+pub(super) fn record(asked: &arguments::Record) -> Result<Holds, Issues> {
     let link = asked.selection.load()?;
     let run = experiment::run(&link.document, link.seed)?;
-    output::print(&asked.format.write(&run)?)?;
-    Ok(true)
+    let text = asked.format.write(&run);
+    let truncated = run.summary.truncated.as_ref();
+    if truncated.is_some() {
+        output::note(&format!("The run was truncated. {}", output::RAISE_LIMITS));
+    }
+    output::print(&text?)?;
+    Ok(truncated.map_or(Holds::Yes, |_| Holds::Undecided))
 }

@@ -11,7 +11,7 @@ use netsplit_core::recording::Digest;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::unit::Unit;
 
-use crate::arguments::Run;
+use crate::arguments::{Run, max_events};
 use crate::output::{self, Progress};
 use crate::report::{self, Report};
 
@@ -27,7 +27,10 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let scenario = link.document.scenario()?;
     let limit = run.max_seconds.map(Duration::from_secs);
     let plan = Arc::new(experiment::plan(&link.document)?);
-    let simulation = experiment::simulation(&plan, link.seed, run.sample);
+    let mut simulation = experiment::simulation(&plan, link.seed, run.sample);
+    if let Some(events) = max_events() {
+        simulation = simulation.with_budget(events);
+    }
     let (summary, digest) = simulate(&plan, simulation, limit);
     let report = Report {
         title: scenario.title.clone(),
@@ -48,13 +51,10 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     } else {
         output::print(&report::text(&report, run.verbose))?;
     }
-    Ok(all_holds(&report.summary))
-}
-
-/// True if all objectives hold. A truncated run cannot tell.
-fn all_holds(summary: &Summary) -> bool {
-    let mut objectives = summary.objectives.iter();
-    summary.truncated.is_none() && objectives.all(|objective| objective.holds == Holds::Yes)
+    if report.summary.truncated.is_some() && limit.is_none() && !run.json {
+        output::note(output::RAISE_LIMITS);
+    }
+    Ok(report.summary.outcome() == Holds::Yes)
 }
 
 /// Simulates in slices, which do not affect the run, to show progress and to end it at the limit.
@@ -110,6 +110,6 @@ mod tests {
         let (summary, _) = simulated(&document, 1, Some(Duration::ZERO));
         let says = summary.truncated.clone().expect("it is cut short");
         assert!(says.contains("would take too long"), "{says}");
-        assert!(!all_holds(&summary));
+        assert_eq!(summary.outcome(), Holds::Undecided);
     }
 }

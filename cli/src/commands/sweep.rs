@@ -8,7 +8,7 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value};
 
-use super::compare::print;
+use super::compare::{conclude, print};
 use crate::arguments::{Output, Sweep, Values};
 use crate::output::{self, Progress};
 use crate::table::Table;
@@ -20,15 +20,22 @@ const USUAL: [&str; 3] = ["availability", "goodput", "p99"];
 /// A run of the sweep.
 struct Run<'a> {
     value: &'a str,
+    design: &'a Design,
     seed: u32,
     answers: Answers,
+}
+
+impl Run<'_> {
+    fn is_inconclusive(&self) -> bool {
+        self.design.is_inconclusive(&self.answers)
+    }
 }
 
 /// Runs every value on every seed and prints what came of it.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario at any of the values, and a metric that is not measured.
-pub(super) fn sweep(sweep: &Sweep) -> Result<bool, Issues> {
+pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let link = sweep.selection.load()?;
     let Values { name, values } = &sweep.over;
     let designs = values.iter().map(|value| {
@@ -47,6 +54,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<bool, Issues> {
     progress.show(&format!("{} runs", own.len()));
     let runs = own.into_par_iter().map(|((value, design), seed)| Run {
         value,
+        design,
         seed,
         answers: design.run(seed),
     });
@@ -58,7 +66,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<bool, Issues> {
         Output::Csv => csv(name, &metrics, &runs),
         Output::Json => json(name, &metrics, &runs),
     }))?;
-    Ok(true)
+    Ok(conclude(runs.iter().map(|run| (run.design, &run.answers))))
 }
 
 /// The metrics that are shown, as the first run has them.
@@ -97,7 +105,11 @@ fn text(name: &str, values: &[String], metrics: &[Metric], runs: &[Run<'_>]) -> 
             estimate.map_or_else(|| "-".to_owned(), |estimate| print(metric.unit, estimate))
         });
         let broken = own.iter().filter(|run| violates(&run.answers)).count();
-        let cells = cells.chain([format!("{broken} of {}", own.len())]);
+        let undecided = match own.iter().filter(|run| run.is_inconclusive()).count() {
+            0 => String::new(),
+            count => format!(" ({count} undecided)"),
+        };
+        let cells = cells.chain([format!("{broken} of {}{undecided}", own.len())]);
         let cells: Vec<_> = std::iter::once(value.clone()).chain(cells).collect();
         table.row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
@@ -141,6 +153,7 @@ fn json(name: &str, metrics: &[Metric], runs: &[Run<'_>]) -> String {
             line.insert(metric.id.clone(), run.answers.value(&metric.id).into());
         }
         line.insert("violated".to_owned(), violates(&run.answers).into());
+        line.insert("undecided".to_owned(), run.is_inconclusive().into());
         output::escaped(&Value::Object(line).to_string()) + "\n"
     };
     runs.iter().map(line).collect()
@@ -151,7 +164,7 @@ fn csv(name: &str, metrics: &[Metric], runs: &[Run<'_>]) -> String {
     let heading: Vec<_> = [name, "seed"]
         .into_iter()
         .chain(ids)
-        .chain(["violated"])
+        .chain(["violated", "undecided"])
         .collect();
     let line = |run: &Run<'_>| {
         let found = metrics.iter().map(|metric| run.answers.value(&metric.id));
@@ -159,7 +172,9 @@ fn csv(name: &str, metrics: &[Metric], runs: &[Run<'_>]) -> String {
         let cells = [cell(run.value), run.seed.to_string()]
             .into_iter()
             .chain(found);
-        let cells: Vec<_> = cells.chain([violates(&run.answers).to_string()]).collect();
+        let cells: Vec<_> = cells
+            .chain([violates(&run.answers), run.is_inconclusive()].map(|flag| flag.to_string()))
+            .collect();
         cells.join(",") + "\n"
     };
     heading

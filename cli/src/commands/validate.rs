@@ -6,7 +6,7 @@ use netsplit_core::params::{Issue, Issues};
 use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Topic};
 use rayon::prelude::*;
 
-use crate::arguments::Validate;
+use crate::arguments::{Validate, run_limits};
 use crate::output::{self, Progress};
 use crate::source;
 use crate::table::Table;
@@ -85,7 +85,7 @@ fn measure(tasks: &[Task<'_>]) -> Result<Vec<Vec<Row>>, Issues> {
 
 fn rows(task: &Task<'_>) -> Result<Vec<Row>, Issues> {
     let Task { topic, reference } = task;
-    let samples = (1..=reference.runs).map(|run| topic.sample(reference, run));
+    let samples = (1..=reference.runs).map(|run| topic.sample_within(reference, run, run_limits()));
     Ok(reference.rows(&samples.collect::<Result<Vec<_>, _>>()?))
 }
 

@@ -1,6 +1,6 @@
-//! `JUnit` XML: what build servers show as tests. Objectives are test cases, and so are the verdicts on the run.
+//! `JUnit` XML: what build servers show as tests. It has a failure or an error exactly if `run` exits with 1.
 
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::{Holds, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::Report;
@@ -9,8 +9,11 @@ use super::Report;
 pub(crate) fn junit(report: &Report) -> String {
     let objectives = report.summary.objectives.iter();
     let objectives = objectives.map(|one| case(&one.want, one.holds, &one.says));
+    let truncated = report.summary.truncated.iter();
+    let objectives =
+        objectives.chain(truncated.map(|why| case("the run completes", Holds::Undecided, why)));
     let verdicts = report.summary.verdicts.iter();
-    let verdicts = verdicts.map(|one| case(&one.id, one.holds, &one.says));
+    let verdicts = verdicts.map(|one| verdict_case(one, &report.summary));
     let mut all = quick_junit::Report::new("netsplit");
     all.add_test_suites([
         suite(format!("{}: objectives", report.title), objectives),
@@ -24,6 +27,24 @@ fn suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     suite.add_test_cases(cases);
     suite
+}
+
+/// Only an objective decides the exit code, so any other verdict that did not pass is skipped, with its result as the message.
+fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
+    let is_objective = summary
+        .objectives
+        .iter()
+        .any(|one| one.want.trim() == verdict.id);
+    let result = match verdict.holds {
+        Holds::No if !is_objective => "Failed",
+        Holds::Undecided if !is_objective => "Inconclusive",
+        Holds::Yes | Holds::No | Holds::Undecided => {
+            return case(&verdict.id, verdict.holds, &verdict.says);
+        }
+    };
+    let mut status = TestCaseStatus::skipped();
+    status.set_message(format!("{result}, but not an objective. {}", verdict.says));
+    TestCase::new(&verdict.id, status)
 }
 
 fn case(name: &str, holds: Holds, says: &str) -> TestCase {

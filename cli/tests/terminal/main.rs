@@ -8,6 +8,7 @@ mod guidance;
 mod labs;
 mod links;
 mod lint;
+mod outcomes;
 mod refusals;
 mod run;
 mod said;

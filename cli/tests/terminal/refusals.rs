@@ -203,7 +203,10 @@ fn what_is_only_strange_runs() {
 #[test]
 fn a_run_that_needs_too_much_is_cut_short() {
     let flood = changed("/workload/users/rate", json!("1000000/s"));
-    let said = with_input(&["run", "-", "--json"], flood.as_bytes());
+    let said = with_input(
+        &["run", "-", "--json", "--max-memory", "64MB"],
+        flood.as_bytes(),
+    );
     let truncated = said.json()["truncated"]
         .as_str()
         .expect("it is cut short")

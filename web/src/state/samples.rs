@@ -62,6 +62,12 @@ impl Samples {
         self.answers[design].iter().flatten()
     }
 
+    /// Number of runs that reached a limit before their end.
+    pub fn truncated(&self) -> usize {
+        let all = self.answers.iter().flatten().flatten();
+        all.filter(|answers| answers.is_truncated()).count()
+    }
+
     /// The answers of each design on those seeds on which all designs have answered, so that they can be compared.
     pub fn in_step(&self) -> Vec<Vec<Answers>> {
         let seeds = self.answers.first().map_or(0, Vec::len);

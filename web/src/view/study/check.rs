@@ -5,6 +5,7 @@ use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use yew::prelude::*;
 
+use super::sweep::truncations;
 use super::{StudyCardProps, is_nothing, margin, progress, use_in_sight, use_links, use_work};
 use crate::state::Samples;
 use crate::view::share::Snippet;
@@ -32,6 +33,7 @@ pub(super) fn Check(props: &StudyCardProps) -> Html {
         <div ref={place}>
             { progress(props, &work, current) }
             { refusals(&samples) }
+            { truncations(&samples) }
             if is_seen {
                 { table(&answers) }
             }
@@ -150,9 +152,12 @@ fn judged(name: &str, answers: &[Vec<Answers>]) -> Html {
     let held = |answers: &Vec<Answers>| {
         let count = |outcome| seeds::count(answers, name, outcome);
         let (yes, no) = (count(Holds::Yes), count(Holds::No));
-        let says = match yes + no {
-            0 => "undecided".to_owned(),
-            decided => format!("{yes} of {decided}"),
+        let runs = answers.len();
+        let says = match count(Holds::Undecided) {
+            0 if yes + no == 0 => "not checked".to_owned(),
+            0 => format!("{yes} of {runs}"),
+            _ if yes + no == 0 => "undecided".to_owned(),
+            undecided => format!("{yes} of {runs} ({undecided} undecided)"),
         };
         html! { <td class={(no > 0).then_some("broken")}>{ says }</td> }
     };

@@ -6,7 +6,7 @@ use netsplit_core::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
-use super::sweep::{choice, controls, means, metric, metrics};
+use super::sweep::{choice, controls, means, metric, metrics, truncations};
 use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight, use_work};
 use crate::scene;
 use crate::state::{self, Action, Samples, Topic};
@@ -61,6 +61,7 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
                 }
             </div>
             { progress(props, &work, current) }
+            { truncations(&samples) }
             if let Some((first, metric)) = first.zip(metric) {
                 <Field pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
                     limits={Limit::on(&metric.id, first)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />

@@ -63,6 +63,7 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
             </div>
             { progress(props, &work, current) }
             { refusals(swept, &samples) }
+            { truncations(&samples) }
             if let Some((first, metric)) = first.zip(metric) {
                 <Course swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
                     limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
@@ -182,6 +183,18 @@ fn refusals(swept: &state::Sweep, samples: &Samples) -> Html {
         { for refused.map(|(value, says)| html! {
             <p key={value.clone()} class="refused" role="alert">{ format!("At {value} it cannot be run. {says}") }</p>
         }) }
+    }
+}
+
+/// A warning if runs were truncated: their designs have no means.
+pub(super) fn truncations(samples: &Samples) -> Html {
+    let count = samples.truncated();
+    html! {
+        if count > 0 {
+            <p class="refused" role="alert">
+                { format!("Inconclusive where runs reached the browser's limits (truncated runs: {count}). Shorten the run, or use the command line.") }
+            </p>
+        }
     }
 }
 

@@ -1,0 +1,85 @@
+//! Flags that set the resource limits of runs, shared by every command that simulates.
+
+use std::sync::OnceLock;
+
+use clap::{ArgMatches, Args, Command, FromArgMatches};
+use netsplit_core::params::Bytes;
+use netsplit_core::scenario::RunLimits;
+
+/// The commands that simulate.
+const SIMULATING: [&str; 11] = [
+    "run",
+    "why",
+    "record",
+    "compare",
+    "sweep",
+    "search",
+    "inevitable",
+    "claims",
+    "lint",
+    "digest",
+    "validate",
+];
+
+/// Default limits, which suit a workstation.
+const MEMORY: Bytes = Bytes(1_000_000_000);
+const EVENTS: u64 = 100_000_000;
+
+/// The flags of this invocation.
+static GIVEN: OnceLock<Limits> = OnceLock::new();
+
+#[derive(Args, Clone, Copy, Default)]
+#[command(next_help_heading = "Limits")]
+struct Limits {
+    /// Memory at which a run is truncated, such as 4GB; each parallel run may use this much [default: 1GB]
+    #[arg(long, value_name = "SIZE", value_parser = memory, allow_negative_numbers = true)]
+    max_memory: Option<Bytes>,
+    /// Number of events at which a run is truncated [default: 100000000, none with --sample]
+    #[arg(long, value_name = "N", value_parser = events, allow_negative_numbers = true)]
+    max_events: Option<u64>,
+}
+
+/// Adds the flags to every command that simulates.
+pub(super) fn declare(program: Command) -> Command {
+    program.mut_subcommands(|command| {
+        if SIMULATING.contains(&command.get_name()) {
+            Limits::augment_args(command)
+        } else {
+            command
+        }
+    })
+}
+
+/// Keeps the parsed flags for [`run_limits`].
+pub(super) fn remember(program: &ArgMatches) {
+    let simulating = program
+        .subcommand()
+        .filter(|(name, _)| SIMULATING.contains(name));
+    if let Some(limits) = simulating.and_then(|(_, flags)| Limits::from_arg_matches(flags).ok()) {
+        GIVEN.get_or_init(|| limits);
+    }
+}
+
+/// The limits of every run of this invocation.
+pub(crate) fn run_limits() -> RunLimits {
+    let given = GIVEN.get().copied().unwrap_or_default();
+    let mut limits = RunLimits::default();
+    limits.memory = given.max_memory.unwrap_or(MEMORY);
+    limits.events = given.max_events.unwrap_or(EVENTS);
+    limits
+}
+
+/// The value of `--max-events`, if it was given.
+pub(crate) fn max_events() -> Option<u64> {
+    GIVEN.get()?.max_events
+}
+
+fn memory(text: &str) -> Result<Bytes, String> {
+    let size = text.parse().ok().filter(|size: &Bytes| size.0 >= 1_000_000);
+    size.ok_or_else(|| "expected a size of at least 1MB, such as 500MB or 4GB".to_owned())
+}
+
+fn events(text: &str) -> Result<u64, String> {
+    let number = text.parse().ok().filter(|number| *number > 0);
+    number.ok_or_else(|| "expected a whole number of at least 1".to_owned())
+}

@@ -1,0 +1,125 @@
+//! No command reports a truncated run as a pass, and `JUnit` agrees with the exit code.
+
+use serde_json::json;
+
+use crate::said::{Said, changed, file, netsplit, scenario, with_input};
+
+/// Runs a command on the small scenario, truncated after 100 events.
+fn truncated(command: &str, flags: &[&str]) -> Said {
+    let arguments = [&[command, "-", "--max-events", "100"], flags].concat();
+    with_input(&arguments, scenario().to_string().as_bytes())
+}
+
+#[test]
+fn a_truncated_run_passes_nowhere() {
+    for (command, flags, code, says) in [
+        ("run", &[][..], 1, "truncated"),
+        ("run", &["--sample", "2"], 1, "truncated"),
+        ("claims", &[], 1, "undecided on 3"),
+        (
+            "compare",
+            &["--with", "replicas=5", "--seeds", "2"],
+            3,
+            "4 of 4 runs were truncated",
+        ),
+        (
+            "sweep",
+            &["--over", "replicas=4,5", "--seeds", "2"],
+            3,
+            "inconclusive at all of these values",
+        ),
+        (
+            "sweep",
+            &["--over", "replicas=4", "--output", "json"],
+            3,
+            "\"undecided\":true",
+        ),
+        ("record", &["--as", "csv"], 3, "--max-events"),
+    ] {
+        let said = truncated(command, flags);
+        let all = said.out + &said.err;
+        assert_eq!(said.code, code, "{command}: {all}");
+        assert!(all.contains(says), "{command}: {all}");
+    }
+}
+
+#[test]
+fn the_history_of_a_truncated_run_is_not_offered_for_checking() {
+    let said = netsplit(&["record", "start", "--as", "edn", "--max-events", "500"]);
+    assert_eq!((said.code, said.out.as_str()), (2, ""));
+    assert!(said.err.contains("truncated"), "{}", said.err);
+}
+
+#[test]
+fn every_command_that_simulates_takes_limits() {
+    let commands = "run why record compare sweep search inevitable claims lint digest validate";
+    for command in commands.split(' ') {
+        let help = netsplit(&[command, "--help"]).out;
+        assert!(
+            help.contains("--max-memory") && help.contains("--max-events"),
+            "{command}"
+        );
+    }
+    assert_eq!(netsplit(&["link", "start", "--max-memory", "1GB"]).code, 2);
+    let refused = netsplit(&["run", "start", "--max-memory", "lots"]);
+    assert!(refused.err.contains("expected a size"), "{}", refused.err);
+}
+
+#[test]
+fn a_retry_storm_beyond_the_memory_of_a_browser_runs_to_its_end() {
+    let storm = json!({
+        "v": 1, "duration": "180s",
+        "nodes": {
+            "agents": { "kind": "client" },
+            "api": { "kind": "service", "queue": 50, "handlers": { "any": [{ "work": "20ms" }] } }
+        },
+        "calls": { "agents->api": { "timeout": "1s", "retry": { "attempts": 60 } } },
+        "workload": { "agents": { "loop": "open", "to": "api", "rate": "120/s" } },
+        "faults": [{ "fault": "crash", "at": "20s", "target": "api", "lasts": "120s" }]
+    });
+    let is_truncated = |flags: &[&str]| {
+        let arguments = [&["run", "-", "--json"], flags].concat();
+        with_input(&arguments, storm.to_string().as_bytes()).json()["truncated"].is_string()
+    };
+    assert!(is_truncated(&["--max-memory", "64MB"]));
+    assert!(!is_truncated(&[]));
+}
+
+#[test]
+fn junit_has_a_failure_exactly_if_the_exit_code_does() {
+    let report = file("outcomes.xml", b"");
+    let stale = netsplit(&["open", "read-replicas"]).json();
+    let mut unwanted = stale.clone();
+    unwanted["objectives"] = json!([]);
+    let mut wanted = stale;
+    wanted["objectives"] = json!([{ "want": "linearizable" }]);
+    for (input, flags, code, element) in [
+        (scenario().to_string(), &[][..], 0, "<testcase"),
+        (
+            unwanted.to_string(),
+            &[],
+            0,
+            "<skipped message=\"Failed, but not an objective.",
+        ),
+        (wanted.to_string(), &[], 1, "<failure"),
+        (
+            changed("/objectives", json!([{ "want": "recovers" }])),
+            &[],
+            1,
+            "<error",
+        ),
+        (
+            changed("/objectives", json!([])),
+            &["--max-events", "100"],
+            1,
+            "<error",
+        ),
+    ] {
+        let arguments = [&["run", "-", "--junit", &report], flags].concat();
+        let said = with_input(&arguments, input.as_bytes());
+        let xml = std::fs::read_to_string(&report).expect("it was written");
+        let has_failure = xml.contains("<failure") || xml.contains("<error");
+        assert_eq!((said.code, has_failure), (code, code != 0), "{xml}");
+        assert!(xml.contains(element), "{xml}");
+    }
+}
