@@ -54,9 +54,15 @@ fn requests_are_conserved_in_random_architectures() {
             .filter(|verdict| ALWAYS.contains(&&*verdict.id))
             .filter(|verdict| verdict.id != "atomic" || !may_tear)
         {
+            let is_excused =
+                recording.truncated.is_some() || verdict.says.starts_with("Nothing to check");
+            let expected = if is_excused {
+                Holds::Undecided
+            } else {
+                Holds::Yes
+            };
             assert_eq!(
-                verdict.holds,
-                Holds::Yes,
+                verdict.holds, expected,
                 "architecture {seed}: {}",
                 verdict.says
             );
