@@ -2,7 +2,7 @@
 
 use crate::run::{command, printed, step};
 use crate::toolchain::{self, Toolchain, WASM};
-use crate::{Outcome, setup, tidy};
+use crate::{Outcome, scripts, setup, tidy};
 use std::process::Command;
 
 const PAGE: &str = "netsplit-web";
@@ -12,7 +12,15 @@ const FIX: &str =
 /// Runs every check, even if an earlier one fails.
 pub(crate) fn lint() -> Outcome {
     setup::for_lint()?;
-    let checks: [fn() -> Outcome; 5] = [format, clippy, clippy_of_page, documentation, tidy::tidy];
+    let checks: [fn() -> Outcome; 7] = [
+        format,
+        clippy,
+        clippy_of_page,
+        documentation,
+        scripts::lint,
+        scripts::type_check,
+        tidy::tidy,
+    ];
     let failures: Vec<String> = checks
         .into_iter()
         .filter_map(|check| check().err())

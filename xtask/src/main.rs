@@ -8,6 +8,7 @@ mod lint;
 mod mutants;
 mod places;
 mod run;
+mod scripts;
 mod serve;
 mod setup;
 mod size;
@@ -54,6 +55,9 @@ enum Verb {
         /// End to end only: the browser.
         #[arg(long, default_value = "chromium")]
         browser: test::In,
+        /// Runs the long campaigns too: 100 seeds, 100,000 histories, fuzzing, and Firefox. Takes hours.
+        #[arg(long, conflicts_with_all = ["part", "only", "browser"])]
+        full: bool,
     },
     /// Checks format, lints, documentation and the rules of the code base.
     Lint,
@@ -100,10 +104,12 @@ fn perform(verb: Verb) -> Outcome {
         Verb::Setup => setup::everything(),
         Verb::Serve { port, dev } => serve::serve(port, dev),
         Verb::Build => build::build(),
+        Verb::Test { full: true, .. } => test::full(),
         Verb::Test {
             part,
             only,
             browser,
+            full: false,
         } => test::test(part, only.as_deref(), browser),
         Verb::Lint => lint::lint(),
         Verb::Tidy => tidy::tidy(),

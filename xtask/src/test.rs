@@ -3,7 +3,7 @@
 use crate::run::{command, printed, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
-use crate::{Outcome, build, places, size};
+use crate::{Outcome, build, fuzz, places, size};
 use clap::ValueEnum;
 use serde_json::json;
 use std::fs;
@@ -41,11 +41,14 @@ const BROWSER_TESTS: &str = "1800";
 /// Timeout of the browser's driver, in seconds.
 const DRIVER: &str = "60";
 
+/// Time for each fuzz target in the full tests.
+const FUZZ_SECONDS: u64 = 600;
+
 /// Runs one part, or all; `only` selects end-to-end tests, which run in `browser`.
 pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outcome {
     let wanted = |this| part.is_none_or(|part| part == this);
     if wanted(Part::Native) {
-        native()?;
+        native(&[])?;
     }
     if wanted(Part::Growth) {
         growth()?;
@@ -59,7 +62,17 @@ pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outco
     Ok(())
 }
 
-fn native() -> Outcome {
+/// Runs every part with the long campaigns, then the fuzz targets, and the end-to-end tests in Firefox too.
+pub(crate) fn full() -> Outcome {
+    native(&[("NETSPLIT_SEEDS", "100"), ("NETSPLIT_HISTORIES", "100000")])?;
+    growth()?;
+    wasm()?;
+    fuzz::fuzz(None, FUZZ_SECONDS)?;
+    end_to_end(None, In::Chromium)?;
+    end_to_end(None, In::Firefox)
+}
+
+fn native(environment: &[(&str, &str)]) -> Outcome {
     let advice =
         "A failing test prints its seed or its input: run it alone with `cargo test <name>`.";
     let mut tests = if printed(&mut command("cargo", ["nextest", "--version"])).is_some() {
@@ -68,6 +81,7 @@ fn native() -> Outcome {
         command("cargo", ["test", "--lib", "--bins", "--tests"])
     };
     // The logic of the page is tested natively too: only code that uses the browser needs one.
+    tests.envs(environment.iter().copied());
     step(tests.args(["--workspace", "--no-fail-fast"]), advice)?;
     let mut examples = command("cargo", ["test", "--workspace", "--doc"]);
     step(

@@ -49,8 +49,9 @@ pub(crate) fn for_firefox() -> Outcome<PathBuf> {
     browser::install_firefox()
 }
 
-/// Requirements of the lints: the page is checked for its own target.
+/// Requirements of the lints: the page is checked for its own target, and scripts by tools from npm.
 pub(crate) fn for_lint() -> Outcome {
+    npm::install_end_to_end()?;
     wasm_std::install()
 }
 

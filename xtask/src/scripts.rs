@@ -1,0 +1,70 @@
+//! Lints JavaScript with `ESLint`, and type-checks it with `tsc` outside the tests.
+
+use crate::run::{command, printed, step};
+use crate::{Outcome, places};
+use std::process::Command;
+
+/// Files that are neither linted nor type-checked, one a line.
+const EXEMPT: &str = include_str!("unlinted-scripts.txt");
+
+/// The published types, which are always checked.
+const TYPES: &str = "static/netsplit.d.ts";
+
+/// Runs `ESLint` on every script that is not exempt.
+pub(crate) fn lint() -> Outcome {
+    let mut eslint = tool("eslint/bin/eslint.js");
+    eslint.args([
+        "--config",
+        "tests/e2e/eslint.config.mjs",
+        "--max-warnings=0",
+    ]);
+    step(eslint.args(scripts()?), "Fix what is reported above.")
+}
+
+/// Runs `tsc` on the published types and on every script that is neither exempt nor a test.
+pub(crate) fn type_check() -> Outcome {
+    let mut sources = scripts()?;
+    sources.retain(|file| !file.starts_with("tests/"));
+    let mut tsc = tool("typescript/bin/tsc");
+    tsc.args(["--noEmit", "--strict", "--allowJs", "--checkJs"]);
+    tsc.args(["--target", "esnext", "--module", "preserve", TYPES]);
+    step(
+        tsc.args(sources),
+        "Add JSDoc types. Give an exempt script that typed code imports a `.d.ts` file.",
+    )
+}
+
+fn tool(script: &str) -> Command {
+    let mut node = command("node", []);
+    node.arg(places::e2e().join("node_modules").join(script));
+    node
+}
+
+/// The scripts of the checkout that are not exempt, untracked ones included.
+fn scripts() -> Outcome<Vec<String>> {
+    let mut git = command(
+        "git",
+        ["ls-files", "--cached", "--others", "--exclude-standard"],
+    );
+    let all = printed(git.args(["*.js", "*.mjs"]))
+        .ok_or("expected a Git checkout, but `git ls-files` failed")?;
+    Ok(without_exempt(&all))
+}
+
+fn without_exempt(files: &str) -> Vec<String> {
+    let checked = files
+        .lines()
+        .filter(|file| EXEMPT.lines().all(|exempt| exempt != *file));
+    checked.map(str::to_owned).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_script_is_checked_unless_it_is_listed() {
+        let checked = without_exempt("static/boot.js\nstatic/reboot.js\ntests/e2e/run.mjs");
+        assert_eq!(checked, ["static/reboot.js"]);
+    }
+}
