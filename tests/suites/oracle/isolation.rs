@@ -1,0 +1,265 @@
+//! Decides isolation levels by trying every set of committed `info` transactions and every commit order.
+//!
+//! Sources: Adya 1999, "Weak Consistency" (PL-1, PL-2, PL-2.99); Cerone and Gotsman 2016, "Analysing Snapshot
+//! Isolation"; `elle.consistency-model` (names, session and real-time variants).
+//!
+//! Below snapshot isolation, a dependency graph is acyclic if and only if some total order of the transactions contains
+//! it. So the commit orders enumerate all version orders that can be free of G0 and G1c.
+
+use super::schedule::{Outcome, Timing, any_order, subsets};
+use super::tally::Expected;
+use super::transactions::{History, Model, Read, Transaction, writes};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Isolation {
+    ReadUncommitted,
+    ReadCommitted,
+    Snapshot,
+    Serializable,
+}
+
+/// The order of transactions that a level must respect besides their data dependencies.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Order {
+    Any,
+    Session,
+    RealTime,
+}
+
+impl Order {
+    fn requires(self, first: Timing, second: Timing) -> bool {
+        match self {
+            Self::Any => false,
+            Self::Session => first.process == second.process && first.precedes(second),
+            Self::RealTime => first.precedes(second),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Level(pub(super) Isolation, pub(super) Order);
+
+/// Without predicate reads, G2-item equals G2, so repeatable read equals serializability.
+pub(super) const LEVELS: [(&str, Level); 14] = {
+    use Isolation::{ReadCommitted, ReadUncommitted, Serializable, Snapshot};
+    use Order::{Any, RealTime, Session};
+    [
+        ("read-uncommitted", Level(ReadUncommitted, Any)),
+        (
+            "strong-session-read-uncommitted",
+            Level(ReadUncommitted, Session),
+        ),
+        ("strong-read-uncommitted", Level(ReadUncommitted, RealTime)),
+        ("read-committed", Level(ReadCommitted, Any)),
+        (
+            "strong-session-read-committed",
+            Level(ReadCommitted, Session),
+        ),
+        ("strong-read-committed", Level(ReadCommitted, RealTime)),
+        ("snapshot-isolation", Level(Snapshot, Any)),
+        (
+            "strong-session-snapshot-isolation",
+            Level(Snapshot, Session),
+        ),
+        ("strong-snapshot-isolation", Level(Snapshot, RealTime)),
+        ("repeatable-read", Level(Serializable, Any)),
+        ("serializable", Level(Serializable, Any)),
+        ("strong-session-serializable", Level(Serializable, Session)),
+        ("strong-serializable", Level(Serializable, RealTime)),
+        ("strict-serializable", Level(Serializable, RealTime)),
+    ]
+};
+
+pub(super) fn level(name: &str) -> Level {
+    let found = LEVELS.iter().find(|(known, _)| *known == name);
+    found.expect("a known level").1
+}
+
+/// The sources disagree below snapshot isolation. A history that only `Lenient` allows may get either verdict.
+///
+/// | anomaly | disputed at |
+/// |---|---|
+/// | a transaction misses its own write | read committed, read uncommitted |
+/// | a transaction reads its own later write | read uncommitted |
+/// | two reads of a list have incompatible orders | read uncommitted |
+/// | appends of an aborted transaction are torn or reordered | read uncommitted |
+/// | an observed `info` transaction must have aborted | read uncommitted |
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Definition {
+    Strict,
+    Lenient,
+}
+
+pub(super) fn expected(history: &History, level: Level) -> Expected {
+    if !history.transactions.iter().any(|one| one.timing.is_ok()) {
+        Expected::NothingToCheck
+    } else if is_valid(history, level, Definition::Strict) {
+        Expected::Valid
+    } else if level.0 < Isolation::Snapshot && is_valid(history, level, Definition::Lenient) {
+        Expected::Disputed
+    } else {
+        Expected::Invalid
+    }
+}
+
+fn is_valid(history: &History, level: Level, definition: Definition) -> bool {
+    let with = |outcome| -> Vec<&Transaction> {
+        let all = history.transactions.iter();
+        all.filter(|one| one.timing.outcome == outcome).collect()
+    };
+    subsets(&with(Outcome::Info)).any(|mut committed| {
+        committed.extend(with(Outcome::Ok));
+        let execution = Execution {
+            history,
+            level,
+            definition,
+            committed: &committed,
+        };
+        execution.exists()
+    })
+}
+
+/// A history with a choice of the transactions that committed.
+struct Execution<'a> {
+    history: &'a History,
+    level: Level,
+    definition: Definition,
+    committed: &'a [&'a Transaction],
+}
+
+impl Execution<'_> {
+    fn exists(&self) -> bool {
+        let Level(isolation, order) = self.level;
+        let is_possible = |read| isolation >= Isolation::Snapshot || self.is_possible(&read);
+        self.history.reads().all(is_possible)
+            && any_order(self.committed, &|prefix, rest| {
+                let (last, earlier) = prefix.split_last().expect("a non-empty prefix");
+                !rest
+                    .iter()
+                    .any(|later| order.requires(later.timing, last.timing))
+                    && match isolation {
+                        Isolation::Serializable => self.runs_on(last, earlier),
+                        Isolation::Snapshot => self.has_snapshot(last, earlier),
+                        Isolation::ReadCommitted => {
+                            last.reads()
+                                .all(|read| self.reads_committed(&read, earlier))
+                                && self.lists_follow(prefix)
+                        }
+                        Isolation::ReadUncommitted => self.lists_follow(prefix),
+                    }
+            })
+    }
+
+    /// True if the transaction returns its recorded reads when it runs alone after `visible`.
+    fn runs_on(&self, transaction: &Transaction, visible: &[&Transaction]) -> bool {
+        let model = self.history.model;
+        transaction.reads().all(|read| {
+            let mut version = self.version(read.key, visible);
+            writes(read.before, read.key).for_each(|value| model.write(&mut version, value));
+            version == read.version
+        })
+    }
+
+    fn version(&self, key: usize, visible: &[&Transaction]) -> Vec<u32> {
+        let model = self.history.model;
+        let mut version = model.initial().into_iter().collect();
+        let values = visible.iter().flat_map(|one| writes(&one.ops, key));
+        values.for_each(|value| model.write(&mut version, value));
+        version
+    }
+
+    /// Tries every start point among the earlier commits. A transaction that commits between the start and the commit
+    /// may neither write the same key (first committer wins) nor be a required predecessor.
+    fn has_snapshot(&self, transaction: &Transaction, earlier: &[&Transaction]) -> bool {
+        (0..=earlier.len()).any(|start| {
+            let (visible, concurrent) = earlier.split_at(start);
+            concurrent.iter().all(|other| {
+                !other.conflicts_with(transaction)
+                    && !self.level.1.requires(other.timing, transaction.timing)
+            }) && self.runs_on(transaction, visible)
+        })
+    }
+
+    /// No G1: apart from the reader's own writes, the read returns a version that an earlier transaction installed.
+    fn reads_committed(&self, read: &Read<'_>, earlier: &[&Transaction]) -> bool {
+        let is_own = |value: &u32| writes(read.before, read.key).any(|own| own == *value);
+        let own = read
+            .version
+            .iter()
+            .rev()
+            .take_while(|value| is_own(value))
+            .count();
+        let foreign = &read.version[..read.version.len() - own];
+        own > 0 && self.history.model != Model::ListAppend
+            || (0..=earlier.len()).any(|end| self.version(read.key, &earlier[..end]) == foreign)
+    }
+
+    /// No G0: the committed elements of every list read agree with the version order that begins with `prefix`.
+    fn lists_follow(&self, prefix: &[&Transaction]) -> bool {
+        self.history.model != Model::ListAppend
+            || self.history.reads().all(|read| {
+                let seen = read.version.iter().copied();
+                let seen = seen.filter(|value| self.is_committed(read.key, *value));
+                let order = prefix.iter().flat_map(|one| writes(&one.ops, read.key));
+                seen.zip(order).all(|(seen, next)| seen == next) || self.is_exempt(read.key)
+            })
+    }
+
+    /// Elle allows incompatible orders at read uncommitted, and such a key has no version order to check.
+    fn is_exempt(&self, key: usize) -> bool {
+        let lists = || self.history.reads().filter(|read| read.key == key);
+        let diverge = |a: &[u32], b: &[u32]| !a.starts_with(b) && !b.starts_with(a);
+        self.definition == Definition::Lenient
+            && self.level.0 == Isolation::ReadUncommitted
+            && lists().any(|a| lists().any(|b| diverge(a.version, b.version)))
+    }
+
+    fn is_committed(&self, key: usize, value: u32) -> bool {
+        self.committed
+            .iter()
+            .any(|one| one.writes_value(key, value))
+    }
+
+    /// The conditions on a read that do not depend on the commit order.
+    fn is_possible(&self, read: &Read<'_>) -> bool {
+        let Read { key, version, .. } = *read;
+        let all = &self.history.transactions;
+        let is_written = |(index, value): (usize, &u32)| {
+            !version[..index].contains(value) && all.iter().any(|one| one.writes_value(key, *value))
+        };
+        let exists = version == self.version(key, &[])
+            || !version.is_empty() && version.iter().enumerate().all(is_written);
+        exists
+            && (self.definition == Definition::Lenient
+                || self.follows_program_order(read) && self.has_orderly_dirty_appends(read))
+    }
+
+    /// The read returns the earlier writes of its transaction, and no value that only a later one explains.
+    fn follows_program_order(&self, read: &Read<'_>) -> bool {
+        let (model, key) = (self.history.model, read.key);
+        let mut own = Vec::new();
+        writes(read.before, key).for_each(|value| model.write(&mut own, value));
+        let count = |ops, value| writes(ops, key).filter(|written| *written == value).count();
+        let is_future = |value: &u32| {
+            let all = self.history.transactions.iter();
+            let total: usize = all.map(|one| count(&one.ops, *value)).sum();
+            model.initial() != Some(*value) && total == count(read.after, *value)
+        };
+        read.version.ends_with(&own) && !read.version.iter().any(is_future)
+    }
+
+    /// Uncommitted elements of a list come from `fail` transactions, each as one run of its first appends.
+    fn has_orderly_dirty_appends(&self, read: &Read<'_>) -> bool {
+        let is_orderly = |writer: &Transaction| {
+            let is_dirty = |value: &&u32| {
+                writer.writes_value(read.key, **value) && !self.is_committed(read.key, **value)
+            };
+            let count = read.version.iter().filter(is_dirty).count();
+            let run: Vec<u32> = writes(&writer.ops, read.key).take(count).collect();
+            count == 0
+                || writer.timing.outcome == Outcome::Fail
+                    && read.version.windows(count).any(|window| window == run)
+        };
+        self.history.model != Model::ListAppend || self.history.transactions.iter().all(is_orderly)
+    }
+}

@@ -1,0 +1,136 @@
+//! Timing and outcomes of concurrent operations, and their EDN form.
+
+use netsplit_tests::dice::Dice;
+
+/// The completion type of an operation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Outcome {
+    Ok,
+    Fail,
+    Info,
+}
+
+/// The process, time range and outcome of an operation. Times are unique in a history.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Timing {
+    pub(super) process: u32,
+    pub(super) invoked: u32,
+    pub(super) completed: u32,
+    pub(super) outcome: Outcome,
+}
+
+impl Timing {
+    pub(super) fn is_ok(self) -> bool {
+        self.outcome == Outcome::Ok
+    }
+
+    /// Real-time order. An `info` operation precedes nothing: it may take effect at any later time.
+    pub(super) fn precedes(self, other: Self) -> bool {
+        self.is_ok() && self.completed < other.invoked
+    }
+
+    /// True if `reader` can have observed an effect of this operation.
+    pub(super) fn may_affect(self, reader: Self) -> bool {
+        self.outcome != Outcome::Fail && self.invoked < reader.completed
+    }
+
+    /// Decides whether the operation takes effect in a correct system.
+    pub(super) fn takes_effect(self, dice: &mut Dice) -> bool {
+        self.is_ok() || self.outcome == Outcome::Info && dice.chance(0.6)
+    }
+
+    /// A linearization point.
+    pub(super) fn point(self, dice: &mut Dice) -> u32 {
+        dice.between(self.invoked, self.completed)
+    }
+}
+
+/// Schedules operations on up to four clients. As in Jepsen, a client gets a new process after `info`.
+pub(super) fn random(dice: &mut Dice, count: u32) -> Vec<Timing> {
+    const CLIENTS: u32 = 4;
+    let clients = dice.pick(&[1, 2, 2, 3, 3, CLIENTS]);
+    let mut free: Vec<(u32, u32)> = (0..clients).map(|process| (process, 0)).collect();
+    let schedule = |index| {
+        let (process, tick) = &mut free[dice.between(0, clients - 1) as usize];
+        let start = *tick + dice.between(1, 6);
+        *tick = start + dice.between(1, 6);
+        let timing = Timing {
+            process: *process,
+            invoked: start * count + index,
+            completed: *tick * count + index,
+            outcome: match dice.between(0, 9) {
+                0 => Outcome::Fail,
+                1 => Outcome::Info,
+                _ => Outcome::Ok,
+            },
+        };
+        if timing.outcome == Outcome::Info {
+            *process += CLIENTS;
+        }
+        timing
+    };
+    (0..count).map(schedule).collect()
+}
+
+/// An operation with its values in EDN.
+pub(super) struct Entry {
+    pub(super) timing: Timing,
+    pub(super) function: &'static str,
+    pub(super) argument: String,
+    /// Printed only if the operation is `ok`; other completions repeat the argument.
+    pub(super) result: String,
+}
+
+/// Prints a history, one event a line.
+pub(super) fn to_edn(entries: impl IntoIterator<Item = Entry>) -> String {
+    let mut events = Vec::new();
+    for entry in entries {
+        let (timing, function) = (entry.timing, entry.function);
+        let line = |kind: &str, value: &str| {
+            let process = timing.process;
+            format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")
+        };
+        let completion = match timing.outcome {
+            Outcome::Ok => line("ok", &entry.result),
+            Outcome::Fail => line("fail", &entry.argument),
+            Outcome::Info => line("info", &entry.argument),
+        };
+        events.push((timing.invoked, line("invoke", &entry.argument)));
+        events.push((timing.completed, completion));
+    }
+    events.sort();
+    events.into_iter().map(|(_, line)| line).collect()
+}
+
+/// Joins items with spaces.
+pub(super) fn spaced<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    items.join(" ")
+}
+
+/// All subsets of the items.
+pub(super) fn subsets<T: Copy>(items: &[T]) -> impl Iterator<Item = Vec<T>> {
+    (0..1_u32 << items.len()).map(move |mask| {
+        let chosen = (0..items.len()).filter(|index| mask >> index & 1 == 1);
+        chosen.map(|index| items[index]).collect()
+    })
+}
+
+/// True if some permutation of the items has `accepts(prefix, rest)` for each of its non-empty prefixes.
+pub(super) fn any_order<T: Copy>(items: &[T], accepts: &impl Fn(&[T], &[T]) -> bool) -> bool {
+    fn extend<T: Copy>(
+        items: &mut [T],
+        placed: usize,
+        accepts: &impl Fn(&[T], &[T]) -> bool,
+    ) -> bool {
+        placed == items.len()
+            || (placed..items.len()).any(|next| {
+                items.swap(placed, next);
+                let (prefix, rest) = items.split_at(placed + 1);
+                let found = accepts(prefix, rest) && extend(items, placed + 1, accepts);
+                items.swap(placed, next);
+                found
+            })
+    }
+    extend(&mut items.to_vec(), 0, accepts)
+}

@@ -1,0 +1,193 @@
+//! Submits histories to the checker and counts its verdicts against the oracle's.
+
+use std::fmt;
+
+use netsplit_core::summary::Holds;
+use netsplit_core::verdicts::judge::{Judged, Question, judge};
+
+/// The number of histories of each model.
+pub(super) fn histories() -> u64 {
+    std::env::var("NETSPLIT_HISTORIES").map_or(2_000, |count| {
+        count.parse().expect("NETSPLIT_HISTORIES is a number")
+    })
+}
+
+/// The verdict of an oracle.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Expected {
+    Valid,
+    Invalid,
+    /// Published definitions disagree, so both verdicts are right.
+    Disputed,
+    /// No operation succeeded that could show a violation. The checker must be inconclusive.
+    NothingToCheck,
+}
+
+impl Expected {
+    pub(super) fn valid_if(is_valid: bool) -> Self {
+        if is_valid { Self::Valid } else { Self::Invalid }
+    }
+}
+
+/// The number of histories with one kind of result, and the shortest of them.
+#[derive(Default)]
+struct Cases {
+    count: u64,
+    shortest: Option<String>,
+}
+
+impl Cases {
+    fn add(&mut self, seed: u64, text: &str, note: &str) {
+        self.count += 1;
+        let case = format!("seed {seed} {note}\n{text}");
+        if self
+            .shortest
+            .as_ref()
+            .is_none_or(|known| case.len() < known.len())
+        {
+            self.shortest = Some(case);
+        }
+    }
+}
+
+/// The results for one model at one level.
+#[derive(Default)]
+pub(super) struct Tally {
+    name: String,
+    question: Option<Question>,
+    total: u64,
+    valid: u64,
+    invalid: u64,
+    disputed: u64,
+    nothing_to_check: u64,
+    false_passes: Cases,
+    false_alarms: Cases,
+    /// Histories with nothing to check that passed.
+    empty_passes: Cases,
+    inconclusive: Cases,
+    refused: Cases,
+}
+
+impl Tally {
+    /// Takes the names that `netsplit check` takes. An unknown level fails the assertions, after the other levels ran.
+    pub(super) fn new(model: &str, level: Option<&str>, initial: Option<u32>) -> Self {
+        let mut name = level.map_or(model.to_owned(), |level| format!("{model} {level}"));
+        let mut question = Question {
+            judge: Some(model.parse().expect("a known model")),
+            ..Question::default()
+        };
+        if let Some(initial) = initial {
+            question.options.initial = initial.to_string().parse().expect("a number");
+            name = format!("{name} --initial {initial}");
+        }
+        let consistency = level.map(str::parse).transpose().ok();
+        Self {
+            name,
+            question: consistency.map(|consistency| Question {
+                consistency,
+                ..question
+            }),
+            ..Self::default()
+        }
+    }
+
+    /// Checks a history. Without `has_evidence`, a valid history may be inconclusive: it has too few reads to fail.
+    pub(super) fn check(&mut self, seed: u64, text: &str, expected: Expected, has_evidence: bool) {
+        self.total += 1;
+        self.valid += u64::from(expected == Expected::Valid);
+        self.invalid += u64::from(expected == Expected::Invalid);
+        self.disputed += u64::from(expected == Expected::Disputed);
+        let Some(question) = &self.question else {
+            return;
+        };
+        let (holds, message) = match judge(text.as_bytes(), question, |_| {}) {
+            Ok(Judged::Workload(judged)) => (judged.judgement.holds, judged.judgement.says),
+            Ok(Judged::Keys(judged)) => (judged.finding.holds, judged.finding.says),
+            Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
+        };
+        let cases = match (expected, holds) {
+            (Expected::Valid | Expected::Disputed, Holds::Yes)
+            | (Expected::Invalid | Expected::Disputed, Holds::No) => return,
+            (Expected::Invalid, Holds::Yes) => &mut self.false_passes,
+            (Expected::NothingToCheck, Holds::Yes) => &mut self.empty_passes,
+            (Expected::Valid | Expected::NothingToCheck, Holds::No) => &mut self.false_alarms,
+            (Expected::Invalid, Holds::Undecided) => &mut self.inconclusive,
+            (Expected::Valid | Expected::Disputed, Holds::Undecided) if has_evidence => {
+                &mut self.inconclusive
+            }
+            (_, Holds::Undecided) => return self.nothing_to_check += 1,
+        };
+        cases.add(seed, text, &format!("(oracle: {expected:?}) {message}"));
+    }
+
+    fn problems(&self, must_decide: bool) -> Vec<String> {
+        let is_often = |count: u64| count * 100 >= self.total;
+        let is_undecided = must_decide && is_often(self.inconclusive.count);
+        let kinds = [
+            ("false pass", &self.false_passes, true),
+            ("false alarm", &self.false_alarms, true),
+            ("pass with nothing to check", &self.empty_passes, true),
+            ("refused", &self.refused, must_decide),
+            ("1 % or more inconclusive", &self.inconclusive, is_undecided),
+        ];
+        let mut problems = Vec::new();
+        for (kind, cases, is_problem) in kinds {
+            if let Some(case) = cases.shortest.as_ref().filter(|_| is_problem) {
+                problems.push(format!("{}: {kind}, {case}", self.name));
+            }
+        }
+        if self.question.is_none() {
+            problems.push(format!(
+                "{}: the checker does not know the level",
+                self.name
+            ));
+        }
+        if !is_often(self.valid) || !is_often(self.invalid) {
+            problems.push(format!(
+                "{}: under 1 % valid or invalid histories",
+                self.name
+            ));
+        }
+        problems
+    }
+}
+
+impl fmt::Display for Tally {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}: {} histories ({} valid, {} invalid, {} disputed); {} false passes, {} false alarms, \
+             {} inconclusive, {} refused; nothing to check: {} inconclusive, {} passed",
+            self.name,
+            self.total,
+            self.valid,
+            self.invalid,
+            self.disputed,
+            self.false_passes.count,
+            self.false_alarms.count,
+            self.inconclusive.count,
+            self.refused.count,
+            self.nothing_to_check,
+            self.empty_passes.count,
+        )
+    }
+}
+
+/// Asserts no false pass, no false alarm, no refusal and under 1 % inconclusive.
+pub(super) fn assert_agreement(tallies: &[Tally]) {
+    report(tallies, true);
+}
+
+/// Asserts no false pass and no false alarm.
+pub(super) fn assert_soundness(tallies: &[Tally]) {
+    report(tallies, false);
+}
+
+fn report(tallies: &[Tally], must_decide: bool) {
+    let mut problems = Vec::new();
+    for tally in tallies {
+        println!("{tally}");
+        problems.extend(tally.problems(must_decide));
+    }
+    assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+}
