@@ -96,7 +96,7 @@ fn a_circle_leaves_out_all_that_ran_meanwhile() {
     all.push((25_000, 25_001, "[:r 7 []]"));
     assert_eq!(
         anomaly(ListAppend, &steps(&all)),
-        "A stale read (G-single-realtime): Line 2 read of key 7 what line 1 wrote. Line 2 had ended when line 10003 began. \
-         Line 10003 read key 7 before line 1 wrote it."
+        "A stale read (G-single-realtime): Line 10003 read key 7 before line 1 wrote it. Line 2 read of key 7 what line 1 wrote. \
+         Line 2 had ended when line 10003 began."
     );
 }

@@ -111,11 +111,13 @@ fn agree<T: ConsistencyTester<usize, Registers>>(
         let text = history(seed, notation, &mut tester);
         let theirs = tester.is_consistent();
         let ours = judge(text.as_bytes(), &question, |_| {}).expect("a sound history");
-        assert_eq!(
-            ours.holds(),
-            if theirs { Holds::Yes } else { Holds::No },
-            "seed {seed}:\n{text}"
-        );
+        let has_read = (text.lines()).any(|line| line.contains(":ok") && line.contains(":read"));
+        let expected = match (theirs, has_read) {
+            (true, true) => Holds::Yes,
+            (true, false) => Holds::Undecided,
+            (false, _) => Holds::No,
+        };
+        assert_eq!(ours.holds(), expected, "seed {seed}:\n{text}");
         answers[usize::from(theirs)] += 1;
     }
     assert!(answers.iter().all(|count| *count > 100), "{answers:?}");

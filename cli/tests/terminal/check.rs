@@ -124,6 +124,7 @@ fn json_holds_the_verdict_and_its_operations() {
 
 #[test]
 fn options_say_what_a_history_means() {
+    const READ: &str = "\n0 :invoke :read nil\n0 :ok :read 1";
     let nil = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read nil";
     let failed = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]";
     let minus = "0 :invoke :read nil\n0 :ok :read -5";
@@ -132,10 +133,16 @@ fn options_say_what_a_history_means() {
     for (history, options, code) in [
         (nil, &[][..], 1),
         (nil, &["--nil", "absent"], 1),
-        (nil, &["--nil", "unknown"], 0),
+        (nil, &["--nil", "unknown"], 3),
+        (&format!("{nil}{READ}"), &["--nil", "unknown"], 0),
         (failed, &[], 1),
         (failed, &["--failed-cas", "observed"], 1),
-        (failed, &["--failed-cas", "no-effect"], 0),
+        (failed, &["--failed-cas", "no-effect"], 3),
+        (
+            &format!("{failed}{READ}"),
+            &["--failed-cas", "no-effect"],
+            0,
+        ),
         (failed, &["--model", "cas-register"], 1),
         (failed, &["--model", "register"], 2),
         (minus, &[], 1),
@@ -401,7 +408,7 @@ fn times_are_printed_as_they_are() {
 
 #[test]
 fn one_is_singular() {
-    let said = check("0 :invoke :write 1\n0 :ok :write 1", &[]);
+    let said = check("0 :invoke :read nil\n0 :ok :read nil", &[]);
     assert!(
         said.out.starts_with("1 operation, 1 process, 1 key\n"),
         "{}",
@@ -464,7 +471,8 @@ const FIELD: [(&str, i32); 17] = [
     ("integers-beyond-64-bits.jsonl", 1),
     ("json-array.json", 0),
     ("map-order.edn", 0),
-    ("metadata.edn", 0),
+    // A single write, which no read checks.
+    ("metadata.edn", 3),
     ("read-without-value.jsonl", 2),
     ("set-order.edn", 0),
     ("time-behind-index.edn", 1),
@@ -513,6 +521,12 @@ fn known(folder: &str) -> Option<PathBuf> {
     found
 }
 
+/// Histories in which every operation failed. Knossos calls them linearizable; they are inconclusive here.
+const NOTHING_SUCCEEDED: [&str; 2] = [
+    "cas-register/good/mongodb-v0-ack-rollback-9.edn",
+    "cas-register/good/mongodb-v0-ack-rollback-10.edn",
+];
+
 /// Checks every row of the expected.csv of a folder; `column` has the expected verdict.
 fn assert_known(folder: &Path, column: usize, options: &[&str]) {
     let rows = fs::read_to_string(folder.join("expected.csv")).expect("a list of answers");
@@ -520,7 +534,11 @@ fn assert_known(folder: &Path, column: usize, options: &[&str]) {
     for row in rows.lines().skip(1) {
         let cells: Vec<&str> = row.split(',').collect();
         let path = folder.join(cells[0]);
-        let code = i32::from(cells[column] != "true");
+        let code = if NOTHING_SUCCEEDED.contains(&cells[0]) {
+            3
+        } else {
+            i32::from(cells[column] != "true")
+        };
         let path = path.to_str().expect("the path is UTF-8");
         let said = netsplit(&[&["check", path], options].concat());
         assert_eq!(said.code, code, "{row}\n{}{}", said.out, said.err);

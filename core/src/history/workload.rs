@@ -145,6 +145,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         events.sort_by_key(|event| event.index);
     } else if events.iter().all(|event| event.time.is_some()) {
         events.sort_by_key(|event| event.time);
+        events = overlap_ties(events);
     }
     let mut steps: Vec<Step> = Vec::new();
     let mut open: BTreeMap<String, usize> = BTreeMap::new();
@@ -180,6 +181,31 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         }
     }
     Ok(steps)
+}
+
+/// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.
+fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
+    let ties = || events.chunk_by(|one, other| one.time == other.time);
+    if ties().count() == events.len() {
+        return events;
+    }
+    let mut ranks = Vec::with_capacity(events.len());
+    for tie in ties() {
+        let mut spans = BTreeMap::new();
+        for (place, event) in tie.iter().enumerate() {
+            spans.entry(&event.process).or_insert((place, place)).1 = place;
+        }
+        for (place, event) in tie.iter().enumerate() {
+            let (first, last) = spans[&event.process];
+            ranks.push(match event.kind {
+                Kind::Invoke => u8::from(place != first),
+                Kind::Ok | Kind::Fail | Kind::Info => 1 + u8::from(place == last),
+            });
+        }
+    }
+    let mut ranked: Vec<_> = ranks.into_iter().zip(events).collect();
+    ranked.sort_by_key(|(rank, event)| (event.time, *rank));
+    ranked.into_iter().map(|(_, event)| event).collect()
 }
 
 /// An event of any function.

@@ -3,8 +3,9 @@
 use std::str::FromStr;
 
 use super::guarantees::{self, GUARANTEES, Guarantee};
-use super::isolation::{LEVELS, Level};
+use super::isolation::{IsolationLevel, LEVELS, Level};
 use super::linearizability::{Finding, Model, Options};
+use super::settings;
 use super::workloads::{self, Judgement, Workload};
 use crate::history::workload::Step;
 use crate::history::{self, History, Keys, ReadOptions};
@@ -68,15 +69,59 @@ impl FromStr for Consistency {
     fn from_str(text: &str) -> Result<Self, String> {
         let of_keys = text.parse().map(Self::Keys);
         let found = of_keys.or_else(|_| text.parse().map(Self::Transactions));
-        found.map_err(|_: String| {
-            format!(
-                "found \"{}\", allowed is {} for operations on keys; {} for transactions",
-                shorten(text),
-                listed(GUARANTEES.map(|(_, name)| name)),
-                listed(LEVELS.map(|(_, name)| name)),
-            )
-        })
+        found.map_err(|_: String| unknown_name(text, &listed(LEVELS.map(|(_, name)| name))))
     }
+}
+
+/// A consistency model that a history can be checked against. It includes every [`Consistency`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum ConsistencyModel {
+    /// A guarantee for operations on keys.
+    Keys(Guarantee),
+    /// An isolation level for transactions.
+    Transactions(IsolationLevel),
+}
+
+impl ConsistencyModel {
+    /// The name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Keys(guarantee) => guarantee.name(),
+            Self::Transactions(level) => level.name(),
+        }
+    }
+}
+
+impl From<Consistency> for ConsistencyModel {
+    fn from(consistency: Consistency) -> Self {
+        match consistency {
+            Consistency::Keys(guarantee) => Self::Keys(guarantee),
+            Consistency::Transactions(level) => Self::Transactions(level.into()),
+        }
+    }
+}
+
+impl FromStr for ConsistencyModel {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let of_keys = text.parse().map(Self::Keys);
+        let found = of_keys.or_else(|_| text.parse().map(Self::Transactions));
+        found.map_err(|_: String| unknown_name(text, &level_names()))
+    }
+}
+
+fn level_names() -> String {
+    listed(IsolationLevel::ALL.iter().map(|level| level.name()))
+}
+
+fn unknown_name(text: &str, levels: &str) -> String {
+    format!(
+        "found \"{}\", allowed is {} for operations on keys; {levels} for transactions",
+        shorten(text),
+        listed(GUARANTEES.map(|(_, name)| name)),
+    )
 }
 
 /// Question about a history.
@@ -123,7 +168,7 @@ pub struct JudgedKeys {
 pub struct JudgedWorkload {
     /// The workload.
     pub workload: Workload,
-    /// Level of isolation that was asked for.
+    /// The closest [`Level`] to the one that was checked; [`Report::level`] is exact.
     pub level: Level,
     /// The operations, in the order of their invocations.
     pub steps: Vec<Step>,
@@ -149,6 +194,18 @@ impl Judged {
     }
 }
 
+/// The result of [`check`].
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Report {
+    /// The history, the verdict and the evidence.
+    pub judged: Judged,
+    /// The isolation level that was checked, for `list-append` and `rw-register`.
+    pub level: Option<IsolationLevel>,
+    /// Elle's names of the anomalies found in those workloads, such as `G1a` or `G-single-realtime`; sorted.
+    pub anomalies: Vec<String>,
+}
+
 /// Reads a history and judges it; `begins` is told how many operations there are before they are judged.
 ///
 /// # Errors
@@ -158,9 +215,23 @@ pub fn judge(
     question: &Question,
     begins: impl FnOnce(usize),
 ) -> Result<Judged, Issue> {
+    check(bytes, question, None, begins).map(|report| report.judged)
+}
+
+/// Like [`judge`], with the names of anomalies and for any consistency model. A given `consistency` replaces that of the question.
+///
+/// # Errors
+/// The first invalid line of the history, or an option that does not apply to its model.
+pub fn check(
+    bytes: &[u8],
+    question: &Question,
+    consistency: Option<ConsistencyModel>,
+    begins: impl FnOnce(usize),
+) -> Result<Report, Issue> {
+    let consistency = consistency.or(question.consistency.map(ConsistencyModel::from));
     if let Some(Judge::Workload(workload)) = question.judge {
         let steps = history::workload::read(bytes)?;
-        return judge_workload(workload, steps, question, begins);
+        return judge_workload(workload, steps, question, consistency, begins);
     }
     let read = history::read_with(bytes, &question.reading);
     // A history that has other operations than those on keys may be a workload.
@@ -170,50 +241,63 @@ pub fn judge(
         && let Ok(steps) = history::workload::read(bytes)
         && let Some(workload) = Workload::of(&steps)
     {
-        return judge_workload(workload, steps, question, begins);
+        return judge_workload(workload, steps, question, consistency, begins);
     }
-    read.and_then(|read| judge_keys(read.history, read.keys, question, begins))
+    let read = read?;
+    Ok(Report {
+        judged: judge_keys(read.history, read.keys, question, consistency, begins)?,
+        level: None,
+        anomalies: Vec::new(),
+    })
 }
 
 fn judge_workload(
     workload: Workload,
     steps: Vec<Step>,
     question: &Question,
+    consistency: Option<ConsistencyModel>,
     begins: impl FnOnce(usize),
-) -> Result<Judged, Issue> {
-    let level = level(workload, question.consistency)?;
+) -> Result<Report, Issue> {
+    let level = level(workload, consistency)?;
+    settings::validate(Judge::Workload(workload), question, &steps)?;
     begins(steps.len());
-    let judgement = workloads::check(workload, &steps, level, &question.options)?;
-    Ok(Judged::Workload(JudgedWorkload {
+    let checked = level.unwrap_or_default();
+    let (judgement, anomalies) =
+        workloads::check_with_anomalies(workload, &steps, checked, &question.options)?;
+    let judged = Judged::Workload(JudgedWorkload {
         workload,
-        level,
+        level: checked.closest(),
         steps,
         judgement,
-    }))
+    });
+    Ok(Report {
+        judged,
+        level,
+        anomalies,
+    })
 }
 
-/// The level of isolation that is asked for; only transactions have one.
-fn level(workload: Workload, consistency: Option<Consistency>) -> Result<Level, Issue> {
+/// The isolation level to check; only `list-append` and `rw-register` have one.
+fn level(
+    workload: Workload,
+    consistency: Option<ConsistencyModel>,
+) -> Result<Option<IsolationLevel>, Issue> {
     let is_transactional = matches!(workload, Workload::ListAppend | Workload::RwRegister);
     match consistency {
-        None => Ok(Level::default()),
+        None => Ok(is_transactional.then(IsolationLevel::default)),
         Some(other) if workload == Workload::MultiRegister => {
-            let fits = other == Consistency::Keys(Guarantee::Linearizable);
-            fits.then(Level::default)
+            let fits = other == ConsistencyModel::Keys(Guarantee::Linearizable);
+            fits.then_some(None)
                 .ok_or_else(|| unfit(other, "the transactions", "linearizable"))
         }
-        Some(Consistency::Transactions(level)) if is_transactional => Ok(level),
-        Some(other) if is_transactional => Err(unfit(
-            other,
-            "the transactions",
-            &listed(LEVELS.map(|(_, name)| name)),
-        )),
+        Some(ConsistencyModel::Transactions(level)) if is_transactional => Ok(Some(level)),
+        Some(other) if is_transactional => Err(unfit(other, "the transactions", &level_names())),
         Some(other) => Err(unfit(other, "the workload", "none")),
     }
 }
 
 /// Refuses a consistency that such a history cannot have.
-fn unfit(consistency: Consistency, of: &str, allowed: &str) -> Issue {
+fn unfit(consistency: ConsistencyModel, of: &str, allowed: &str) -> Issue {
     Issue::whole(format!(
         "found the consistency {}, allowed for {of} of this history is {allowed}",
         consistency.name()
@@ -224,11 +308,12 @@ fn judge_keys(
     history: History,
     keys: Keys,
     question: &Question,
+    consistency: Option<ConsistencyModel>,
     begins: impl FnOnce(usize),
 ) -> Result<Judged, Issue> {
-    let guarantee = match question.consistency {
+    let guarantee = match consistency {
         None => Guarantee::default(),
-        Some(Consistency::Keys(guarantee)) => guarantee,
+        Some(ConsistencyModel::Keys(guarantee)) => guarantee,
         Some(other) => {
             let allowed = listed(GUARANTEES.map(|(_, name)| name));
             return Err(unfit(other, "the operations on keys", &allowed));
@@ -239,11 +324,18 @@ fn judge_keys(
         Some(Judge::Keys(model)) => model,
         Some(Judge::Workload(_)) | None => Model::of(&history),
     };
+    settings::validate(Judge::Keys(model), question, &[])?;
     let options = Options {
         model,
         ..question.options.clone()
     };
-    let finding = guarantees::check(&history, &options, guarantee).map_err(by_line)?;
+    let mut finding = guarantees::check(&history, &options, guarantee).map_err(by_line)?;
+    let mut operations = history.operations.iter();
+    if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
+        finding.holds = Holds::Undecided;
+        "Undecided: no operation has observed a value, so any store would pass."
+            .clone_into(&mut finding.says);
+    }
     Ok(Judged::Keys(JudgedKeys {
         is_detected: question.reading.keys == Keys::Detect && keys == Keys::Tuples,
         history,

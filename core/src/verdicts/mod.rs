@@ -6,4 +6,5 @@ pub mod isolation;
 pub mod judge;
 pub mod linearizability;
 mod minimal;
+mod settings;
 pub mod workloads;

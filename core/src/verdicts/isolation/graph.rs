@@ -9,7 +9,7 @@ pub(super) struct Graph {
     edges: Vec<Edge>,
     /// For each transaction the place of its first edge, and the end of the last.
     first: Vec<u32>,
-    /// Number of nodes that are transactions; those after them are moments.
+    /// Number of nodes that are transactions; those after them are junctions.
     transactions: u32,
 }
 
@@ -51,11 +51,11 @@ impl Graph {
         }
     }
 
-    /// The edges between so many transactions, and as many moments that are numbered after them.
-    pub(super) fn with_moments(transactions: usize, edges: &[Edge]) -> Self {
+    /// A graph whose nodes from `transactions` on are junctions, such as moments: a path through them counts as one edge.
+    pub(super) fn with_junctions(transactions: u32, nodes: u32, edges: &[Edge]) -> Self {
         Self {
-            transactions: transactions as u32,
-            ..Self::new(2 * transactions, edges, |_| true)
+            transactions,
+            ..Self::new(nodes as usize, edges, |_| true)
         }
     }
 
@@ -64,7 +64,7 @@ impl Graph {
         self.transactions
     }
 
-    /// Number of transactions and moments.
+    /// Number of transactions and junctions.
     fn nodes(&self) -> u32 {
         self.first.len() as u32 - 1
     }

@@ -8,7 +8,7 @@
 //!
 //! In any order that explains what everybody read, T1 comes before T2. So there is none if dependencies go in a circle, and the
 //! kind of the circle names the anomaly. The order of versions must be known: then the answer is exact, and takes time in
-//! proportion to reads and writes.
+//! proportion to reads and writes. Histories from outside the simulator reveal only part of that order; `polygraph` checks those.
 //!
 //! Sources: Adya 1999, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions",
 //! chapters 3 and 4; Alvaro and Kingsbury 2020, "Elle" (names of anomalies).
@@ -16,6 +16,8 @@
 mod cycles;
 mod graph;
 mod level;
+mod model;
+pub(super) mod polygraph;
 mod real_time;
 #[cfg(test)]
 mod tests;
@@ -25,6 +27,8 @@ use std::collections::BTreeMap;
 use crate::sort;
 use graph::Graph;
 pub use level::{LEVELS, Level};
+pub use model::IsolationLevel;
+pub(super) use model::{Isolation, Precedence};
 pub use real_time::{Period, check_real_time};
 
 /// History of transactions, which are numbered by their places.

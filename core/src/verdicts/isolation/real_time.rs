@@ -50,7 +50,8 @@ fn circle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
     let mut edges = dependencies(history);
     pair(&edges, periods).or_else(|| {
         edges.extend(chain(periods));
-        cycles::smallest(&Graph::with_moments(periods.len(), &edges))
+        let count = periods.len() as u32;
+        cycles::smallest(&Graph::with_junctions(count, 2 * count, &edges))
     })
 }
 

@@ -64,6 +64,23 @@ impl Default for Options {
     }
 }
 
+impl Options {
+    /// True if a read of this value carries no information.
+    pub(crate) fn ignores(&self, read: Option<&Value>) -> bool {
+        self.nil == Nil::Unknown && read == Some(&Value::Nil)
+    }
+
+    /// True if the outcome of an operation reveals something about the state of its key.
+    pub(crate) fn observes_state(&self, operation: &Operation) -> bool {
+        match &operation.outcome {
+            Completion::Returned(value) => !self.ignores(Some(value)),
+            Completion::Done => !matches!(operation.call, Call::Write(_) | Call::Append(_)),
+            Completion::Mismatch => self.failed_cas == FailedCas::Observed,
+            Completion::Unknown | Completion::Failed => false,
+        }
+    }
+}
+
 impl Model {
     /// The simplest model that has all operations of a history. Where reads return the empty text and nobody wrote
     /// it, keys are texts that are absent at first: a store of keys and values, even if nothing was appended.

@@ -21,7 +21,7 @@ enum Turn<'a> {
     ReadEnds(&'a Step),
 }
 
-pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
+pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
     let mut turns = Vec::new();
     for step in steps {
         let (begins, ends) = step.turns;
@@ -45,7 +45,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         }
     }
     turns.sort_by_key(|(turn, _)| *turn);
-    judge(turns)
+    judge(turns, initial)
 }
 
 /// Sums of the subtractions, and of the additions.
@@ -62,8 +62,10 @@ impl Sums {
     }
 }
 
-fn judge(turns: Vec<(u32, Turn<'_>)>) -> Result<Judgement, Issue> {
+fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> {
     let (mut begun, mut ended) = (Sums::default(), Sums::default());
+    begun.add(initial);
+    ended.add(initial);
     let mut open = std::collections::BTreeMap::new();
     let (mut reads, mut evidence) = (0, Vec::new());
     for (_, turn) in turns {

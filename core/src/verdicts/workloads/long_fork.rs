@@ -44,19 +44,54 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     }
     // Without a fork each read of a group sees all that the one before it in this order does.
     sort::by_key(&mut reads, |one| (&one.keys, one.seen.len()));
-    let pairs = reads.windows(2).filter(|two| two[0].keys == two[1].keys);
-    let mut faults: Vec<_> = pairs.filter_map(|two| fork(two[0], two[1])).collect();
+    let mut pairs = reads.windows(2).filter(|two| two[0].keys == two[1].keys);
+    let mut faults: Vec<_> = pairs
+        .clone()
+        .filter_map(|two| fork(two[0], two[1]))
+        .collect();
     faults.extend(reads.iter().filter_map(|one| internal(one.step)));
-    if faults.is_empty()
-        && let Some(says) = overlap(&reads)
-    {
-        return Ok(Judgement::undecided(&says));
+    faults.extend(aborted_reads(steps, &reads));
+    if faults.is_empty() {
+        if let Some(says) = overlap(&reads) {
+            return Ok(Judgement::undecided(&says));
+        }
+        if !pairs.any(|two| two[0].keys.len() > 1) {
+            let says = "No group of keys was read twice, so no fork could show.";
+            return Ok(Judgement::undecided(says));
+        }
+        if values.is_empty() {
+            return Ok(Judgement::undecided("No write has succeeded or was read."));
+        }
     }
     Ok(Judgement::of(
         format!("All {} reads agree on the order of writes.", reads.len()),
         "Reads disagree on the order of writes.".to_owned(),
         faults,
     ))
+}
+
+/// Reads of keys whose writes have all failed.
+fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
+    let mut writers: BTreeMap<&Value, &Step> = BTreeMap::new();
+    for step in steps {
+        let writes = parts(step).into_iter().flatten();
+        for (_, key, _) in writes.filter(|(function, ..)| *function == "w") {
+            let writer = writers.entry(key).or_insert(step);
+            if step.end != End::Failed {
+                *writer = step;
+            }
+        }
+    }
+    let aborted = reads.iter().filter_map(|read| {
+        let mut seen = (read.seen.iter()).filter_map(|key| writers.get_key_value(key));
+        let (key, writer) = seen.find(|(_, writer)| writer.end == End::Failed)?;
+        let says = format!(
+            "An aborted read (G1a): Line {} sees key {key}, whose write on line {} failed.",
+            read.step.line, writer.line
+        );
+        Some(Fault::shown_by(&[writer, read.step], says))
+    });
+    aborted.collect()
 }
 
 /// Tells of two groups that share a key, if there are such: a fork between them would not be seen. The reads are sorted by their groups.

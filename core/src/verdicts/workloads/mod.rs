@@ -3,6 +3,8 @@
 //! Each judges operations as [`workload::read`](crate::history::workload::read) reads them, and says in sentences what is wrong. They
 //! follow the checkers of Jepsen and Elle where a history leaves room: each file says where.
 
+mod analysis;
+mod anomalies;
 mod appends;
 mod bank;
 mod counter;
@@ -17,11 +19,13 @@ mod transactions;
 
 use std::str::FromStr;
 
+use crate::history::Value;
 use crate::history::workload::{End, Step, Tree};
 use crate::params::Issue;
 use crate::summary::Holds;
-use crate::verdicts::isolation::Level;
+use crate::verdicts::isolation::{IsolationLevel, Level};
 use crate::verdicts::linearizability::Options;
+pub(super) use set::is_keyed as is_keyed_set;
 
 /// A workload, by what its operations work on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -129,9 +133,9 @@ pub struct Link {
     pub from: u32,
     /// The transaction that comes after, likewise.
     pub to: u32,
-    /// The key that both are about; empty for real time.
+    /// The key that both are about; empty for real time and session order.
     pub key: String,
-    /// Letters for the dependency, as in papers: `ww`, `wr`, `rw`, or `rt` for real time.
+    /// Letters for the dependency, as in papers: `ww`, `wr`, `rw`, `rt` for real time, or `so` for session order.
     pub code: &'static str,
     /// Description in a sentence.
     pub says: String,
@@ -181,7 +185,8 @@ impl Judgement {
     }
 }
 
-/// Judges a history; transactions by the consistency that they should have. `options` are for the search of `multi-register`.
+/// Judges a history; transactions by the consistency that they should have. `options` give the initial value, the meaning of nil and
+/// the search budget.
 ///
 /// # Errors
 /// An operation that the workload does not have, with its line.
@@ -191,16 +196,32 @@ pub fn check(
     level: Level,
     options: &Options,
 ) -> Result<Judgement, Issue> {
-    match workload {
-        Workload::ListAppend => appends::check(steps, level),
-        Workload::RwRegister => registers::check(steps, level),
+    let checked = check_with_anomalies(workload, steps, level.into(), options);
+    checked.map(|(judgement, _)| judgement)
+}
+
+/// [`check`] at any isolation level, with Elle's names of the anomalies found in `list-append` and `rw-register`.
+pub(super) fn check_with_anomalies(
+    workload: Workload,
+    steps: &[Step],
+    level: IsolationLevel,
+    options: &Options,
+) -> Result<(Judgement, Vec<String>), Issue> {
+    let initial = match options.initial {
+        Value::Int(number) => Some(number),
+        Value::Nil | Value::Text(_) | Value::Form(_) => None,
+    };
+    let judgement = match workload {
+        Workload::ListAppend => return appends::check(steps, level, options),
+        Workload::RwRegister => return registers::check(steps, level, options),
         Workload::MultiRegister => multi_register::check(steps, options),
         Workload::LongFork => long_fork::check(steps),
-        Workload::Bank => bank::check(steps),
-        Workload::Counter => counter::check(steps),
+        Workload::Bank => bank::check(steps, initial),
+        Workload::Counter => counter::check(steps, initial.unwrap_or(0)),
         Workload::Set => set::check(steps),
         Workload::Queue => queue::check(steps),
-    }
+    };
+    Ok((judgement?, Vec::new()))
 }
 
 /// An operation that a workload does not have.

@@ -56,6 +56,10 @@ struct Search<'a> {
 
 pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issue> {
     let search = Search::new(steps, options)?;
+    let mut accesses = search.all.iter().flat_map(|one| &one.accesses);
+    if accesses.all(|access| access.writes) {
+        return Ok(Judgement::undecided("No read has succeeded."));
+    }
     let Some(explained) = search.furthest(options.steps) else {
         let says = format!(
             "No order was found in {} steps, and not all were tried.",

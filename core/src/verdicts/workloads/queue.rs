@@ -18,6 +18,22 @@ struct Count<'a> {
     confirmed: u32,
     tried: u32,
     taken: u32,
+    /// The turn at which the first enqueue that did not fail was invoked.
+    first_enqueued: u32,
+    /// The turn at which it first came out.
+    first_taken: u32,
+}
+
+impl Count<'_> {
+    fn take(&mut self, step: &Step) {
+        self.taken += 1;
+        self.first_taken = self.first_taken.min(step.turns.1);
+    }
+
+    /// True if it came out before any enqueue of it began.
+    fn is_invented(&self) -> bool {
+        self.first_taken < self.first_enqueued
+    }
 }
 
 /// All elements.
@@ -35,6 +51,8 @@ fn of<'c, 'a>(
         confirmed: 0,
         tried: 0,
         taken: 0,
+        first_enqueued: u32::MAX,
+        first_taken: u32::MAX,
     }))
 }
 
@@ -44,22 +62,48 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         match step.function.as_str() {
             "enqueue" => {
                 let count = of(&mut counts, step, &step.asked)?;
-                count.tried += u32::from(step.end != End::Failed);
+                if step.end != End::Failed {
+                    count.tried += 1;
+                    count.first_enqueued = count.first_enqueued.min(step.turns.0);
+                }
                 count.confirmed += u32::from(step.end == End::Done);
             }
             "dequeue" if step.end == End::Done => {
-                of(&mut counts, step, &step.told)?.taken += 1;
+                of(&mut counts, step, &step.told)?.take(step);
             }
             "drain" if step.end == End::Done => {
                 for one in told_list(step, "a list of elements")? {
-                    of(&mut counts, step, one)?.taken += 1;
+                    of(&mut counts, step, one)?.take(step);
                 }
             }
             "dequeue" | "drain" => {}
             _ => return Err(unknown(step, "enqueue, dequeue and drain")),
         }
     }
-    Ok(judge(&counts))
+    let judgement = judge(&counts);
+    Ok(inconclusive(steps, &counts).map_or(judgement, Judgement::undecided))
+}
+
+/// The reason why the history shows neither that the queue keeps its elements nor that it loses them.
+fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
+    if counts.values().any(Count::is_invented) {
+        return None;
+    }
+    if counts.values().all(|one| one.confirmed + one.taken == 0) {
+        return Some("No element was confirmed or dequeued.");
+    }
+    let removals = || steps.iter().filter(|step| step.function != "enqueue");
+    if removals().next().is_none() {
+        return Some("The history has no dequeue and no drain.");
+    }
+    let missing = (counts.values()).map(|one| one.confirmed.saturating_sub(one.taken));
+    let missing = missing.sum::<u32>() as usize;
+    let mut unknown = removals().filter(|step| step.end == End::Unknown);
+    let may_have_taken =
+        unknown.clone().count() >= missing || unknown.any(|step| step.function == "drain");
+    (missing > 0 && may_have_taken).then_some(
+        "Elements are missing, but a dequeue or drain with an unknown outcome may have taken them.",
+    )
 }
 
 fn judge(counts: &Counts<'_>) -> Judgement {
@@ -68,8 +112,8 @@ fn judge(counts: &Counts<'_>) -> Judgement {
         if count.taken < count.confirmed {
             let says = format!("{element} was confirmed, and did not come out.");
             evidence.push(Fault::shown_by(&[count.first], says));
-        } else if count.tried == 0 {
-            let says = format!("{element} came out, and nobody put it in.");
+        } else if count.is_invented() {
+            let says = format!("{element} came out, and nobody had put it in.");
             evidence.push(Fault::shown_by(&[count.first], says));
         }
     }

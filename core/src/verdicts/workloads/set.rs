@@ -13,8 +13,8 @@ use crate::params::Issue;
 /// The operations on one set.
 #[derive(Default)]
 struct Set<'a> {
-    /// Elements whose addition has not failed.
-    tried: BTreeSet<&'a Value>,
+    /// Elements whose addition has not failed, each with the turn at which it was first invoked.
+    tried: BTreeMap<&'a Value, u32>,
     /// Elements that were there, each with the operation that told so first.
     known: BTreeMap<&'a Value, &'a Step>,
     /// The read that began last, and what it found.
@@ -35,6 +35,9 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         return Ok(Judgement::undecided(&says));
     }
     let known: usize = sets.values().map(|set| set.known.len()).sum();
+    if known == 0 {
+        return Ok(Judgement::undecided("No element was confirmed or read."));
+    }
     let well = match sets.values().flat_map(Set::missing).count() {
         0 => format!("All {known} confirmed elements are there."),
         late if late == known && evidence.is_empty() => {
@@ -53,10 +56,15 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     Ok(Judgement::of(well, badly, evidence))
 }
 
+/// True if additions are tuples `[key element]`.
+pub(in crate::verdicts) fn is_keyed(steps: &[Step]) -> bool {
+    let first = steps.iter().find(|step| step.function == "add");
+    first.is_some_and(|step| tuple(&step.asked).is_some())
+}
+
 /// The sets by their keys; a single one has the key nil.
 fn sets(steps: &[Step]) -> Result<BTreeMap<&Value, Set<'_>>, Issue> {
-    let first = steps.iter().find(|step| step.function == "add");
-    let is_keyed = first.is_some_and(|step| tuple(&step.asked).is_some());
+    let is_keyed = is_keyed(steps);
     let mut sets: BTreeMap<_, Set<'_>> = BTreeMap::new();
     for step in steps {
         let (key, asked) = if is_keyed {
@@ -87,7 +95,7 @@ impl<'a> Set<'a> {
     fn add(&mut self, step: &'a Step, element: &'a Tree) -> Result<(), Issue> {
         let element = element.leaf().ok_or_else(|| unfit(step, "one element"))?;
         if step.end != End::Failed {
-            self.tried.insert(element);
+            self.tried.entry(element).or_insert(step.turns.0);
         }
         if step.end == End::Done {
             self.know(step, element);
@@ -125,7 +133,9 @@ impl<'a> Set<'a> {
     }
 
     fn faults(&self) -> impl Iterator<Item = Fault> {
-        let added = self.missing().filter(|(one, _)| self.tried.contains(*one));
+        let added = self
+            .missing()
+            .filter(|(one, _)| self.tried.contains_key(*one));
         let lost = added.filter_map(|(element, told)| {
             let (last, _) = self.last.filter(|(last, _)| told.turns.1 < last.turns.0)?;
             let line = told.line;
@@ -133,9 +143,15 @@ impl<'a> Set<'a> {
             Some(Fault::shown_by(&[told, last], says))
         });
         let known = self.known.iter();
-        let strange = known.filter(|(element, _)| !self.tried.contains(*element));
-        lost.chain(strange.map(|(element, read)| {
-            Fault::shown_by(&[read], format!("{element} is there, and nobody added it."))
+        lost.chain(known.filter_map(|(element, read)| {
+            let says = match self.tried.get(*element) {
+                None => format!("{element} is there, and nobody added it."),
+                Some(invoked) if *invoked > read.turns.1 => {
+                    format!("Line {} reads {element} before it is added.", read.line)
+                }
+                Some(_) => return None,
+            };
+            Some(Fault::shown_by(&[read], says))
         }))
     }
 }

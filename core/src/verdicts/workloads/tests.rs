@@ -244,7 +244,11 @@ fn sets_and_queues_lose_nothing() {
         Holds::Yes,
         "at least once"
     );
-    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok")]), Holds::No);
+    let empty = ("drain", "nil", "ok", "[]");
+    assert_eq!(
+        holds(Workload::Queue, &[add("enqueue", "ok"), empty]),
+        Holds::No
+    );
     assert_eq!(holds(Workload::Queue, &[out]), Holds::No);
     assert_eq!(
         holds(
@@ -345,7 +349,7 @@ fn a_set_keeps_what_was_known_before_its_last_read() {
     let holds = |operations: &[_]| judged(Workload::Set, operations).holds;
     let [added, unsure] = ["ok", "info"].map(|end| ("add", "1", end, "1"));
     let [full, empty] = ["#{1}", "#{}"].map(|told| ("read", "nil", "ok", told));
-    assert_eq!(holds(&[unsure, empty]), Holds::Yes);
+    assert_eq!(holds(&[unsure, empty]), Holds::Undecided);
     assert_eq!(holds(&[unsure, full, empty]), Holds::No);
     assert_eq!(holds(&[added, empty, full]), Holds::Yes);
     assert_eq!(holds(&[empty, added]), Holds::Undecided);
@@ -380,7 +384,12 @@ fn only_operations_that_overlap_need_a_process() {
 
 #[test]
 fn a_key_does_not_change_within_a_transaction_that_leaves_it_alone() {
-    let holds = |told| long_fork::check(&transactions(&[told])).unwrap().holds;
+    let group = "[[:r 0 1] [:r 1 1]]";
+    let holds = |told| {
+        long_fork::check(&transactions(&[group, group, told]))
+            .unwrap()
+            .holds
+    };
     assert_eq!(holds("[[:r 0 nil] [:r 0 1]]"), Holds::No);
     assert_eq!(holds("[[:r 0 1] [:r 1 1] [:r 0 nil]]"), Holds::No);
     assert_eq!(holds("[[:w 0 1] [:r 0 nil]]"), Holds::No);
@@ -417,7 +426,7 @@ fn a_slow_read_may_find_a_count_that_came_and_went() {
         let add = |number| ("add", number, "ok", number);
         let mut steps = steps(&[("read", "nil", "ok", found), add(first), add(second)]);
         steps[0].turns.1 = 9;
-        counter::check(&steps).unwrap().holds
+        counter::check(&steps, 0).unwrap().holds
     };
     assert_eq!(holds("3", "-3", "3"), Holds::Yes);
     assert_eq!(holds("-3", "3", "-3"), Holds::Yes);

@@ -1,0 +1,109 @@
+//! Checks transactions whose version orders are only partly known.
+//!
+//! A history satisfies a level if some version order leaves its dependency graph without a forbidden cycle. `build` makes a graph of
+//! the dependencies that hold in every version order, in which every cycle is forbidden. If that graph is acyclic, `search` orders the
+//! remaining versions. The problem is NP-complete, so the search has a step budget.
+//!
+//! Sources: Papadimitriou 1979, "The Serializability of Concurrent Database Updates" (polygraphs); Tan et al. 2020, "Cobra" (write
+//! chains, pruning); Huang et al. 2023, "Efficient Black-box Checking of Snapshot Isolation in Databases".
+
+mod build;
+mod cycle;
+mod digraph;
+mod order;
+mod sat;
+mod search;
+
+use super::graph::Graph;
+use super::model::{Isolation, Precedence};
+use super::{IsolationLevel, cycles};
+use build::Polygraph;
+pub(crate) use cycle::Cycle;
+
+/// The facts that clients observed. Transactions and keys are numbered by their positions.
+pub(crate) struct Observations {
+    /// In invocation order.
+    pub(crate) transactions: Vec<Interval>,
+    pub(crate) keys: Vec<KeyVersions>,
+}
+
+/// The process of a transaction and the time range in which it ran.
+pub(crate) struct Interval {
+    pub(crate) process: u32,
+    pub(crate) invoked: u32,
+    /// `None` unless the commit was acknowledged.
+    pub(crate) acknowledged: Option<u32>,
+}
+
+/// The committed versions of a key, each named by its writer, and the reads of them.
+#[derive(Clone, Default)]
+pub(crate) struct KeyVersions {
+    /// The first versions, in their known order.
+    pub(crate) ordered: Vec<u32>,
+    /// The later versions, whose order is unknown; sorted by number.
+    pub(crate) unordered: Vec<u32>,
+    /// Sorted. At snapshot isolation and above, at most one reader of a version also writes the key.
+    pub(crate) reads: Vec<VersionRead>,
+}
+
+/// A read of another transaction's version.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct VersionRead {
+    /// `None` is the initial version.
+    pub(crate) version: Option<u32>,
+    pub(crate) reader: u32,
+}
+
+/// The result of a check.
+pub(crate) enum Outcome {
+    /// A version order without a forbidden cycle exists.
+    Valid,
+    /// Every version order has a forbidden cycle.
+    Invalid(Cycle),
+    /// The step budget ran out.
+    Inconclusive,
+}
+
+/// Decides whether the observations satisfy a level, in at most `steps` search steps.
+pub(crate) fn check(observed: &Observations, level: IsolationLevel, mut steps: u64) -> Outcome {
+    let polygraph = Polygraph::new(observed, level.isolation(), level.precedence());
+    if polygraph.graph.topological_order().is_none() {
+        return known_cycle(observed, level).map_or(Outcome::Inconclusive, Outcome::Invalid);
+    }
+    if polygraph.chains.is_empty() {
+        return Outcome::Valid;
+    }
+    // Most databases respect real time even where they do not guarantee it. Real-time edges leave far fewer version orders to try, and
+    // an order that satisfies them also satisfies the level. This attempt gets half of the steps.
+    if level.precedence() < Precedence::RealTime {
+        let mut share = steps / 2;
+        steps -= share;
+        let restricted = Polygraph::new(observed, level.isolation(), Precedence::RealTime);
+        if let Outcome::Valid = search::run(restricted, observed, &mut share) {
+            return Outcome::Valid;
+        }
+        steps += share;
+    }
+    search::run(polygraph, observed, &mut steps)
+}
+
+/// A short forbidden cycle that every version order has, of the most severe class.
+pub(crate) fn known_cycle(observed: &Observations, level: IsolationLevel) -> Option<Cycle> {
+    use Isolation::{Committed, Serial, Snapshot, Uncommitted};
+    let mut precedences = vec![Precedence::None, level.precedence()];
+    precedences.dedup();
+    precedences.into_iter().find_map(|precedence| {
+        let weaker = [Uncommitted, Committed, Snapshot, Serial].into_iter();
+        let mut weaker = weaker.filter(|isolation| *isolation <= level.isolation());
+        weaker.find_map(|isolation| {
+            let Polygraph { graph, layout, .. } = Polygraph::new(observed, isolation, precedence);
+            if graph.topological_order().is_some() {
+                return None;
+            }
+            let edges: Vec<_> = graph.edges().collect();
+            let graph = Graph::with_junctions(layout.first_junction(), graph.nodes(), &edges);
+            let path = cycles::smallest(&graph)?;
+            Some(Cycle::new(layout.dependencies(&path), precedence))
+        })
+    })
+}

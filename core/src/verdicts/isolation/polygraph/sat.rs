@@ -1,0 +1,203 @@
+//! Backtracking with conflict-driven clause learning, over variables that the caller creates on demand.
+//!
+//! Clauses are kept as nogoods: sets of literals that cannot all be true. Each has a tag, and a derived nogood gets the greatest tag
+//! of its premises, so a refutation ends with the greatest tag that it depends on.
+//!
+//! Source: Eén and Sörensson 2003, "An Extensible SAT-solver" (watched literals, first unique implication point).
+
+use std::collections::BTreeSet;
+use std::ops::Not;
+
+/// A variable with a value.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Literal(u32);
+
+impl Literal {
+    pub(super) fn variable(self) -> usize {
+        self.0 as usize / 2
+    }
+
+    pub(super) fn is_positive(self) -> bool {
+        self.0.is_multiple_of(2)
+    }
+}
+
+impl Not for Literal {
+    type Output = Self;
+
+    fn not(self) -> Self {
+        Self(self.0 ^ 1)
+    }
+}
+
+/// Literals that cannot all be true. The solver watches the first two.
+#[derive(Clone)]
+pub(super) struct Nogood<T> {
+    pub(super) literals: Vec<Literal>,
+    pub(super) tag: T,
+}
+
+#[derive(Clone, Copy)]
+struct Assignment<T> {
+    literal: Literal,
+    /// The number of decisions up to this assignment. Assignments of level 0 are final.
+    level: usize,
+    /// The nogood that implied it; `None` for a decision.
+    reason: Option<usize>,
+    /// At level 0, the greatest tag that it depends on.
+    tag: Option<T>,
+}
+
+pub(super) struct Solver<T> {
+    assignments: Vec<Option<Assignment<T>>>,
+    /// True literals, in assignment order.
+    trail: Vec<Literal>,
+    /// The number of literals on the trail that have been propagated.
+    propagated: usize,
+    /// For each decision, its position on the trail.
+    decisions: Vec<usize>,
+    nogoods: Vec<Nogood<T>>,
+    /// For each literal, the nogoods that watch it.
+    watches: Vec<Vec<usize>>,
+}
+
+impl<T: Copy + Ord> Solver<T> {
+    pub(super) fn new() -> Self {
+        Self {
+            assignments: Vec::new(),
+            trail: Vec::new(),
+            propagated: 0,
+            decisions: Vec::new(),
+            nogoods: Vec::new(),
+            watches: Vec::new(),
+        }
+    }
+
+    /// Creates a variable and returns its positive literal.
+    pub(super) fn add_variable(&mut self) -> Literal {
+        self.assignments.push(None);
+        self.watches.extend([Vec::new(), Vec::new()]);
+        Literal(self.watches.len() as u32 - 2)
+    }
+
+    pub(super) fn is_true(&self, literal: Literal) -> bool {
+        self.assignments[literal.variable()].is_some_and(|assigned| assigned.literal == literal)
+    }
+
+    /// Assumes an unassigned literal.
+    pub(super) fn decide(&mut self, literal: Literal) {
+        self.decisions.push(self.trail.len());
+        self.assign(literal, None);
+    }
+
+    fn assign(&mut self, literal: Literal, reason: Option<usize>) {
+        let level = self.decisions.len();
+        let final_reason = reason.filter(|_| level == 0);
+        self.assignments[literal.variable()] = Some(Assignment {
+            literal,
+            level,
+            reason,
+            tag: final_reason.map(|reason| self.tag(&self.nogoods[reason])),
+        });
+        self.trail.push(literal);
+    }
+
+    /// The greatest tag of a nogood and of its final assignments.
+    fn tag(&self, nogood: &Nogood<T>) -> T {
+        let literals = nogood.literals.iter();
+        let tags = literals.filter_map(|literal| self.assignments[literal.variable()]?.tag);
+        tags.fold(nogood.tag, T::max)
+    }
+
+    fn level(&self, literal: Literal) -> usize {
+        self.assignments[literal.variable()].map_or(0, |assigned| assigned.level)
+    }
+
+    /// Propagates the next true literal and returns it; `None` if all have been propagated.
+    ///
+    /// # Errors
+    /// A nogood whose literals are all true.
+    pub(super) fn propagate(&mut self, steps: &mut u64) -> Result<Option<Literal>, Nogood<T>> {
+        let Some(&literal) = self.trail.get(self.propagated) else {
+            return Ok(None);
+        };
+        self.propagated += 1;
+        let mut next = 0;
+        while let Some(&index) = self.watches[literal.0 as usize].get(next) {
+            if self.nogoods[index].literals[0] == literal {
+                self.nogoods[index].literals.swap(0, 1);
+            }
+            let literals = &self.nogoods[index].literals;
+            let other = literals[0];
+            *steps = steps.saturating_sub(1);
+            if self.is_true(!other) {
+                next += 1;
+            } else if let Some(open) = (2..literals.len()).find(|at| !self.is_true(literals[*at])) {
+                self.watches[literals[open].0 as usize].push(index);
+                self.watches[literal.0 as usize].swap_remove(next);
+                self.nogoods[index].literals.swap(1, open);
+            } else if self.is_true(other) {
+                return Err(self.nogoods[index].clone());
+            } else {
+                self.assign(!other, Some(index));
+            }
+        }
+        Ok(Some(literal))
+    }
+
+    /// Learns from a violated nogood that has a literal of the latest decision level, and backjumps.
+    ///
+    /// # Errors
+    /// The tag of the refutation, if no decision is left to undo.
+    pub(super) fn learn(&mut self, conflict: &Nogood<T>, steps: &mut u64) -> Result<(), T> {
+        if self.decisions.is_empty() {
+            return Err(self.tag(conflict));
+        }
+        let learned = self.analyze(conflict, steps);
+        let (index, first) = (self.nogoods.len(), learned.literals[0]);
+        let mut level = 0;
+        if let Some(&second) = learned.literals.get(1) {
+            level = self.level(second);
+            self.watches[first.0 as usize].push(index);
+            self.watches[second.0 as usize].push(index);
+        }
+        self.nogoods.push(learned);
+        self.propagated = self.decisions[level];
+        self.decisions.truncate(level);
+        for literal in self.trail.drain(self.propagated..) {
+            self.assignments[literal.variable()] = None;
+        }
+        self.assign(!first, Some(index));
+        Ok(())
+    }
+
+    /// Resolves a conflict until one literal of the latest level is left. The result is sorted by descending level.
+    fn analyze(&self, conflict: &Nogood<T>, steps: &mut u64) -> Nogood<T> {
+        let is_latest = |literal: &Literal| self.level(*literal) == self.decisions.len();
+        let is_open = |literal: &Literal| self.level(*literal) > 0;
+        let mut tag = self.tag(conflict);
+        let mut set: BTreeSet<_> = conflict.literals.iter().copied().filter(is_open).collect();
+        let mut latest = set.iter().copied().filter(is_latest).count();
+        for literal in self.trail.iter().rev() {
+            if latest == 1 {
+                break;
+            }
+            *steps = steps.saturating_sub(1);
+            let reason = self.assignments[literal.variable()].and_then(|one| one.reason);
+            if let Some(reason) = reason.map(|index| &self.nogoods[index])
+                && set.remove(literal)
+            {
+                latest -= 1;
+                tag = tag.max(self.tag(reason));
+                *steps = steps.saturating_sub(reason.literals.len() as u64);
+                for premise in reason.literals.iter().copied().filter(is_open) {
+                    let is_new = premise != !*literal && set.insert(premise);
+                    latest += usize::from(is_new && is_latest(&premise));
+                }
+            }
+        }
+        let mut literals: Vec<_> = set.into_iter().collect();
+        literals.sort_by_key(|literal| std::cmp::Reverse(self.level(*literal)));
+        Nogood { literals, tag }
+    }
+}
