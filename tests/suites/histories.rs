@@ -2,7 +2,7 @@
 
 use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::guarantees::GUARANTEES;
-use netsplit_core::verdicts::isolation::LEVELS;
+use netsplit_core::verdicts::isolation::IsolationLevel;
 use netsplit_core::verdicts::judge::{Judge, Judged, Question, judge};
 use netsplit_core::verdicts::workloads::WORKLOADS;
 
@@ -103,7 +103,8 @@ fn the_page_offers_every_model_and_consistency() {
         );
     }
     let guarantees = GUARANTEES.map(|(_, name)| name);
-    for word in guarantees.into_iter().chain(LEVELS.map(|(_, name)| name)) {
+    let levels = IsolationLevel::ALL.iter().map(|level| level.name());
+    for word in guarantees.into_iter().chain(levels) {
         assert!(PAGE.contains(&format!(">{word}: ")), "{word}");
     }
 }

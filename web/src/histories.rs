@@ -12,7 +12,7 @@ use netsplit_core::history::{Completion, History, ReadOptions, Value};
 use netsplit_core::params::capital;
 use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::evidence::{self, HEADINGS};
-use netsplit_core::verdicts::judge::{self, Judged, JudgedWorkload, Question};
+use netsplit_core::verdicts::judge::{self, Judged, JudgedWorkload, Question, Report};
 use netsplit_core::verdicts::linearizability::Options;
 use netsplit_core::verdicts::workloads::Workload;
 use netsplit_core::views::{self, Excerpt};
@@ -50,12 +50,19 @@ pub fn draw_history(part: &str, width: f64) -> Result<String, String> {
 
 fn answer(bytes: &[u8], question: &str, begins: impl FnOnce(usize)) -> Result<Json, String> {
     let asked = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
-    let judged = judge::judge(bytes, &read(&asked)?, begins).map_err(|issue| issue.to_string())?;
-    let rows = evidence::rows(&judged).into_iter();
+    let report = judge::check(
+        bytes,
+        &read(&asked)?,
+        option(&asked, "consistency")?,
+        begins,
+    );
+    let report = report.map_err(|issue| issue.to_string())?;
+    let judged = &report.judged;
+    let rows = evidence::rows(judged).into_iter();
     let rows: Vec<Json> = rows
         .map(|row| json!({ "cells": row.cells, "last": row.is_last }))
         .collect();
-    let mut answer = match &judged {
+    let mut answer = match judged {
         Judged::Keys(judged) => json!({
             "says": capital(after_colon(&judged.finding.says)),
             "counts": counts_of_keys(&judged.history),
@@ -69,11 +76,12 @@ fn answer(bytes: &[u8], question: &str, begins: impl FnOnce(usize)) -> Result<Js
         Holds::No => false.into(),
         Holds::Undecided => Json::Null,
     };
-    answer["verdict"] = verdict(&judged).into();
+    answer["verdict"] = verdict(&report).into();
+    answer["anomalies"] = report.anomalies.as_slice().into();
     answer["model"] = judged.judge().name().into();
     answer["headings"] = HEADINGS.as_slice().into();
     answer["rows"] = rows.into();
-    answer["part"] = json!(views::excerpt(&judged));
+    answer["part"] = json!(views::excerpt(judged));
     Ok(answer)
 }
 
@@ -91,7 +99,7 @@ fn read(asked: &Json) -> Result<Question, String> {
     let usual = Options::default();
     Ok(Question {
         judge: option(asked, "model")?,
-        consistency: option(asked, "consistency")?,
+        consistency: None,
         reading: ReadOptions {
             keys: option(asked, "keys")?.unwrap_or_default(),
             read_value: option(asked, "read-value")?,
@@ -106,7 +114,8 @@ fn read(asked: &Json) -> Result<Question, String> {
 }
 
 /// The verdict in a few words.
-fn verdict(judged: &Judged) -> String {
+fn verdict(report: &Report) -> String {
+    let judged = &report.judged;
     let holds = match judged.holds() {
         Holds::Yes => true,
         Holds::No => false,
@@ -117,7 +126,7 @@ fn verdict(judged: &Judged) -> String {
         Judged::Keys(judged) => judged.guarantee.verdict(holds).to_owned(),
         Judged::Workload(judged) => match judged.workload {
             Workload::ListAppend | Workload::RwRegister => {
-                let level = judged.level.name().replace('-', " ");
+                let level = report.level.unwrap_or_default().name().replace('-', " ");
                 of_two(&capital(&level), &format!("Not {level}"))
             }
             Workload::MultiRegister => of_two("Linearizable", "Not linearizable"),
@@ -141,18 +150,22 @@ fn of_workload(judged: &JudgedWorkload) -> Json {
     let mut faults = found.evidence.iter().map(|fault| fault.says.as_str());
     let is_transactional = matches!(judged.workload, Workload::ListAppend | Workload::RwRegister);
     let well = if found.holds == Holds::Yes && is_transactional {
-        "Nothing was read that should not be, and no circle of dependencies is forbidden."
+        "Every read is valid, and some order of the writes has no forbidden dependency cycle."
     } else {
         &found.says
     };
     let first = faults.next().unwrap_or(well);
     // The sentences of a circle are listed: what stands before them is its name.
     let name = first.split_once(':').map_or(first, |(name, _)| name);
+    // What follows them qualifies the cycle: it is cut short, or assumes an order of writes.
+    let last = circle.last().and_then(|link| link["says"].as_str());
+    let remark = last.and_then(|last| first.rsplit_once(last));
+    let remark = remark.map_or("", |(_, remark)| remark);
     json!({
         "says": match circle.len() {
             0 => first.to_owned(),
             1 => format!("{name}."),
-            _ => format!("{name}: each of these transactions must come before the next, in a circle."),
+            _ => format!("{name}: each of these transactions must come before the next, in a circle.{remark}"),
         },
         "circle": circle,
         "others": faults.collect::<Vec<_>>(),
@@ -231,7 +244,11 @@ mod tests {
         let refused = asked(STALE, r#"{ "model": "fast" }"#).unwrap_err();
         assert!(refused.starts_with("model: "), "{refused}");
         let nil = "{:process 0, :type :invoke, :f :read, :value nil}
-            {:process 0, :type :ok, :f :read, :value nil}";
+            {:process 0, :type :ok, :f :read, :value nil}
+            {:process 0, :type :invoke, :f :write, :value 1}
+            {:process 0, :type :ok, :f :write, :value 1}
+            {:process 0, :type :invoke, :f :read, :value nil}
+            {:process 0, :type :ok, :f :read, :value 1}";
         let holds = |question| asked(nil, question).unwrap()["holds"].clone();
         assert_eq!(holds(r#"{ "initial": "0" }"#), false);
         assert_eq!(holds(r#"{ "initial": "0", "nil": "unknown" }"#), true);
@@ -260,5 +277,9 @@ mod tests {
         assert_eq!(found["counts"], json!([3, 1, 2, 0]));
         let weaker = asked(&text, r#"{ "consistency": "snapshot-isolation" }"#).unwrap();
         assert_eq!(weaker["verdict"], "Snapshot isolation");
+        let level = r#"{ "consistency": "strong-session-snapshot-isolation" }"#;
+        let session = asked(&text, level).unwrap();
+        assert_eq!(session["verdict"], "Not strong session snapshot isolation");
+        assert_eq!(session["anomalies"], json!(["G-single-process"]));
     }
 }

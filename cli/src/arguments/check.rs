@@ -2,8 +2,8 @@
 
 use clap::Args;
 use netsplit_core::history::{Keys, Value};
-use netsplit_core::verdicts::judge::{Consistency, Judge};
-use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
+use netsplit_core::verdicts::judge::{ConsistencyModel, Judge};
+use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Options};
 
 const HISTORIES: &str = "\
 Linearizable: all operations fit into one order that respects real time and in which every read
@@ -67,8 +67,20 @@ Consistency of operations on keys, each with all that is below it:
   For causal and below, a value that is found must have been written once: only then is it known
   whose it is.
 
+Isolation levels of list-append and rw-register, by Elle's names, and the anomalies each forbids:
+  read-uncommitted     G0
+  read-committed       also G1a, G1b and G1c
+  snapshot-isolation   also internal, lost-update, G-single and G-nonadjacent
+  serializable         also G2-item; repeatable-read is the same, as there are no predicate reads
+  strong-session-read-uncommitted, strong-session-read-committed,
+  strong-session-snapshot-isolation, strong-session-serializable
+                       the same in the order of each process (G-single-process and so on)
+  strong-read-uncommitted, strong-read-committed, strong-snapshot-isolation, strict-serializable
+                       the same in real-time order (G-single-realtime and so on)
+
 Exit codes: 0 if it is linearizable, or what else is asked for, 1 if not (with the operations that
-show it), 2 if the input is refused, 3 if it cannot be decided within 20 million steps.";
+show it), 2 if the input is refused, 3 if it is inconclusive: nothing was read, or the search
+reached --max-steps.";
 
 /// Judges a history.
 #[derive(Args)]
@@ -82,11 +94,12 @@ pub(crate) struct Check {
     #[arg(long, value_name = "MODEL")]
     pub(crate) model: Option<Judge>,
     /// The promise that the history must keep. Operations on keys: linearizable (usual), sequential, causal, read-your-writes, monotonic-reads,
-    /// monotonic-writes or writes-follow-reads. Transactions of list-append and rw-register: strict-serializable, serializable (usual),
-    /// snapshot-isolation or read-committed.
+    /// monotonic-writes or writes-follow-reads. Transactions of list-append and rw-register: an isolation level from the list below; the
+    /// default is serializable.
     #[arg(long, value_name = "WORD")]
-    pub(crate) consistency: Option<Consistency>,
-    /// Value of every key at first: nil, a number, a text ("\"3\"" in quotes for the text) or EDN such as :a.
+    pub(crate) consistency: Option<ConsistencyModel>,
+    /// Value of every key at first: nil, a number, a text ("\"3\"" in quotes for the text) or EDN such as :a. For counter, its start value; for bank,
+    /// the balance of each account.
     #[arg(
         long,
         value_name = "V",
@@ -107,6 +120,9 @@ pub(crate) struct Check {
     /// Field in which a read that is ok has its value, where that is not "value".
     #[arg(long, value_name = "FIELD")]
     pub(crate) read_value: Option<String>,
+    /// Search budget in steps; beyond it the result is inconclusive (exit code 3).
+    #[arg(long, value_name = "N", default_value_t = Options::default().steps)]
+    pub(crate) max_steps: u64,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

@@ -7,9 +7,9 @@ use flate2::read::MultiGzDecoder;
 use netsplit_core::history::{LARGEST, ReadOptions};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::summary::Holds;
-use netsplit_core::verdicts::judge::{self, Judged, Question};
+use netsplit_core::verdicts::isolation::IsolationLevel;
+use netsplit_core::verdicts::judge::{self, Judged, JudgedWorkload, Question, Report};
 use netsplit_core::verdicts::linearizability::Options;
-use netsplit_core::verdicts::workloads::Judgement;
 use serde::Serialize;
 
 use crate::arguments::Check;
@@ -22,13 +22,13 @@ use crate::source;
 /// # Errors
 /// If it cannot be read, or has an operation that the model does not have.
 pub(super) fn check(check: &Check) -> Result<Holds, Issues> {
-    let judged = judged(check)?;
-    match &judged {
+    let result = checked(check)?;
+    match &result.judged {
         Judged::Keys(judged) if check.json => output::print_json(&report::judged_json(judged)),
         Judged::Keys(judged) => output::print(&report::judged_text(judged)),
-        Judged::Workload(judged) => print_workload(&judged.judgement, check.json),
+        Judged::Workload(judged) => print_workload(judged, &result, check.json),
     }?;
-    Ok(judged.holds())
+    Ok(result.judged.holds())
 }
 
 /// A judged workload as JSON.
@@ -37,9 +37,13 @@ struct Shown<'a> {
     holds: Option<bool>,
     says: &'a str,
     evidence: Vec<&'a str>,
+    model: &'a str,
+    consistency: Option<&'a str>,
+    anomalies: &'a [String],
 }
 
-fn print_workload(found: &Judgement, is_json: bool) -> Result<bool, Issues> {
+fn print_workload(judged: &JudgedWorkload, result: &Report, is_json: bool) -> Result<bool, Issues> {
+    let found = &judged.judgement;
     let evidence = found.evidence.iter().map(|fault| fault.says.as_str());
     if is_json {
         return output::print_json(&Shown {
@@ -50,6 +54,9 @@ fn print_workload(found: &Judgement, is_json: bool) -> Result<bool, Issues> {
             },
             says: &found.says,
             evidence: evidence.collect(),
+            model: judged.workload.name(),
+            consistency: result.level.map(IsolationLevel::name),
+            anomalies: &result.anomalies,
         });
     }
     let evidence = evidence.map(|one| format!("  {}\n", output::one_line(one)));
@@ -57,12 +64,12 @@ fn print_workload(found: &Judgement, is_json: bool) -> Result<bool, Issues> {
     output::print(&output::harmless(&text))
 }
 
-fn judged(check: &Check) -> Result<Judged, Issues> {
+fn checked(check: &Check) -> Result<Report, Issues> {
     let bytes = source::history(&check.source)?;
     let placed = |issue| placed(&check.source, issue);
     let question = Question {
         judge: check.model,
-        consistency: check.consistency,
+        consistency: None,
         reading: ReadOptions {
             keys: check.keys,
             read_value: check.read_value.clone(),
@@ -71,6 +78,7 @@ fn judged(check: &Check) -> Result<Judged, Issues> {
             initial: check.initial.clone(),
             nil: check.nil,
             failed_cas: check.failed_cas,
+            steps: check.max_steps,
             ..Options::default()
         },
     };
@@ -78,7 +86,7 @@ fn judged(check: &Check) -> Result<Judged, Issues> {
     let progress = Progress::new();
     let begins =
         |count| progress.show(&format!("checking {}", report::counted(count, "operation")));
-    judge::judge(&bytes, &question, begins).map_err(placed)
+    judge::check(&bytes, &question, check.consistency, begins).map_err(placed)
 }
 
 /// First bytes of a file compressed by gzip.

@@ -84,3 +84,45 @@ fn less_than_linearizable_can_be_asked_for() {
         refused.err
     );
 }
+
+#[test]
+fn json_names_the_level_and_the_anomalies() {
+    let level = "strong-session-snapshot-isolation";
+    let passed = with_input(
+        &["check", "-", "--json", "--consistency", level],
+        SKEW.as_bytes(),
+    );
+    assert_eq!(passed.code, 0, "{}", passed.err);
+    assert_eq!(passed.json()["consistency"], level);
+    let arguments = ["check", "-", "--json", "--consistency", "repeatable-read"];
+    let failed = with_input(&arguments, SKEW.as_bytes()).json();
+    assert_eq!(failed["holds"], false);
+    assert_eq!(failed["says"], "3 transactions: not repeatable-read.");
+    assert_eq!(failed["anomalies"], serde_json::json!(["G2-item"]));
+}
+
+/// The read sees one key of each writer, which only a search of version orders shows.
+const FRACTURED: &str = "
+{:type :invoke, :value [[:w 1 10] [:w 2 10]]} {:type :ok, :value [[:w 1 10] [:w 2 10]]}
+{:type :invoke, :value [[:w 1 20] [:w 2 20]]} {:type :ok, :value [[:w 1 20] [:w 2 20]]}
+{:type :invoke, :value [[:r 1 nil] [:r 2 nil]]} {:type :ok, :value [[:r 1 20] [:r 2 10]]}";
+
+#[test]
+fn an_exhausted_search_budget_exits_with_3() {
+    let check = |steps| {
+        let arguments = ["check", "-", "--model", "rw-register", "--max-steps", steps];
+        with_input(&arguments, FRACTURED.as_bytes())
+    };
+    let exhausted = check("1");
+    assert_eq!(exhausted.code, 3, "{}", exhausted.err);
+    assert!(exhausted.out.contains("inconclusive"), "{}", exhausted.out);
+    assert_eq!(check("10000").code, 1);
+}
+
+#[test]
+fn an_option_that_does_not_apply_is_refused() {
+    let said = with_input(&["check", "-", "--initial", "0"], SKEW.as_bytes());
+    assert_eq!(said.code, 2, "{}", said.out);
+    let message = "found --initial 0, allowed for the model list-append is nil";
+    assert!(said.err.contains(message), "{}", said.err);
+}
