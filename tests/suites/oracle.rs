@@ -5,8 +5,11 @@
 //! Registers and locks have oracles elsewhere: in `second_opinion.rs` and in the unit tests of `verdicts`.
 
 mod anomalies;
+mod backtracking;
 mod generator;
 mod isolation;
+mod known_answers;
+mod large;
 mod schedule;
 mod tally;
 mod transactions;

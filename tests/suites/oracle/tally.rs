@@ -3,7 +3,7 @@
 use std::fmt;
 
 use netsplit_core::summary::Holds;
-use netsplit_core::verdicts::judge::{Judged, Question, judge};
+use netsplit_core::verdicts::judge::{ConsistencyModel, Judged, Question, check};
 
 /// The number of histories of each model.
 pub(super) fn histories() -> u64 {
@@ -54,7 +54,8 @@ impl Cases {
 #[derive(Default)]
 pub(super) struct Tally {
     name: String,
-    question: Option<Question>,
+    question: Question,
+    consistency: Option<ConsistencyModel>,
     total: u64,
     valid: u64,
     invalid: u64,
@@ -69,7 +70,7 @@ pub(super) struct Tally {
 }
 
 impl Tally {
-    /// Takes the names that `netsplit check` takes. An unknown level fails the assertions, after the other levels ran.
+    /// Takes the names that `netsplit check` takes.
     pub(super) fn new(model: &str, level: Option<&str>, initial: Option<u32>) -> Self {
         let mut name = level.map_or(model.to_owned(), |level| format!("{model} {level}"));
         let mut question = Question {
@@ -80,13 +81,10 @@ impl Tally {
             question.options.initial = initial.to_string().parse().expect("a number");
             name = format!("{name} --initial {initial}");
         }
-        let consistency = level.map(str::parse).transpose().ok();
         Self {
             name,
-            question: consistency.map(|consistency| Question {
-                consistency,
-                ..question
-            }),
+            question,
+            consistency: level.map(|level| level.parse().expect("a known level")),
             ..Self::default()
         }
     }
@@ -97,10 +95,8 @@ impl Tally {
         self.valid += u64::from(expected == Expected::Valid);
         self.invalid += u64::from(expected == Expected::Invalid);
         self.disputed += u64::from(expected == Expected::Disputed);
-        let Some(question) = &self.question else {
-            return;
-        };
-        let (holds, message) = match judge(text.as_bytes(), question, |_| {}) {
+        let report = check(text.as_bytes(), &self.question, self.consistency, |_| {});
+        let (holds, message) = match report.map(|report| report.judged) {
             Ok(Judged::Workload(judged)) => (judged.judgement.holds, judged.judgement.says),
             Ok(Judged::Keys(judged)) => (judged.finding.holds, judged.finding.says),
             Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
@@ -135,12 +131,6 @@ impl Tally {
             if let Some(case) = cases.shortest.as_ref().filter(|_| is_problem) {
                 problems.push(format!("{}: {kind}, {case}", self.name));
             }
-        }
-        if self.question.is_none() {
-            problems.push(format!(
-                "{}: the checker does not know the level",
-                self.name
-            ));
         }
         if !is_often(self.valid) || !is_often(self.invalid) {
             problems.push(format!(

@@ -1,0 +1,345 @@
+//! Small histories with a known anomaly, with nothing to check, or with an option that decides the verdict.
+
+use netsplit_core::history::Keys;
+use netsplit_core::summary::Holds;
+use netsplit_core::verdicts::isolation::IsolationLevel;
+use netsplit_core::verdicts::judge::{Question, check, judge};
+use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
+use netsplit_core::verdicts::workloads::WORKLOADS;
+
+/// Consecutive operations of one process, separated by `;`. Each is its completion type, function and value.
+fn history(operations: &str) -> String {
+    let events = operations.split(';').flat_map(|operation| {
+        let (end, rest) = operation.trim().split_once(' ').expect("a type");
+        let (function, value) = rest.split_once(' ').expect("a function and a value");
+        let asked = if function == "read" { "nil" } else { value };
+        [("invoke", asked), (end, value)].map(|(kind, value)| {
+            format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")
+        })
+    });
+    events.collect()
+}
+
+/// Elle's names of the anomalies of transactions, separated by `;`. Each succeeds unless it begins with `fail` or `info`.
+fn anomalies(transactions: &str, level: &str) -> String {
+    let operations = transactions.split(';').map(|transaction| {
+        let (end, operations) = transaction.split_at(transaction.find('[').expect("an operation"));
+        let end = if end.trim().is_empty() {
+            "ok"
+        } else {
+            end.trim()
+        };
+        format!("{end} txn [{operations}]")
+    });
+    let text = history(&operations.collect::<Vec<_>>().join(";"));
+    let level = level.parse().expect("a known level");
+    let report = check(text.as_bytes(), &Question::default(), Some(level), |_| {});
+    let report = report.expect("a well-formed history");
+    let expected = if report.anomalies.is_empty() {
+        Holds::Yes
+    } else {
+        Holds::No
+    };
+    assert_eq!(report.judged.holds(), expected, "{transactions}");
+    report.anomalies.join(" ")
+}
+
+#[test]
+fn every_element_of_a_list_is_validated() {
+    for (expected, transactions) in [
+        ("G1a", "fail [:append x 1]; [:append x 2]; [:r x [1 2]]"),
+        ("G1b", "[:append x 1] [:append x 2]; [:r x [1]]"),
+        ("duplicate-elements", "[:append x 1]; [:r x [1 1]]"),
+        ("garbage-read", "[:append x 1]; [:r x [7 1]]"),
+        ("future-read", "[:r x [1]] [:append x 1]"),
+        ("internal", "[:append x 1] [:r x [1 2]]; [:append x 2]"),
+        (
+            "incompatible-order",
+            "[:append x 1] [:append x 2]; [:r x [2]]",
+        ),
+        (
+            "incompatible-order",
+            "[:append x 1] [:append x 2]; [:r x [2 1]]",
+        ),
+        (
+            "incompatible-order",
+            "[:append x 1]; [:append x 2]; [:r x [1]]; [:r x [2]]",
+        ),
+        (
+            "G0",
+            "[:append x 1] [:append x 2]; [:append x 3]; [:r x [1 3 2]]",
+        ),
+    ] {
+        assert_eq!(anomalies(transactions, "read-committed"), expected);
+    }
+}
+
+/// An anomaly, the weakest level that forbids it, a level that allows it, and transactions that show it.
+const CYCLES: [(&str, &str, &str, &str); 10] = [
+    (
+        "G1c",
+        "read-committed",
+        "read-uncommitted",
+        "[:w x 1] [:r y 2]; [:w y 2] [:r x 1]",
+    ),
+    (
+        "lost-update",
+        "snapshot-isolation",
+        "read-committed",
+        "[:r x nil] [:w x 1]; [:r x nil] [:w x 2]",
+    ),
+    (
+        "G-single",
+        "snapshot-isolation",
+        "read-committed",
+        "info [:append x 1] [:append y 1]; [:r x [1]] [:r y nil]",
+    ),
+    (
+        "G-single",
+        "snapshot-isolation",
+        "read-committed",
+        "[:w x 1] [:w y 1]; [:w x 2] [:w y 2]; [:r x 2] [:r y 1]",
+    ),
+    (
+        "G-single",
+        "snapshot-isolation",
+        "read-committed",
+        "[:w x 1] [:w y 1]; [:r y 1] [:w x 2] [:w z 2]; [:r z 2] [:r x 1] [:w x 3]",
+    ),
+    (
+        "G-nonadjacent",
+        "snapshot-isolation",
+        "read-committed",
+        "[:w x 1]; [:w y 1]; [:r x 1] [:r y nil]; [:r x nil] [:r y 1]",
+    ),
+    (
+        "G2-item",
+        "repeatable-read",
+        "snapshot-isolation",
+        "[:w x 1] [:w y 1]; [:r x 1] [:w y 2]; [:r y 1] [:w x 2]",
+    ),
+    (
+        "G0-process",
+        "strong-session-read-uncommitted",
+        "serializable",
+        "[:append x 1]; [:append x 2]; [:r x [2 1]]",
+    ),
+    (
+        "G1c-realtime",
+        "strong-read-committed",
+        "serializable",
+        "[:r x 1]; [:w x 1]",
+    ),
+    (
+        "G-single-process",
+        "strong-session-snapshot-isolation",
+        "serializable",
+        "[:w x 1]; [:w x 2]; [:r x 1]",
+    ),
+];
+
+#[test]
+fn cycles_have_the_names_that_elle_gives_them() {
+    for (expected, forbids, allows, transactions) in CYCLES {
+        assert_eq!(anomalies(transactions, forbids), expected, "{transactions}");
+        assert_eq!(anomalies(transactions, allows), "", "{transactions}");
+    }
+}
+
+#[test]
+fn unread_appends_do_not_hide_a_later_writer() {
+    let unread = (0..50).map(|element| format!("[:append x {element}];"));
+    let skew = "[:r y nil] [:append x 50]; [:r x nil] [:append y 1]";
+    let transactions = unread.collect::<String>() + skew;
+    assert_eq!(anomalies(&transactions, "serializable"), "G2-item");
+}
+
+#[test]
+fn every_level_is_parsed_from_its_name() {
+    for level in IsolationLevel::ALL {
+        assert_eq!(level.name().parse(), Ok(*level));
+    }
+}
+
+fn verdict(model: &str, operations: &str, set: impl Fn(&mut Question)) -> Result<Holds, String> {
+    let mut question = Question {
+        judge: Some(model.parse()?),
+        ..Question::default()
+    };
+    set(&mut question);
+    let judged = judge(history(operations).as_bytes(), &question, |_| {});
+    judged
+        .map(|judged| judged.holds())
+        .map_err(|issue| issue.problem)
+}
+
+/// Each model with a write and a read of it.
+const MODELS: [(&str, &str, &str); 11] = [
+    ("register", "write 1", "read 1"),
+    ("cas-register", "write 1", "cas [1 2]"),
+    ("kv", "append \"a\"", "read \"a\""),
+    ("list-append", "txn [[:append x 1]]", "txn [[:r x [1]]]"),
+    ("rw-register", "txn [[:w x 1]]", "txn [[:r x 1]]"),
+    ("multi-register", "txn [[:w x 1]]", "txn [[:r x 1]]"),
+    ("long-fork", "txn [[:w x 1]]", "txn [[:r x 1] [:r y nil]]"),
+    ("bank", "transfer {}", "read {0 5}"),
+    ("counter", "add 1", "read 1"),
+    ("set", "add 1", "read #{1}"),
+    ("queue", "enqueue 1", "dequeue 1"),
+];
+
+#[test]
+fn no_model_passes_without_a_successful_read() {
+    for (model, write, read) in MODELS {
+        let verdict = |operations: String| verdict(model, &operations, |_| {});
+        let second = if model == "cas-register" {
+            "read 2"
+        } else {
+            read
+        };
+        assert_eq!(
+            verdict(format!("ok {write}; ok {read}; ok {second}")),
+            Ok(Holds::Yes),
+            "{model}"
+        );
+        for operations in [
+            format!("ok {write}"),
+            format!("ok {write}; info {read}"),
+            format!("info {write}; info {read}"),
+            format!("fail {write}; info {read}"),
+        ] {
+            assert_eq!(
+                verdict(operations.clone()),
+                Ok(Holds::Undecided),
+                "{model}: {operations}"
+            );
+        }
+    }
+    assert_eq!(
+        verdict("mutex", "fail acquire nil", |_| {}),
+        Ok(Holds::Undecided)
+    );
+}
+
+#[test]
+fn no_workload_passes_an_empty_history() {
+    for (_, model) in WORKLOADS {
+        assert!(MODELS.iter().any(|(name, ..)| *name == model), "{model}");
+        let question = Question {
+            judge: model.parse().ok(),
+            ..Question::default()
+        };
+        let judged = judge(
+            b"{:process :nemesis, :type :info, :f :start}",
+            &question,
+            |_| {},
+        );
+        assert_eq!(
+            judged.expect("well-formed").holds(),
+            Holds::Undecided,
+            "{model}"
+        );
+    }
+}
+
+#[test]
+fn reads_that_could_not_have_failed_are_inconclusive() {
+    for (model, operations) in [
+        ("bank", "ok transfer {}; ok read {0 5}"),
+        ("bank", "ok read {}; ok read {}"),
+        ("set", "fail add 1; ok read #{}"),
+        ("queue", "fail enqueue 1; ok drain []"),
+        ("queue", "ok enqueue 1; info dequeue nil; ok drain []"),
+        ("long-fork", "ok txn [[:r x 1] [:r y nil]]"),
+    ] {
+        assert_eq!(
+            verdict(model, operations, |_| {}),
+            Ok(Holds::Undecided),
+            "{operations}"
+        );
+    }
+}
+
+#[test]
+fn a_long_fork_read_of_a_failed_write_fails() {
+    let operations = "fail txn [[:w x 1]]; ok txn [[:r x 1] [:r y nil]]";
+    assert_eq!(verdict("long-fork", operations, |_| {}), Ok(Holds::No));
+}
+
+#[test]
+fn the_initial_value_is_honoured_or_refused() {
+    let five = |question: &mut Question| question.options.initial = "5".parse().expect("a number");
+    for (model, valid, invalid) in [
+        ("rw-register", "ok txn [[:r x 5]]", "ok txn [[:r x nil]]"),
+        ("counter", "ok add 1; ok read 6", "ok add 1; ok read 1"),
+        ("bank", "ok read {0 3, 1 7}", "ok read {0 3, 1 6}"),
+    ] {
+        assert_eq!(verdict(model, valid, five), Ok(Holds::Yes), "{model}");
+        assert_eq!(verdict(model, invalid, five), Ok(Holds::No), "{model}");
+    }
+    for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
+        let refused = verdict(model, "ok read nil", five).expect_err(model);
+        assert!(
+            refused.starts_with("found --initial 5, allowed"),
+            "{refused}"
+        );
+    }
+    let ambiguous = verdict("rw-register", "ok txn [[:w x 5]]; ok txn [[:r x 5]]", five);
+    assert!(ambiguous.is_err_and(|problem| problem.contains("other than the initial 5")));
+}
+
+#[test]
+fn other_options_are_honoured_or_refused() {
+    let unknown = |question: &mut Question| question.options.nil = Nil::Unknown;
+    for (model, write, read) in &MODELS[3..] {
+        let operations = format!("ok {write}; ok {read}");
+        let is_refused = |set: fn(&mut Question)| verdict(model, &operations, set).is_err();
+        assert!(is_refused(
+            |question| question.options.failed_cas = FailedCas::NoEffect
+        ));
+        assert!(is_refused(|question| question.reading.keys = Keys::Tuples));
+        assert!(is_refused(
+            |question| question.reading.read_value = Some("result".into())
+        ));
+        if !is_refused(unknown) {
+            let missed = format!("ok {}; ok {read}", write.replace("]]", "] [:r x nil]]"));
+            assert_eq!(verdict(model, &missed, |_| {}), Ok(Holds::No), "{model}");
+            assert_eq!(verdict(model, &missed, unknown), Ok(Holds::Yes), "{model}");
+        }
+    }
+}
+
+#[test]
+fn a_completion_that_drops_the_operations_is_refused() {
+    let text = b"{:type :invoke, :value [[:w x 1]]} {:type :ok, :value nil}";
+    let question = Question {
+        judge: "rw-register".parse().ok(),
+        ..Question::default()
+    };
+    let refused = judge(text, &question, |_| {}).expect_err("the write is missing");
+    assert!(refused.problem.ends_with("the invoked operations"));
+}
+
+#[test]
+fn operations_that_touch_in_time_are_concurrent() {
+    let verdict = |reader: u32| {
+        let events = [
+            (0, "invoke", "[:w x 1]", 1),
+            (0, "ok", "[:w x 1]", 2),
+            (reader, "invoke", "[:r x nil]", 2),
+            (reader, "ok", "[:r x nil]", 3),
+        ];
+        let events = events.map(|(process, kind, operation, time)| {
+            format!("{{:process {process}, :type :{kind}, :value [{operation}], :time {time}}}\n")
+        });
+        let level = "strict-serializable".parse().ok();
+        let report = check(
+            events.concat().as_bytes(),
+            &Question::default(),
+            level,
+            |_| {},
+        );
+        report.expect("well-formed").judged.holds()
+    };
+    assert_eq!([verdict(1), verdict(0)], [Holds::Yes, Holds::No]);
+}

@@ -1,0 +1,253 @@
+//! Histories too large for brute force, whose verdict is known from the database that produced them.
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use netsplit_core::summary::Holds;
+use netsplit_core::verdicts::judge::{Judged, Question, Report, check};
+use netsplit_tests::dice::Dice;
+
+/// A multi-version database under a random workload of transactions with 1 to 4 operations, half of them blind writes.
+#[derive(Clone, Copy, Debug)]
+struct Database {
+    is_list: bool,
+    transactions: u32,
+    processes: u32,
+    keys: u32,
+    /// Read-only transactions miss up to this many commits.
+    staleness: u32,
+    /// True if transactions read at their invocation and the first committer wins; otherwise they run at one instant.
+    uses_snapshots: bool,
+}
+
+const REGISTERS: Database = Database {
+    is_list: false,
+    transactions: 3_000,
+    processes: 10,
+    keys: 10,
+    staleness: 0,
+    uses_snapshots: false,
+};
+
+/// A key and, for a write, its value.
+type Operation = (u32, Option<u32>);
+
+enum Client {
+    Idle,
+    /// The operations, and the number of commits at the invocation.
+    Invoked(Vec<Operation>, u32),
+    /// The type and the value of the completion.
+    Executed(&'static str, String),
+}
+
+/// The writes of each key, each with the number of its commit.
+type Versions = BTreeMap<u32, Vec<(u32, u32)>>;
+
+impl Database {
+    fn history(self, seed: u64) -> String {
+        let (mut dice, mut text) = (Dice::new(seed), String::new());
+        let mut clients: Vec<_> = (0..self.processes).map(|_| Client::Idle).collect();
+        let (mut versions, mut commits, mut values, mut completed) = (Versions::new(), 0, 0, 0);
+        while completed < self.transactions {
+            let process = dice.between(0, self.processes - 1) as usize;
+            let mut log = |kind: &str, value: &str| {
+                let event = format!(":process {process}, :type :{kind}, :f :txn, :value [{value}]");
+                writeln!(text, "{{{event}}}").expect("a string");
+            };
+            clients[process] = match &clients[process] {
+                Client::Idle => {
+                    // Lists are retired as they grow, which leaves their last appends unread.
+                    let first_key = if self.is_list { values / 16 } else { 0 };
+                    let operations = (0..dice.between(1, 4)).map(|_| {
+                        let is_write = dice.chance(0.5);
+                        values += u32::from(is_write);
+                        let key = first_key + dice.between(0, self.keys - 1);
+                        (key, is_write.then_some(values))
+                    });
+                    let operations: Vec<_> = operations.collect();
+                    log("invoke", &self.execute(&operations, &Versions::new(), 0));
+                    Client::Invoked(operations, commits)
+                }
+                Client::Invoked(operations, start) => {
+                    let writes = operations
+                        .iter()
+                        .filter_map(|(key, value)| Some((*key, (*value)?)));
+                    let mut snapshot = if self.uses_snapshots { *start } else { commits };
+                    if writes.clone().next().is_none() {
+                        snapshot = snapshot.saturating_sub(dice.between(0, self.staleness));
+                    }
+                    let result = self.execute(operations, &versions, snapshot);
+                    let mut latest = writes
+                        .clone()
+                        .filter_map(|(key, _)| versions.get(&key)?.last());
+                    let kind = if latest.any(|(commit, _)| *commit > snapshot) {
+                        "fail"
+                    } else {
+                        commits += 1;
+                        for (key, value) in writes {
+                            versions.entry(key).or_default().push((commits, value));
+                        }
+                        if dice.chance(0.02) { "info" } else { "ok" }
+                    };
+                    Client::Executed(kind, result)
+                }
+                Client::Executed(kind, result) => {
+                    log(kind, result);
+                    completed += 1;
+                    Client::Idle
+                }
+            };
+        }
+        text
+    }
+
+    /// The operations in EDN, with the results of reads from a snapshot.
+    fn execute(self, operations: &[Operation], versions: &Versions, snapshot: u32) -> String {
+        let printed = operations.iter().enumerate().map(|(index, (key, value))| {
+            let all = versions.get(key).map_or(&[][..], Vec::as_slice);
+            let visible = &all[..all.partition_point(|(commit, _)| *commit <= snapshot)];
+            let own = operations[..index].iter().filter(|(other, _)| other == key);
+            let seen = visible.iter().map(|(_, value)| *value);
+            let mut seen = seen.chain(own.filter_map(|(_, value)| *value));
+            match (value, self.is_list) {
+                (Some(value), true) => format!("[:append {key} {value}]"),
+                (Some(value), false) => format!("[:w {key} {value}]"),
+                (None, true) => format!("[:r {key} {:?}]", seen.collect::<Vec<_>>()),
+                (None, false) => match seen.next_back() {
+                    Some(value) => format!("[:r {key} {value}]"),
+                    None => format!("[:r {key} nil]"),
+                },
+            }
+        });
+        printed.collect()
+    }
+}
+
+fn checked(history: &str, level: &str, question: &Question) -> Report {
+    let level = level.parse().expect("a known level");
+    check(history.as_bytes(), question, Some(level), |_| {}).expect("a well-formed history")
+}
+
+fn assert_verdicts(database: Database, verdicts: &[(&str, Holds)]) {
+    let history = database.history(1);
+    for (level, expected) in verdicts {
+        let report = checked(&history, level, &Question::default());
+        assert_eq!(report.judged.holds(), *expected, "{level}: {database:?}");
+    }
+}
+
+/// Lists and registers, with high and low contention.
+fn shapes() -> [Database; 4] {
+    [(false, 10), (false, 300), (true, 3), (true, 30)].map(|(is_list, keys)| Database {
+        is_list,
+        keys,
+        ..REGISTERS
+    })
+}
+
+#[test]
+fn a_strictly_serializable_database_passes() {
+    let levels = ["strict-serializable", "serializable", "snapshot-isolation"];
+    for database in shapes() {
+        assert_verdicts(database, &levels.map(|level| (level, Holds::Yes)));
+    }
+}
+
+#[test]
+fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
+    let crowded = Database {
+        processes: 50,
+        ..REGISTERS
+    };
+    assert_verdicts(crowded, &[("serializable", Holds::Yes)]);
+}
+
+#[test]
+fn stale_reads_are_serializable_but_not_strictly() {
+    for database in shapes() {
+        let stale = Database {
+            staleness: 50,
+            ..database
+        };
+        let verdicts = [
+            ("serializable", Holds::Yes),
+            ("strong-session-serializable", Holds::No),
+            ("strict-serializable", Holds::No),
+        ];
+        assert_verdicts(stale, &verdicts);
+    }
+}
+
+#[test]
+fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
+    for (is_list, keys) in [(false, 10), (true, 10)] {
+        let database = Database {
+            is_list,
+            keys,
+            uses_snapshots: true,
+            ..REGISTERS
+        };
+        let verdicts = [
+            ("strong-snapshot-isolation", Holds::Yes),
+            ("snapshot-isolation", Holds::Yes),
+            ("serializable", Holds::No),
+        ];
+        assert_verdicts(database, &verdicts);
+    }
+}
+
+/// Successful transactions of one process.
+fn sequential(transactions: impl Iterator<Item = String>) -> String {
+    let events = transactions.flat_map(|operations| {
+        let event = |kind| format!("{{:process 99, :type :{kind}, :value [{operations}]}}\n");
+        ["invoke", "ok"].map(event)
+    });
+    events.collect()
+}
+
+/// The number of bytes of evidence.
+fn evidence_size(report: &Report) -> usize {
+    let Judged::Workload(judged) = &report.judged else {
+        panic!("transactions are a workload");
+    };
+    let evidence = judged.judgement.evidence.iter();
+    evidence.map(|fault| fault.says.len()).sum()
+}
+
+#[test]
+fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
+    let fractured = [
+        "[:w a 1] [:w b 1]",
+        "[:w a 2] [:w b 2]",
+        "[:r a 1] [:r b 2]",
+    ];
+    let history = REGISTERS.history(1) + &sequential(fractured.map(String::from).into_iter());
+    let report = checked(&history, "serializable", &Question::default());
+    assert_eq!(report.anomalies, ["G-single"]);
+}
+
+#[test]
+fn an_exhausted_budget_is_inconclusive() {
+    let mut question = Question::default();
+    question.options.steps = 100;
+    let report = checked(&REGISTERS.history(1), "serializable", &question);
+    assert_eq!(report.judged.holds(), Holds::Undecided);
+}
+
+#[test]
+fn lost_updates_have_bounded_evidence() {
+    for write in ["w", "append"] {
+        let updates = (0..10_000).map(|value| format!("[:r 1 nil] [:{write} 1 {value}]"));
+        let report = checked(&sequential(updates), "serializable", &Question::default());
+        assert_eq!(report.anomalies, ["lost-update"]);
+        assert!(evidence_size(&report) < 1_000);
+    }
+}
+
+#[test]
+fn a_long_cycle_has_bounded_evidence() {
+    let ring = (0..10_000).map(|key| format!("[:r {key} nil] [:w {} 1]", (key + 1) % 10_000));
+    let report = checked(&sequential(ring), "serializable", &Question::default());
+    assert_eq!(report.anomalies, ["G2-item"]);
+    assert!(evidence_size(&report) < 1_000);
+}
