@@ -438,3 +438,24 @@ fn with_what_others_have_under_way() {
     };
     grows_by(SAME, &with("2s"), &with("4s"));
 }
+
+/// A restart reads a checkpoint and the log since then, not all that was ever written.
+#[test]
+#[ignore = "needs a build that counts"]
+fn with_the_restarts_of_a_store() {
+    for mode in ["single", "quorum"] {
+        let with = |seconds: u32| {
+            json!({
+                "v": 1,
+                "duration": format!("{seconds}s"),
+                "nodes": {
+                    "users": { "kind": "client" },
+                    "db": { "kind": "store", "replication": { "mode": mode } },
+                },
+                "workload": { "users": { "loop": "open", "to": "db", "rate": "10/s", "mix": { "reads": "0%", "keys": 10 } } },
+                "faults": [{ "fault": "outages", "at": "0s", "target": "db", "mttf": "900ms", "mttr": "100ms" }],
+            })
+        };
+        grows_by(TWICE, &with(1000), &with(2000));
+    }
+}

@@ -10,6 +10,7 @@
 //! A driver reaches only what [`Runtime`] offers. It holds the machines and the disk of one process, and knows nothing of the
 //! kernel, of other processes, or of what becomes of its observations.
 
+mod checkpoint;
 mod conversation;
 pub mod raft;
 mod relay;
@@ -21,6 +22,7 @@ use std::fmt::Debug;
 
 use slotmap::new_key_type;
 
+pub(crate) use checkpoint::Checkpoint;
 pub use conversation::Conversation;
 pub use relay::{Outgoing, Relay};
 pub use replica::{Effect, Protocol, Replica};
@@ -93,6 +95,9 @@ pub struct Errand {
 pub trait Driver {
     /// The process is up, for the first time or again: the driver starts from what its disk has. `life` counts the crashes so far.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime);
+
+    /// The process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
+    fn ready(&mut self, _: &mut dyn Runtime) {}
 
     /// The work of a request is done: the driver acts on it, and replies now or later.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);

@@ -1,7 +1,9 @@
 //! A store of quorums: every process is a replica and coordinates what callers ask of it, unless some only coordinate, or
 //! only stand in for replicas; see [`crate::replication::quorum`].
 
-use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
+use std::collections::BTreeMap;
+
+use crate::driver::{Checkpoint, Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
 use crate::packet::Request;
 use crate::replication::quorum::{
     Input, Quorum, QuorumMessage, QuorumReply, QuorumSettings, Record, Round, Timer,
@@ -21,6 +23,31 @@ pub(super) struct QuorumReplica {
     settings: QuorumSettings,
     /// Records that were taken down, of all lives: what is durable never goes.
     observed: usize,
+    checkpoint: Checkpoint<Slot, Record>,
+}
+
+/// The key of a record, and for a hint the replica that it is kept for.
+type Slot = (Option<u32>, u32);
+
+/// Keeps the newest version in each slot, and drops the hints that were handed over.
+fn apply(records: &mut BTreeMap<Slot, Record>, record: Record) {
+    let version = |record: &Record| match *record {
+        Record::Copy { copy, .. } | Record::Hint { copy, .. } => Some(copy),
+        Record::HandedOver { .. } => None,
+    };
+    let slot = match record {
+        Record::Copy { key, .. } => (None, key),
+        Record::Hint { home, key, .. } | Record::HandedOver { home, key } => (Some(home), key),
+    };
+    match version(&record) {
+        None => {
+            records.remove(&slot);
+        }
+        new if records.get(&slot).and_then(version) < new => {
+            records.insert(slot, record);
+        }
+        Some(_) => {}
+    }
 }
 
 impl QuorumReplica {
@@ -31,6 +58,7 @@ impl QuorumReplica {
             life: 0,
             settings,
             observed: 0,
+            checkpoint: Checkpoint::default(),
         }
     }
 }
@@ -44,7 +72,8 @@ impl Protocol for QuorumReplica {
 
     fn recover(&mut self, life: u32, log: &[Record], doing: &mut Vec<Effect<Self>>) {
         self.life = life;
-        self.quorum = Quorum::recover(self.settings, self.me, life, log);
+        let log = self.checkpoint.compact(log, apply);
+        self.quorum = Quorum::recover(self.settings, self.me, life, &log);
         self.quorum.start(doing);
     }
 

@@ -2,7 +2,7 @@
 
 use super::SingleSettings;
 use super::keys::Keys;
-use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
+use crate::driver::{Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::packet::{Packet, Request};
@@ -14,6 +14,7 @@ use crate::vocabulary::{Outcome, ReportName, Verb};
 pub(super) struct SingleDriver {
     machine: Single,
     disk: Disk<Record, Waiting>,
+    checkpoint: Checkpoint<u32, Record>,
     durable: bool,
     keys: Option<Keys>,
 }
@@ -98,7 +99,10 @@ impl SingleDriver {
 
 impl Driver for SingleDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.machine = Single::recover(self.disk.durable());
+        let log = self.checkpoint.compact(self.disk.durable(), |all, record| {
+            all.insert(record.key, record);
+        });
+        self.machine = Single::recover(&log);
         self.report(run);
     }
 
@@ -151,6 +155,7 @@ impl Driver for SingleDriver {
 
     fn lose_disk(&mut self) {
         self.disk = Disk::default();
+        self.checkpoint = Checkpoint::default();
     }
 
     fn records(&self) -> u64 {
