@@ -81,6 +81,9 @@ impl Simulation {
 
     /// A process is up again.
     pub(super) fn start_process(&mut self, process: u32) {
+        if !self.has_probe(process) {
+            self.drive(process, |driver, run| driver.ready(run));
+        }
         self.close_lost_connections(process);
         let own = &mut self.processes[process as usize];
         own.startup.starts += 1;
@@ -155,6 +158,7 @@ impl Simulation {
         let status = self.conditions.processes[process as usize].status();
         self.recorder.status(self.now, process, status);
         self.note_startup(process, StartupChange::Done);
+        self.drive(process, |driver, run| driver.ready(run));
         self.count_serving(process, 1);
     }
 

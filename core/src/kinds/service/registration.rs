@@ -79,12 +79,16 @@ impl Registrant {
 }
 
 impl Driver for Registrant {
-    /// At first it is listed already, and goes on at a moment of its own. When it is back it says so at once.
+    /// At first it is listed already, and goes on at a moment of its own. After a restart it waits until it is ready.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         self.life = life;
         if life == 0 {
-            return self.wake(Span::ZERO, self.settings.every, run);
+            self.wake(Span::ZERO, self.settings.every, run);
         }
+    }
+
+    /// Registers at once.
+    fn ready(&mut self, run: &mut dyn Runtime) {
         self.observe(Opinion::Up, run);
         self.wake(Span::ZERO, Span::ZERO, run);
     }

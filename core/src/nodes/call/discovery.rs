@@ -72,14 +72,14 @@ impl Simulation {
         }
     }
 
-    /// Notes a request to a process that is down, if the caller has that process from a list.
+    /// Notes a request to a process that is down or not ready, if the caller has that process from a list.
     pub(super) fn note_misdirected(&mut self, process: u32, route: u16, callee: u32) {
         if self.settings.routes[route as usize].discovery.is_none() {
             return;
         }
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + callee;
-        if !self.conditions.processes[callee as usize].is_running() {
+        if !self.conditions.processes[callee as usize].is_running() || self.is_starting(callee) {
             let what = Observed::Misdirected { callee };
             self.recorder.observe(self.now, process, what);
         }
