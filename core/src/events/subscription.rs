@@ -268,7 +268,7 @@ impl Subscription {
                 let SubscriptionSettings { commits_first, .. } = self.settings;
                 match (is_away, commits_first) {
                     (false, _) => {}
-                    (true, false) => self.put_back(last, doing),
+                    (true, false) => self.take_back(last, doing),
                     (true, true) => {
                         lane.busy -= 1;
                         self.open.remove(&last);
@@ -283,6 +283,24 @@ impl Subscription {
     fn open_lane(&mut self, lane: usize, gate: Gate, doing: &mut Vec<Output>) {
         self.lanes[lane].gate = gate;
         self.deliver_next(lane, doing);
+    }
+
+    /// True if an event has had all the deliveries that it may have.
+    fn is_exhausted(&self, open: Open) -> bool {
+        let limit = self.settings.deliveries;
+        limit.is_some_and(|limit| open.deliveries >= limit)
+    }
+
+    /// The consumer of an event in a closed lane is gone. The event is delivered again, unless that was its last delivery.
+    fn take_back(&mut self, event: u32, doing: &mut Vec<Output>) {
+        match self.open.get(&event).copied() {
+            Some(open) if self.is_exhausted(open) => {
+                self.open.remove(&event);
+                self.lanes[open.lane].busy -= 1;
+                doing.extend([Output::Commit(event), Output::Dead(event)]);
+            }
+            Some(_) | None => self.put_back(event, doing),
+        }
     }
 
     /// An event that was delivered, or pauses, is the next of its lane again, unless it is too old for that.
@@ -372,11 +390,10 @@ impl Subscription {
         let open = *own;
         let SubscriptionSettings {
             commits_first,
-            deliveries,
             pause,
             ..
         } = self.settings;
-        let is_last = deliveries.is_some_and(|most| open.deliveries >= most);
+        let is_last = self.is_exhausted(open);
         match (end, commits_first) {
             (End::Acknowledged, true) => doing.push(Output::Done(event)),
             (End::Acknowledged, false) => {
@@ -385,7 +402,7 @@ impl Subscription {
             (End::Failed | End::Unreached, true) => doing.push(Output::Lost(event)),
             (End::Unreached, false) => {
                 self.lanes[open.lane].gate = Gate::Closed;
-                return self.put_back(event, doing);
+                return self.take_back(event, doing);
             }
             (End::Failed, false) if is_last => {
                 doing.extend([Output::Commit(event), Output::Dead(event)]);

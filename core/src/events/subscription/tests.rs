@@ -252,3 +252,20 @@ fn each_event_comes_to_one_end() {
         play(seed, Order::Free);
     }
 }
+
+#[test]
+fn the_last_delivery_to_a_lost_consumer_is_a_dead_letter() {
+    let unreached = Input::Ended {
+        event: 1,
+        delivery: 1,
+        end: End::Unreached,
+    };
+    for loss in [Input::TakenBack(0), unreached] {
+        let (mut log, _) = published(SubscriptionSettings {
+            deliveries: Some(1),
+            ..SETTINGS
+        });
+        assert_eq!(step(&mut log, loss), [Output::Commit(1), Output::Dead(1)]);
+        assert_eq!(step(&mut log, Input::Opened(0)), [deliver(2, 1)]);
+    }
+}

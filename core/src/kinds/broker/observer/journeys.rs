@@ -53,6 +53,12 @@ impl Journey {
         }
     }
 
+    /// True if the broker moved it to the dead-letter queue. The subscriber may still have handled it, too late for the
+    /// acknowledgement to count.
+    pub(super) fn is_dead_letter(&self) -> bool {
+        matches!(self.end, Some((EventChange::Dead { .. }, _)))
+    }
+
     /// Time at which it stopped waiting: it was handled, or given up.
     pub(super) fn over(&self) -> Option<Instant> {
         self.handled[0].or(self.end.map(|(_, at)| at))

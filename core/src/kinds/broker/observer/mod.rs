@@ -133,9 +133,9 @@ const METRICS: [MetricDefinition; 8] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Events of the whole run that a broker put aside after as many deliveries to a subscriber as their topic allows.",
+        text: "Events of the whole run that a broker put aside after as many deliveries to a subscriber as their topic allows, none of them acknowledged in time. The subscriber may have handled them all the same.",
         applies: has_brokers,
-        measure: |facts| Some(count(facts, |own| own.fate() == Fate::Dead)),
+        measure: |facts| Some(count(facts, Journey::is_dead_letter)),
         note: no_note,
     },
     MetricDefinition {
