@@ -119,6 +119,23 @@ pub(super) struct Process {
     pub(super) startup: Startup,
 }
 
+/// One load balancer for each calling process of each route. Only a callee's sole caller starts at the first process, since it
+/// cannot fall into lockstep with another.
+fn load_balancers(shape: &Shape) -> Vec<LoadBalancer> {
+    let mut callers = vec![0; shape.traits.len()];
+    for route in shape.routes.iter().filter(|route| route.from != route.to) {
+        callers[route.to as usize] += shape.replicas(route.from);
+    }
+    let of_routes = shape.routes.iter().flat_map(|route| {
+        let mut balancer = LoadBalancer::new(route.endpoints.0..route.endpoints.1);
+        if callers[route.to as usize] > 1 {
+            balancer = balancer.with_random_start();
+        }
+        std::iter::repeat_n(balancer, shape.replicas(route.from) as usize)
+    });
+    of_routes.collect()
+}
+
 /// How far a run is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
@@ -171,7 +188,7 @@ impl Simulation {
             users: vec![Vec::new(); shape.traits.len()],
             versions: Versions::of_plan(&plan),
             sequences: Sequences::default(),
-            load_balancers: shape.load_balancers().map(LoadBalancer::new).collect(),
+            load_balancers: load_balancers(&shape),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
             learned: shape.load_balancers().map(|_| Learned::default()).collect(),
             ties: plan.settings.iter().any(|settings| settings.may_tie()),
@@ -447,8 +464,9 @@ impl Simulation {
     pub(super) fn note_load(&mut self, process: u32) {
         let own = &self.processes[process as usize];
         let working = own.machine.as_ref().map_or(0, |machine| machine.working);
-        let busy = own.pool.busy() + own.parked + working;
-        let queued = own.pool.queued();
-        self.recorder.load(self.now, process, busy, queued);
+        let (slots, queued) = (own.pool.busy(), own.pool.queued());
+        let busy = slots + own.parked + working;
+        self.recorder
+            .load_with_slots(self.now, process, busy, queued, slots);
     }
 }

@@ -70,9 +70,15 @@ impl Course {
 
     /// Time before a moment that its window covers, in nanoseconds; 0 at the start of the run.
     pub fn time_before(&self, moment: usize) -> f64 {
+        let (from, until) = self.range_before(moment);
+        until.0.saturating_sub(from.0) as f64
+    }
+
+    /// The time range that the window of a moment covers.
+    pub(crate) fn range_before(&self, moment: usize) -> (Instant, Instant) {
         let until = (moment as u64 * self.bin.0).min(self.end.0);
         let from = moment.saturating_sub(self.wide) as u64 * self.bin.0;
-        until.saturating_sub(from) as f64
+        (Instant(from), Instant(until))
     }
 
     /// Sum of a number over the window of a moment.

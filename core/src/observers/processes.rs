@@ -17,9 +17,15 @@ fn auxiliary(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let own = &moment.plan.shape.processes[process as usize];
     let node = &moment.plan.shape.topology.nodes[own.node as usize];
     let is_one = own.replica >= node.members();
+    let monitors = &moment.plan.shape.multi_zone_monitors;
+    let says = if monitors.binary_search(&process).is_ok() {
+        "spans the zones of the replicas, and is lost only with a majority of them"
+    } else {
+        "keeps no data of its own"
+    };
     (is_one && moment.status(process) == Status::Up).then(|| Mark {
         letter: node.auxiliaries.letter().to_ascii_uppercase(),
-        says: format!("{}: keeps no data of its own", node.auxiliaries.role),
+        says: format!("{}: {says}", node.auxiliaries.role),
         tone: Tone::Plain,
     })
 }

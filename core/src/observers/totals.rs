@@ -2,31 +2,38 @@
 
 use super::requests::is_between_machines;
 use crate::observer::{Facts, share};
+use crate::plan::Capacity;
 use crate::recording::{NodeTotals, NodeWindow};
 use crate::summary::{NodeSummary, RouteSummary};
+use crate::time::Instant;
 use crate::topology::NodeShape;
 
 /// Each node over the measured window.
 pub fn node_summaries(facts: &Facts<'_>) -> Vec<NodeSummary> {
     let (from, to) = facts.plan.window;
-    let time = to.min(facts.recording.end).0.saturating_sub(from.0) as f64;
+    let range = (from, to.min(facts.recording.end));
     let nodes = facts.plan.shape.topology.nodes.iter();
-    let rows = nodes.zip(&facts.recording.windows);
-    rows.map(|(node, window)| node_summary(node, window, time))
-        .collect()
+    let rows = nodes.zip(&facts.recording.windows).enumerate();
+    rows.map(|(index, (node, window))| {
+        node_summary(node, Capacity::of(facts.plan, index), window, range)
+    })
+    .collect()
 }
 
-/// A node over so many nanoseconds.
-fn node_summary(node: &NodeShape, window: &NodeWindow, time: f64) -> NodeSummary {
+/// A node over a time range.
+fn node_summary(
+    node: &NodeShape,
+    capacity: Option<Capacity>,
+    window: &NodeWindow,
+    range: (Instant, Instant),
+) -> NodeSummary {
+    let time = range.1.0.saturating_sub(range.0.0) as f64;
     let over_time = |area: f64| if time > 0.0 { area / time } else { 0.0 };
-    let slots = node
-        .concurrency
-        .map(|slots| f64::from(slots) * node.endpoints().len() as f64);
     NodeSummary {
         node: node.name.clone(),
-        utilisation: slots
-            .filter(|_| time > 0.0)
-            .map(|slots| over_time(window.busy_area as f64) / slots),
+        utilisation: capacity.and_then(|capacity| {
+            capacity.utilisation(window.slot_area as f64, node.endpoints().len(), range)
+        }),
         queue_mean: over_time(window.queue_area as f64),
         queue_max: window.queue_max,
         throughput: over_time(window.left as f64 * 1e9),

@@ -298,6 +298,11 @@ pub trait NodeKind {
     /// The processes that it expands into.
     fn hosting(&self) -> Hosting<'_>;
 
+    /// True if its last process is a monitor or controller that decides on failover.
+    fn has_failover_monitor(&self) -> bool {
+        false
+    }
+
     /// Requests that one process works on at once, where that is limited.
     fn concurrency(&self) -> Option<u32> {
         None

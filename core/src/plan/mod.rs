@@ -2,6 +2,8 @@
 //!
 //! Here is what a plan holds, and what it asks of a kind of node; [`crate::planner`] makes it.
 
+mod capacity;
+mod data_path;
 mod dynamic_target;
 mod fault;
 mod goal;
@@ -15,6 +17,8 @@ mod shape;
 
 use std::sync::Arc;
 
+pub(crate) use capacity::Capacity;
+pub(crate) use data_path::DataPath;
 pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
 pub(crate) use dynamic_target::{Hits, Sides, links_between};
 pub use fault::{Change, Outages, PlannedFault, Rollout, Turns};

@@ -33,6 +33,9 @@ pub struct Shape {
     pub topics: Vec<String>,
     /// Number of types of requests.
     pub request_types: u8,
+    /// Failover monitors that span the zones of their replicas, in ascending order. Each stands for a quorum with a member in
+    /// every such zone, as Redis Sentinel, etcd and Kafka's controllers are deployed, so it is lost only with a majority of them.
+    pub multi_zone_monitors: Vec<u32>,
 }
 
 /// Traits of a node, which others ask for instead of its kind.
@@ -52,6 +55,8 @@ pub struct Traits {
     pub is_aside: bool,
     /// It keeps what is written: a fallback for a write would confirm what nobody has kept.
     pub keeps_writes: bool,
+    /// It is no store, but answers a read with the value of the last write: a table.
+    pub returns_values: bool,
     /// It grants locks.
     pub grants_locks: bool,
     /// It lists the processes of those that register there.

@@ -476,6 +476,9 @@ impl Finder<'_> {
                 group[process as usize] = true;
             }
         }
+        for monitor in target::monitors_in(self.shape, targets) {
+            group[monitor as usize] = true;
+        }
         group
     }
 }

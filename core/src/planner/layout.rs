@@ -26,7 +26,7 @@ impl Shape {
 
     fn nodes(scenario: &Scenario) -> Self {
         let mut topology = Topology::default();
-        let mut processes = Vec::new();
+        let (mut processes, mut multi_zone_monitors) = (Vec::new(), Vec::new());
         for (index, (name, node)) in scenario.nodes.iter().enumerate() {
             let first = processes.len() as u32;
             let hosting = kinds::of(node).hosting();
@@ -53,6 +53,9 @@ impl Shape {
                     zone,
                 });
             }
+            if kinds::of(node).has_failover_monitor() && monitor_spans_zones(&hosting) {
+                multi_zone_monitors.push(processes.len() as u32 - 1);
+            }
             topology.nodes.push(node_shape(name, node, first));
         }
         Self {
@@ -71,6 +74,7 @@ impl Shape {
             peer_routes: vec![None; scenario.nodes.len()],
             topics: topics(scenario),
             request_types: scenario.requests.len() as u8,
+            multi_zone_monitors,
             topology,
             processes,
             routes: Vec::new(),
@@ -193,6 +197,12 @@ impl Shape {
             (self.distances.len() - 1) as u16
         })
     }
+}
+
+/// True if the replicas are in several zones, and the list of zones has no further entry that places the monitor.
+fn monitor_spans_zones(hosting: &Hosting<'_>) -> bool {
+    let zones = hosting.zones;
+    zones.len() <= hosting.replicas as usize && zones.iter().any(|zone| *zone != zones[0])
 }
 
 /// Topics of events, in the order of their numbers.

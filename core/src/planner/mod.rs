@@ -13,6 +13,7 @@ mod nodes;
 mod policies;
 mod settings;
 mod target;
+mod zone_outages;
 
 use std::sync::Arc;
 
@@ -41,7 +42,8 @@ impl Plan {
         let shape = Shape::new(scenario)?;
         let mut tables = Tables::default();
         let mut settings = vec![Arc::new(settings::resolve(scenario, &shape, &mut tables)?)];
-        let resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
+        let mut resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
+        zone_outages::add_monitors(scenario, &shape, &mut resolved.faults);
         let mut notices = resolved.notices;
         for (name, node) in &scenario.nodes {
             let path = Path::root().child("nodes").child(name);

@@ -1,5 +1,7 @@
 //! Targets of faults: `app`, `app/2`, `db/c1`, `zone:eu/a`, `region:eu`, `leader:db`, `leader:db+1`.
 
+use std::collections::BTreeSet;
+
 use crate::plan::Shape;
 
 /// Result of looking up a target.
@@ -21,13 +23,8 @@ pub(super) enum Found {
 
 /// The processes that a target names.
 pub(super) fn find(shape: &Shape, target: &str) -> Found {
-    if let Some(zone) = target.strip_prefix("zone:") {
-        return listed(shape, |process| process.zone == zone);
-    }
-    if let Some(region) = target.strip_prefix("region:") {
-        return listed(shape, |process| {
-            process.zone.split('/').next() == Some(region)
-        });
+    if is_area(target) {
+        return in_area(shape, target);
     }
     if let Some(led) = target.strip_prefix("leader:") {
         return leader(shape, led);
@@ -78,17 +75,43 @@ fn leader(shape: &Shape, led: &str) -> Found {
     }
 }
 
-fn listed(shape: &Shape, mut wanted: impl FnMut(&crate::topology::ProcessShape) -> bool) -> Found {
-    let all = shape.topology.processes.iter().enumerate();
-    let processes: Vec<_> = all
-        .filter(|(_, process)| wanted(process))
-        .map(|(index, _)| index as u32)
-        .collect();
+/// True if a target is a zone or a region.
+pub(super) fn is_area(target: &str) -> bool {
+    target.starts_with("zone:") || target.starts_with("region:")
+}
+
+/// True if a target is that zone or its region.
+fn covers(target: &str, zone: &str) -> bool {
+    let region = zone.split('/').next().unwrap_or_default();
+    target.strip_prefix("zone:") == Some(zone) || target.strip_prefix("region:") == Some(region)
+}
+
+/// The processes in a zone or a region.
+fn in_area(shape: &Shape, area: &str) -> Found {
+    let all = (0..).zip(&shape.topology.processes);
+    let inside = all.filter(|(_, process)| covers(area, &process.zone));
+    let mut processes: Vec<u32> = inside.map(|(index, _)| index).collect();
     if processes.is_empty() {
-        Found::Unknown
-    } else {
-        Found::Processes(processes)
+        return Found::Unknown;
     }
+    processes.retain(|process| shape.multi_zone_monitors.binary_search(process).is_err());
+    processes.extend(monitors_in(shape, &[area]));
+    processes.sort_unstable();
+    Found::Processes(processes)
+}
+
+/// The multi-zone monitors that have a majority of their zones among these targets.
+pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32> {
+    let topology = &shape.topology;
+    let zone = |process: u32| topology.processes[process as usize].zone.as_str();
+    let is_covered = |zone: &&&str| targets.iter().any(|target| covers(target.as_ref(), zone));
+    let has_majority = |monitor: &u32| {
+        let node = &topology.nodes[shape.processes[*monitor as usize].node as usize];
+        let zones: BTreeSet<_> = node.member_processes().map(zone).collect();
+        2 * zones.iter().filter(is_covered).count() > zones.len()
+    };
+    let monitors = shape.multi_zone_monitors.iter().copied();
+    monitors.filter(has_majority).collect()
 }
 
 /// True if a process belongs to a client.

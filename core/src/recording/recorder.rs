@@ -60,6 +60,8 @@ struct Load {
     since: Instant,
     busy: u32,
     queued: u32,
+    /// The busy requests that hold a slot.
+    slots: u32,
     /// When the load was last written to the trace.
     noted: Option<Instant>,
 }
@@ -339,18 +341,32 @@ impl Recorder {
     /// The load of a process is another from now on.
     #[inline]
     pub fn load(&mut self, now: Instant, process: u32, busy: u32, queued: u32) {
+        self.load_with_slots(now, process, busy, queued, busy);
+    }
+
+    /// As [`Self::load`], where only `slots` of the busy requests hold a slot.
+    #[inline]
+    pub(crate) fn load_with_slots(
+        &mut self,
+        now: Instant,
+        process: u32,
+        busy: u32,
+        queued: u32,
+        slots: u32,
+    ) {
         let load = &mut self.loads[process as usize];
         let before = *load;
-        if (before.busy, before.queued) == (busy, queued) {
+        let changed = (before.busy, before.queued) != (busy, queued);
+        if !changed && before.slots == slots {
             return;
         }
-        let due = before
-            .noted
-            .is_none_or(|noted| now - noted >= self.load_gap);
+        let is_due = |noted| now - noted >= self.load_gap;
+        let due = changed && before.noted.is_none_or(is_due);
         *load = Load {
             since: now,
             busy,
             queued,
+            slots,
             noted: if due { Some(now) } else { before.noted },
         };
         self.integrate(now, process, before);
@@ -378,7 +394,7 @@ impl Recorder {
         let index = self.bins.at(now);
         if self.bins.need_no_parts_since(load.since) {
             let series = &mut self.recording.processes[process as usize];
-            series.add(index, now - load.since, load.busy, load.queued);
+            series.add(index, now - load.since, load.busy, load.queued, load.slots);
         } else {
             self.share_out(now, process, load);
         }
@@ -391,10 +407,11 @@ impl Recorder {
         let window = &mut self.recording.windows[node as usize];
         let series = &mut self.recording.processes[process as usize];
         for (index, from, to) in self.bins.parts(load.since, now) {
-            series.add(index, to - from, load.busy, load.queued);
+            series.add(index, to - from, load.busy, load.queued, load.slots);
             if !self.bins.measured().contains(&index) {
                 let time = u128::from(time_in(self.window, from, to));
                 window.busy_area += time * u128::from(load.busy);
+                window.slot_area += time * u128::from(load.slots);
                 window.queue_area += time * u128::from(load.queued);
             }
         }
@@ -517,6 +534,7 @@ impl Recorder {
             let window = &mut self.recording.windows[node];
             for bin in &series.bins[self.bins.measured()] {
                 window.busy_area += u128::from(bin.busy_area);
+                window.slot_area += u128::from(bin.slot_area);
                 window.queue_area += u128::from(bin.queue_area);
             }
         }

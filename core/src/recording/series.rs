@@ -17,8 +17,10 @@ pub struct ProcessSeries {
 /// The load of one process in one bin.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ProcessBin {
-    /// Requests that held a slot, times nanoseconds.
+    /// Requests in progress, with or without a slot, times nanoseconds.
     pub busy_area: u64,
+    /// Requests that held a slot, times nanoseconds: lock waiters and a broker's backlog hold none. Not part of the digest.
+    pub slot_area: u64,
     /// Requests that waited, times nanoseconds.
     pub queue_area: u64,
     /// The most requests that waited at once.
@@ -59,8 +61,10 @@ pub struct RouteWindow {
 /// A node in the measured window. Not part of the digest: it follows from what is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct NodeWindow {
-    /// Requests that held a slot, times nanoseconds.
+    /// Requests in progress, with or without a slot, times nanoseconds.
     pub busy_area: u128,
+    /// Requests that held a slot, times nanoseconds.
+    pub slot_area: u128,
     /// Requests that waited, times nanoseconds.
     pub queue_area: u128,
     /// The most requests that waited in all of its processes at once.
@@ -212,9 +216,10 @@ impl ProcessSeries {
 
     /// Adds a stretch of time with the same load, all of it in one bin.
     #[inline]
-    pub(super) fn add(&mut self, index: usize, time: Span, busy: u32, queued: u32) {
+    pub(super) fn add(&mut self, index: usize, time: Span, busy: u32, queued: u32, slots: u32) {
         let bin = &mut self.bins[index];
         bin.busy_area += time.0 * u64::from(busy);
+        bin.slot_area += time.0 * u64::from(slots);
         bin.queue_area += time.0 * u64::from(queued);
         bin.queue_max = bin.queue_max.max(queued);
     }

@@ -12,7 +12,7 @@ use crate::kernel::Conditions;
 use crate::observer::{Course, FlightState, Moment, NodeTable, State, ratio};
 use crate::observers;
 use crate::panel::{Mark, StateTable, Tone};
-use crate::plan::Plan;
+use crate::plan::{Capacity, Plan};
 use crate::recording::Recording;
 use crate::time::Instant;
 use impairment::RouteLinks;
@@ -228,15 +228,15 @@ fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
 /// Share of a process's slots that were in use, over the window before a moment.
 fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
     let node = moment.plan.shape.processes[process as usize].node as usize;
-    let Some(slots) = moment.plan.shape.topology.nodes[node].concurrency else {
+    let Some(capacity) = Capacity::of(moment.plan, node) else {
         return 0.0;
     };
     let course = Course::of(moment.recording);
     let place = course.before(moment.at);
     let bins = &moment.recording.processes[process as usize].bins;
-    let busy = course.sum(place, |bin| bins[bin].busy_area);
-    let share = busy / (course.time_before(place) * f64::from(slots.max(1)));
-    if share.is_nan() { 0.0 } else { share }
+    let area = course.sum(place, |bin| bins[bin].slot_area);
+    let share = capacity.utilisation(area, 1, course.range_before(place));
+    share.unwrap_or(0.0)
 }
 
 /// Two marks of one process as one, as bad as the worse.

@@ -19,6 +19,11 @@ pub trait StoreMode {
         Auxiliaries::default()
     }
 
+    /// True if its last process is a monitor that decides on failover.
+    fn has_failover_monitor(&self) -> bool {
+        false
+    }
+
     /// Kinds of the messages between its processes, if they talk to each other.
     fn messages(&self) -> &'static [MessageKind] {
         &[]

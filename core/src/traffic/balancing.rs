@@ -40,6 +40,8 @@ pub struct LoadBalancer {
     groups: Vec<VecDeque<u32>>,
     /// Process known to lead, until it fails.
     preferred: Option<u32>,
+    /// True until the first choice has drawn the starting position.
+    draws_start: bool,
 }
 
 impl LoadBalancer {
@@ -52,6 +54,24 @@ impl LoadBalancer {
             next: 0,
             groups: Vec::new(),
             preferred: None,
+            draws_start: false,
+        }
+    }
+
+    /// Starts round robin and tie-breaks at a random process, taken from the draw of the first choice. Callers that share a
+    /// callee need this: from a common start they all pick the same process at the same time.
+    #[must_use]
+    pub fn with_random_start(mut self) -> Self {
+        self.draws_start = true;
+        self
+    }
+
+    #[cold]
+    fn draw_start(&mut self, draw: Draw) {
+        self.draws_start = false;
+        self.next = draw.below(self.outstanding.len() as u32);
+        for group in &mut self.groups {
+            group.rotate_left(draw.below(group.len() as u32) as usize);
         }
     }
 
@@ -80,6 +100,9 @@ impl LoadBalancer {
 
     /// The same, whoever leads.
     pub fn spread(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
+        if self.draws_start {
+            self.draw_start(draw);
+        }
         let count = self.outstanding.len() as u32;
         let avoid = if avoid.len() < count as usize {
             avoid

@@ -41,7 +41,8 @@ declare! {
     pub struct Replicated {
         /// Replicas, the leader included. A controller beside them decides who leads.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
-        /// Zones of the processes, in turn, each written `region/zone`; that of the broker if there are none.
+        /// Zones of the processes, in turn, each written `region/zone`; that of the broker if there are none. The controller spans the
+        /// zones of the replicas and is lost only with a majority of them, unless an entry after those of the replicas places it.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Copies that an event must have before its publisher is told that it is kept.
         acknowledge: Copies = Copies::All;

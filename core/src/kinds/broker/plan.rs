@@ -198,6 +198,10 @@ impl NodeKind for Broker {
         }
     }
 
+    fn has_failover_monitor(&self) -> bool {
+        self.replicated.is_some()
+    }
+
     fn detail(&self, processes: &str) -> String {
         match self.topics.len() {
             1 => format!("{processes}broker, 1 topic"),

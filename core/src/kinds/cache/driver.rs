@@ -9,7 +9,7 @@ use crate::luck::{DrawKey, Purpose};
 use crate::packet::{Packet, Request};
 use crate::time::Span;
 use crate::traffic::{Cache, Lookup};
-use crate::vocabulary::{DROP, Observed, Outcome, ReportName, Verb, written_by};
+use crate::vocabulary::{DROP, LOADED, Observed, Outcome, ReportName, Verb, written_by};
 
 /// A cache, and the writes that the store behind it does not have yet.
 pub(super) struct CacheDriver {
@@ -103,8 +103,8 @@ impl CacheDriver {
     /// Keeps a value: one that its request has just written replaces what there is, another one was loaded.
     fn keep(&mut self, request: &Request, run: &mut dyn Runtime) {
         let (now, luck) = (run.local_now(), self.luck(run));
-        let (key, value) = (request.key, request.value);
-        let waiting = if value == written_by(request.request) {
+        let (key, value) = (request.key, request.value & !LOADED);
+        let waiting = if request.value == written_by(request.request) {
             self.cache.replace(now, key, value, luck)
         } else {
             self.cache.keep(now, key, value, luck)

@@ -25,7 +25,8 @@ declare! {
         write: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Time the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zones of the processes, in turn, each written `region/zone`.
+        /// Zones of the processes, in turn, each written `region/zone`. A failover monitor spans the zones of the replicas and is
+        /// lost only with a majority of them, unless an entry after those of the replicas places it.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
         /// Price of one process a month.
         price: Money = Money(200.0), in 0.0..=1e6;

@@ -34,6 +34,10 @@ impl NodeKind for Store {
         }
     }
 
+    fn has_failover_monitor(&self) -> bool {
+        stores::of(&self.replication).has_failover_monitor()
+    }
+
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
     }

@@ -26,6 +26,7 @@ impl NodeKind for Table {
     fn traits(&self) -> Traits {
         Traits {
             keeps_writes: true,
+            returns_values: true,
             calls_later: true,
             ..Traits::default()
         }

@@ -76,6 +76,21 @@ impl Simulation {
         });
     }
 
+    /// A fan-out has enough answers: cancels its outstanding calls, if their route has `cancel`.
+    pub(in crate::nodes) fn cancel_outstanding(&mut self, task: TaskId) {
+        let calls = self.cancelling.calls.remove(&task).unwrap_or_default();
+        // Detached first, so that the end of one call cannot resume the task through another.
+        for id in &calls {
+            if let Some(call) = self.calls.get_mut(*id) {
+                call.caller = Caller::Nobody;
+            }
+        }
+        // Last first: a call that still waits for a permit or a connection must not get the one that an earlier call frees.
+        for id in calls.into_iter().rev() {
+            self.end(id, Outcome::Cancelled, 0);
+        }
+    }
+
     /// Nobody waits for an attempt any more: its task ends where it is, and with it the calls that it waits for.
     pub(in crate::nodes) fn cancelled(&mut self, call: CallId, attempt: u16) {
         let Some(task) = self.cancelling.tasks.remove(&(call, attempt)) else {

@@ -8,6 +8,7 @@
 //!
 //! Tasks that a machine starts by itself run beside the slots, and end without an answer.
 
+mod cache_fill;
 mod effects;
 mod machine;
 mod slots;
@@ -261,6 +262,11 @@ impl Simulation {
                 let span = self.time_of_work(&task, sampler);
                 self.work(id, &task, span);
             }
+            Op::Put {
+                what: Put::Found,
+                route,
+                ..
+            } => self.fill_cache(id, &task, *route),
             Op::Calls(_)
             | Op::Gather { .. }
             | Op::Read(_)
@@ -528,7 +534,11 @@ impl Simulation {
         if task.waiting > 0 {
             return;
         }
-        match (task.failure.take(), alternative) {
+        let failure = task.failure.take();
+        if gathers.is_some() {
+            self.cancel_outstanding(id);
+        }
+        match (failure, alternative) {
             (None, _) => self.worked(id),
             (Some(failure), Some(alternative)) => self.turn_to(id, alternative, failure),
             (Some(failure), None) => self.finish_task(id, failure, 0),
@@ -551,6 +561,7 @@ impl Simulation {
             task.is_impatient = true;
             task.take_enough(need, false);
             if task.waiting == 0 {
+                self.cancel_outstanding(id);
                 self.worked(id);
             }
         }

@@ -2,7 +2,7 @@
 
 use super::of_types;
 use crate::observer::{ChartDefinition, Course, Derived, Facts, always, quantiles, ratio};
-use crate::plan::Plan;
+use crate::plan::{Capacity, Plan};
 use crate::recording::{ClientRequest, ProcessBin, Recording};
 use crate::summary::Line;
 use crate::time::{Instant, Span};
@@ -145,35 +145,43 @@ fn answers(facts: &Facts<'_>) -> Vec<Line> {
     ]
 }
 
-/// A line for each node of limited slots: an area of its processes, by the time of the window and the slots.
+/// A line for each node with a concurrency limit. `value` gets the sum of an area over the node's processes, for each window.
 fn of_slots(
     facts: &Facts<'_>,
     area: fn(&ProcessBin) -> u64,
-    slots: fn(&NodeShape, u32) -> f64,
+    value: impl Fn(&NodeShape, &Capacity, f64, usize) -> f64,
 ) -> Vec<Line> {
     let course = Course::of(facts.recording);
-    let nodes = facts.plan.shape.topology.nodes.iter();
-    let limited = nodes.filter_map(|node| Some((node, node.concurrency?)));
-    let line = |(node, concurrency): (&NodeShape, u32)| {
+    let nodes = facts.plan.shape.topology.nodes.iter().enumerate();
+    let limited = nodes.filter_map(|(index, node)| Some((node, Capacity::of(facts.plan, index)?)));
+    let line = |(node, capacity): (&NodeShape, Capacity)| {
         let own = node.first as usize..(node.first + node.replicas) as usize;
         let processes = &facts.recording.processes[own];
-        let mean = |moment| {
+        let at = |moment| {
             let of_bin = |bin| processes.iter().map(|series| area(&series.bins[bin])).sum();
-            let time = course.time_before(moment) * slots(node, concurrency);
-            ratio(course.sum(moment, of_bin), time)
+            value(node, &capacity, course.sum(moment, of_bin), moment)
         };
-        Line::new(&*node.label, course.moments().map(mean).collect())
+        Line::new(&*node.label, course.moments().map(at).collect())
     };
     limited.map(line).collect()
 }
 
 fn utilisation(facts: &Facts<'_>) -> Vec<Line> {
-    let slots = |node: &NodeShape, each: u32| f64::from(each) * node.endpoints().len() as f64;
-    of_slots(facts, |bin| bin.busy_area, slots)
+    let course = Course::of(facts.recording);
+    let value = |node: &NodeShape, capacity: &Capacity, area, moment| {
+        let share = capacity.utilisation(area, node.endpoints().len(), course.range_before(moment));
+        share.unwrap_or(f64::NAN)
+    };
+    of_slots(facts, |bin| bin.slot_area, value)
 }
 
 fn queues(facts: &Facts<'_>) -> Vec<Line> {
-    of_slots(facts, |bin| bin.queue_area, |_, _| 1.0)
+    let course = Course::of(facts.recording);
+    of_slots(
+        facts,
+        |bin| bin.queue_area,
+        |_, _, area, moment| ratio(area, course.time_before(moment)),
+    )
 }
 
 /// Rates of messages on each route that is between machines, or on each that is not.

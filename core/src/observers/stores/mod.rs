@@ -1,5 +1,6 @@
 //! Stores: are they linearizable, and how fresh is what they return?
 
+mod answers;
 mod bounded;
 mod causal;
 mod dependencies;
@@ -23,8 +24,9 @@ use crate::plan::Plan;
 use crate::summary::{Better, Line};
 use crate::time::Span;
 use crate::unit::Unit;
+use answers::Answers;
 use freshness::Ages;
-use staleness::{Answers, Reads};
+use staleness::Reads;
 
 /// Observer of every store, however it replicates.
 pub(super) const STORES: Observer = Observer {
@@ -115,7 +117,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Share of the successful reads of clients, begun in the measured window, that returned a value (or none) although a write that began after that value was confirmed had itself been confirmed to its client before the read began: what caches and stores together make of it.",
+        text: "Share of the successful reads of clients, begun in the measured window, that returned a value (or none) although a write that began after that value was confirmed had itself been confirmed to its client before the read began: what caches and backends together make of it. A cached answer of a database or a service is as old as the read that loaded it. Writes that share no backend and no cache with the read do not count.",
         applies: |plan| has_caches(plan) || plan.wants("stale_answers"),
         measure: |facts| facts.get::<Answers>().stale(facts),
         note: no_note,

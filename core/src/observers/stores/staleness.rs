@@ -9,9 +9,9 @@
 use std::collections::BTreeMap;
 
 use crate::observer::{Derived, Facts};
-use crate::recording::{ClientRequest, StoreCall};
+use crate::recording::StoreCall;
 use crate::time::{Instant, Span};
-use crate::vocabulary::{Outcome, RequestKind, Verb};
+use crate::vocabulary::{Outcome, Verb};
 
 /// A successful read of a store, and how it compares with what had surely been written before it began.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -97,63 +97,6 @@ impl Derived for Reads {
     }
 }
 
-/// Every successful read of a client, as if all that clients see were one store, with the type of the request.
-pub(super) struct Answers(Vec<(Read, RequestKind)>);
-
-impl Derived for Answers {
-    fn of(facts: &Facts<'_>) -> Self {
-        let operations = facts.recording.operations.iter().enumerate();
-        let call = |(request, operation): (usize, &ClientRequest)| StoreCall {
-            store: 0,
-            attempts: 1,
-            request: request as u32,
-            kind: operation.kind,
-            key: operation.key,
-            value: operation.value,
-            expected: 0,
-            invoked: operation.arrived,
-            completed: operation.completed,
-            outcome: operation.outcome,
-        };
-        let calls: Vec<_> = operations.map(call).collect();
-        let kinds = &facts.recording.kinds;
-        let kind = |read: &StoreCall| {
-            let kind = kinds.get(read.request as usize);
-            kind.copied().unwrap_or_default()
-        };
-        let read = calls.iter().filter(|call| is_read(call)).map(kind);
-        Self(reads(&calls).into_iter().zip(read).collect())
-    }
-}
-
-impl Answers {
-    /// Those that began in the measured window.
-    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, RequestKind)> {
-        let (from, to) = facts.window();
-        let all = self.0.iter();
-        all.filter(move |(read, _)| (from..to).contains(&read.invoked))
-    }
-
-    /// The share that was stale.
-    pub(super) fn stale(&self, facts: &Facts<'_>) -> Option<f64> {
-        let measured: Vec<_> = self.measured(facts).map(|(read, _)| *read).collect();
-        share(&measured)
-    }
-
-    /// Cost of the stale ones, in dollars.
-    pub(super) fn cost(&self, facts: &Facts<'_>) -> f64 {
-        let costs = &facts.plan.stale_costs;
-        let cost = |kind: &RequestKind| {
-            let place = usize::from(kind.0).checked_sub(1);
-            let cost = place.and_then(|place| costs.get(place));
-            cost.copied().unwrap_or_default()
-        };
-        let stale = self.measured(facts).filter(|(read, _)| read.is_stale());
-        // An empty sum of floats is a negative zero.
-        stale.fold(0.0, |all, (_, kind)| all + cost(kind))
-    }
-}
-
 impl Reads {
     /// Those that began in the measured window.
     pub(super) fn measured(&self, facts: &Facts<'_>) -> &[Read] {
@@ -167,6 +110,14 @@ impl Reads {
 /// Writes count as ordered where one was confirmed before the other began; which of two that overlap is the
 /// newer one cannot be known from outside, so neither makes a read of the other stale.
 pub(super) fn reads(calls: &[StoreCall]) -> Vec<Read> {
+    dated_reads(calls, |_| None)
+}
+
+/// As [`reads`]. `loaded` dates a value that no write has produced: writes that began after that time are newer.
+pub(super) fn dated_reads(
+    calls: &[StoreCall],
+    loaded: impl Fn(&StoreCall) -> Option<Instant>,
+) -> Vec<Read> {
     let confirmed = confirmations(calls);
     let mut writes: Vec<&StoreCall> = calls
         .iter()
@@ -181,7 +132,9 @@ pub(super) fn reads(calls: &[StoreCall]) -> Vec<Read> {
             let of_key = known.entry((write.store, write.key)).or_default();
             of_key.add(write);
         }
-        let returned = confirmed.of(read.store, read.value);
+        let returned = confirmed
+            .of(read.store, read.value)
+            .or_else(|| loaded(read));
         let of_key = known.entry((read.store, read.key)).or_default();
         of_key.judge(read, returned)
     });

@@ -35,6 +35,10 @@ impl StoreMode for LeaderFollower {
         }
     }
 
+    fn has_failover_monitor(&self) -> bool {
+        true
+    }
+
     fn lag(&self) -> Option<Span> {
         Some(self.lag)
     }
