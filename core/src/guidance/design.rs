@@ -172,8 +172,7 @@ impl Design<'_> {
         let entry = if direct { &app } else { &balancer };
         // A process that refuses connections costs a few requests, then nobody asks it for a while.
         let careful = json!({
-            "timeout": "3s", "propagate": true, "balance": nearest,
-            "eject": { "failures": 2, "lasts": "4s", "most": "50%" }
+            "timeout": "3s", "propagate": true, "balance": nearest, "eject": eject(3)
         });
         let rate = 90 / cell.users.len();
         for (zone, suffix) in &cell.users {
@@ -189,7 +188,8 @@ impl Design<'_> {
             let policies = if direct {
                 careful.clone()
             } else {
-                json!({ "timeout": "4s", "propagate": true, "balance": nearest })
+                // Healthy balancers pass on the failures of a lost server, so it takes more failures to eject one.
+                json!({ "timeout": "4s", "propagate": true, "balance": nearest, "eject": eject(4) })
             };
             self.add_call(&users, entry, policies);
         }
@@ -294,13 +294,32 @@ impl Design<'_> {
         ])
     }
 
+    /// What the loss of a zone does. Some kinds of nodes have one process; only a cache can be bypassed.
+    fn zone_loss(&self) -> String {
+        let single = self.nodes.iter().filter_map(|(name, node)| {
+            let zone = node["zone"].as_str()?;
+            let is_needed = node["kind"] != "client" && node["kind"] != "cache";
+            is_needed.then(|| format!("{name} ({zone})"))
+        });
+        match single.collect::<Vec<_>>().join(", ").as_str() {
+            "" => "It also survives the loss of any one zone.".to_owned(),
+            names => format!(
+                "It also survives the loss of a zone, except for requests that need a single point of failure in that zone: {names}."
+            ),
+        }
+    }
+
     fn story(&self) -> Value {
         let choices = self.choices.iter();
         let choices: Vec<_> = choices
             .map(|(_, choice)| format!("{}.", choice.says))
             .collect();
+        let claim = format!(
+            "A starting point that survives the loss of a server and of its database leader. {} Change it where you have a reason.",
+            self.zone_loss()
+        );
         json!({
-            "claim": "A place to begin, which survives the loss of a server and of the leader of its data. Leave it where you have a reason.",
+            "claim": claim,
             "tries": [
                 { "says": "At 6 s a server crashes. Look who notices.", "at": "6500ms" },
                 { "says": "At 14 s the data loses a replica, the one that leads if any does.", "at": "14500ms" },
@@ -309,6 +328,11 @@ impl Design<'_> {
             "watch": format!("Decided so far: {}", choices.join(" ")),
         })
     }
+}
+
+/// Outlier detection after so many consecutive failures. The ejection lasts long, since each return to a lost zone costs requests.
+fn eject(failures: u32) -> Value {
+    json!({ "failures": failures, "lasts": "30s", "most": "50%" })
 }
 
 /// A label with the region that the name ends with.

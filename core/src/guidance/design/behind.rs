@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{CRASHES, Cell, Design, label};
+use super::{CRASHES, Cell, Design, eject, label};
 
 impl Design<'_> {
     /// The database, or several behind a router.
@@ -20,12 +20,12 @@ impl Design<'_> {
         };
         // Retries are made here, next to what fails, and nowhere else. They outlast a failover, and leave out a replica that is down.
         let patient = json!({
-            "timeout": if cell.is_wide() { "800ms" } else { "400ms" }, "deadline": "2500ms", "propagate": true, "balance": balance,
+            "timeout": if cell.is_wide() { "800ms" } else { "150ms" }, "deadline": "2500ms", "propagate": true, "balance": balance,
             "retry": {
                 "attempts": 6, "backoff": "exponential", "base": "50ms", "cap": "500ms", "jitter": "equal",
                 "idempotent_only": true, "budget": {}
             },
-            "eject": { "failures": 2, "lasts": "4s", "most": "50%" },
+            "eject": eject(2),
             "bulkhead": { "permits": 48 }
         });
         let Some(by) = self.part("partitioning").cloned() else {
@@ -71,7 +71,8 @@ impl Design<'_> {
         cache["zone"] = json!(cell.zones[0]);
         cache["queue"] = json!(500);
         let name = cell.name("cache");
-        self.add_call(&cell.name("app"), &name, json!({ "timeout": "100ms" }));
+        // A request waits twice for a cache that is lost: to look up, and to fill.
+        self.add_call(&cell.name("app"), &name, json!({ "timeout": "20ms" }));
         self.add(name, cache, &label("Cache", &cell.suffix));
     }
 
@@ -90,7 +91,7 @@ impl Design<'_> {
             &label("Checkout", &cell.suffix),
         );
         for (name, title) in [(buyer, "Buyer's wallet"), (seller, "Seller's wallet")] {
-            let participant = json!({ "kind": "participant", "accounts": 300, "zone": cell.zones[1], "work": "exp(3ms)", "fsync": "exp(2ms)" });
+            let participant = json!({ "kind": "participant", "accounts": 300, "zone": cell.zones[0], "work": "exp(3ms)", "fsync": "exp(2ms)" });
             self.add(name, participant, &label(title, &cell.suffix));
         }
         self.add_call(&cell.name("app"), &checkout, side());
