@@ -12,6 +12,7 @@
 
 mod connections;
 mod events;
+pub mod light;
 mod links;
 mod policies;
 mod sourcing;

@@ -1,1 +1,29 @@
-//! Placeholder.
+//! Designs as a new user writes them give the numbers that such systems have.
+
+mod balancing;
+mod caches;
+mod metrics;
+mod properties;
+mod zones;
+
+use netsplit_core::experiment;
+use netsplit_core::summary::Summary;
+use netsplit_tests::labs;
+use serde_json::Value;
+
+fn summarise(scenario: &Value, seed: u32) -> Summary {
+    experiment::summarise(&labs::document(scenario.clone()), seed)
+        .unwrap_or_else(|issues| panic!("refused: {issues}\n{scenario}"))
+}
+
+fn metric(summary: &Summary, id: &str) -> f64 {
+    let found = summary.metrics.iter().find(|metric| metric.id == id);
+    let value = found.and_then(|metric| metric.value);
+    value.unwrap_or_else(|| panic!("the run has no value for {id}"))
+}
+
+fn utilisation(summary: &Summary, node: &str) -> f64 {
+    let found = summary.nodes.iter().find(|row| row.node == node);
+    let value = found.and_then(|row| row.utilisation);
+    value.unwrap_or_else(|| panic!("{node} has no utilisation"))
+}

@@ -1,0 +1,77 @@
+//! Utilisation counts slots, and dead letters count what the broker gave up.
+
+use serde_json::{Value, json};
+
+use super::{metric, summarise, utilisation};
+
+fn queue(work: &str) -> Value {
+    let topic = json!({ "to": ["worker"], "delivery": "queue", "parallel": 1000, "pause": "1ms", "deliveries": 5 });
+    json!({
+        "v": 1, "duration": "80s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "api": { "kind": "service", "handlers": { "any": [{ "publish": "jobs", "to": "broker" }] } },
+            "broker": { "kind": "broker", "topics": { "jobs": topic } },
+            "worker": { "kind": "service", "replicas": 3, "concurrency": 200, "handlers": { "any": [{ "work": work }] } }
+        },
+        "calls": { "broker->worker": { "timeout": "5s" } },
+        "workload": { "users": { "loop": "closed", "to": "api", "users": 1, "requests": 40, "think": "1s", "mix": { "reads": "0%" } } }
+    })
+}
+
+#[test]
+fn an_event_that_is_never_acknowledged_in_time_is_a_dead_letter() {
+    let dead = |work| metric(&summarise(&queue(work), 1), "dead_letters");
+    assert_eq!((dead("8s"), dead("4s")), (40.0, 0.0));
+}
+
+#[test]
+fn readers_that_wait_for_a_coalesced_load_hold_no_slot() {
+    let scenario = json!({
+        "v": 1, "duration": "20s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "cached": "cache", "load": [{ "work": "900ms" }] }] } },
+            "cache": { "kind": "cache", "concurrency": 1, "work": "1ms", "ttl": "100ms", "coalesce": true }
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "mix": { "reads": "100%", "keys": 1 } } }
+    });
+    let found = utilisation(&summarise(&scenario, 1), "cache");
+    assert!(
+        (found - 0.1).abs() < 0.01,
+        "100 lookups of 1 ms a second: {found}"
+    );
+}
+
+#[test]
+fn lock_waiters_hold_no_slot() {
+    let scenario = json!({
+        "v": 1, "duration": "20s",
+        "nodes": {
+            "jobs": { "kind": "client" },
+            "keeper": { "kind": "locks", "concurrency": 1, "work": "1ms" },
+            "worker": { "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "locked": "keeper", "do": [{ "work": "150ms" }] }] } }
+        },
+        "workload": { "jobs": { "loop": "open", "to": "worker", "rate": "40/s", "mix": { "keys": 2 } } }
+    });
+    let found = utilisation(&summarise(&scenario, 1), "keeper");
+    assert!(
+        (found - 0.053).abs() < 0.006,
+        "40 locks and 13 unlocks of 1 ms a second: {found}"
+    );
+}
+
+#[test]
+fn utilisation_follows_a_concurrency_limit_that_changes() {
+    let scenario = json!({
+        "v": 1, "duration": "20s", "warm_up": "10s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 2, "queue": 0, "handlers": { "any": [{ "work": "100ms" }] } }
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant" } },
+        "faults": [{ "fault": "set", "at": "5s", "path": "nodes.app.concurrency", "value": 40 }]
+    });
+    let found = utilisation(&summarise(&scenario, 1), "app");
+    assert!((found - 0.25).abs() < 0.01, "10 of 40 slots: {found}");
+}

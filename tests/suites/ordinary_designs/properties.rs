@@ -1,0 +1,138 @@
+//! Properties of random architectures. `NETSPLIT_SEEDS` sets their number.
+
+use netsplit_core::summary::Summary;
+use netsplit_core::unit::Unit;
+use netsplit_tests::architecture::architecture;
+use netsplit_tests::architecture::light::LightDesign;
+use netsplit_tests::seeds;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+use super::{metric, summarise};
+
+/// Ratios that may exceed 1 by definition: an error budget can be overspent.
+const UNBOUNDED: [&str; 1] = ["error_budget"];
+
+/// Every ratio of a run with its name: metrics, utilisations, charts and curves.
+fn ratios(summary: &Summary) -> Vec<(String, f64)> {
+    let mut all = Vec::new();
+    for metric in summary
+        .metrics
+        .iter()
+        .filter(|metric| metric.unit == Unit::Share)
+    {
+        all.extend(metric.value.map(|value| (metric.id.clone(), value)));
+    }
+    for node in &summary.nodes {
+        all.extend(
+            node.utilisation
+                .map(|value| (format!("utilisation of {}", node.node), value)),
+        );
+    }
+    for chart in summary
+        .charts
+        .iter()
+        .filter(|chart| chart.unit == Unit::Share)
+    {
+        // Not a number is a gap in the line.
+        let values = chart
+            .lines
+            .iter()
+            .flat_map(|line| &line.values)
+            .filter(|value| !value.is_nan());
+        all.extend(values.map(|value| (format!("chart {}", chart.id), *value)));
+    }
+    for curve in summary
+        .curves
+        .iter()
+        .filter(|curve| curve.unit == Unit::Share)
+    {
+        all.extend(
+            curve
+                .points
+                .iter()
+                .map(|(_, value)| (format!("curve {}", curve.id), *value)),
+        );
+    }
+    all.retain(|(name, _)| !UNBOUNDED.contains(&name.as_str()));
+    all
+}
+
+/// Fails with the findings of a check on each of the first designs.
+fn for_designs(few: u32, check: impl Fn(u64) -> Option<String> + Sync) {
+    let numbers = (0..u64::from(seeds(few))).into_par_iter();
+    let found: Vec<_> = numbers
+        .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
+        .collect();
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn ratios_stay_between_zero_and_one() {
+    for_designs(60, |number| {
+        let all = ratios(&summarise(architecture(number).value(), 1));
+        assert!(!all.is_empty());
+        let outside = all
+            .into_iter()
+            .find(|(_, value)| !(0.0..=1.0).contains(value));
+        outside.map(|(name, value)| format!("{name} is {value}"))
+    });
+}
+
+#[test]
+fn a_lightly_loaded_design_without_faults_serves_everything() {
+    for_designs(40, |number| {
+        let scenario = LightDesign::new(number).scenario();
+        let summary = summarise(&scenario, 1);
+        let found = (metric(&summary, "availability"), metric(&summary, "p99"));
+        (found.0 < 1.0 || found.1 > 0.3)
+            .then(|| format!("availability and p99 are {found:?}: {scenario}"))
+    });
+}
+
+/// Seeds over which two variants of a design are compared.
+const RUNS: u32 = 6;
+
+/// Mean and squared standard error of availability and median latency.
+fn estimates(scenario: &Value) -> [(f64, f64); 2] {
+    let runs: Vec<_> = (1..=RUNS).map(|seed| summarise(scenario, seed)).collect();
+    let count = f64::from(RUNS);
+    ["availability", "p50"].map(|id| {
+        let values = runs.iter().map(|summary| metric(summary, id));
+        let mean = values.clone().sum::<f64>() / count;
+        let squares: f64 = values.map(|value| (value - mean) * (value - mean)).sum();
+        (mean, squares / (count - 1.0) / count)
+    })
+}
+
+/// Describes a difference of more than five standard errors and more than 2 %.
+fn difference(one: &Value, other: &Value) -> Option<String> {
+    let mut pairs = estimates(one).into_iter().zip(estimates(other));
+    let found = pairs.find(|((one, of_one), (other, of_other))| {
+        (one - other).abs() > (5.0 * (of_one + of_other).sqrt()).max(0.02 * one)
+    });
+    found.map(|(first, second)| format!("{} against {}: {one}\n{other}", first.0, second.0))
+}
+
+#[test]
+fn renaming_nodes_changes_nothing_beyond_chance() {
+    for_designs(8, |number| {
+        let design = LightDesign::new(number);
+        difference(&design.scenario(), &design.renamed().scenario())
+    });
+}
+
+/// Also with the loss of a zone, after which the design has time to fail over.
+#[test]
+fn reordering_zones_changes_nothing_beyond_chance() {
+    for_designs(8, |number| {
+        let design = LightDesign::new(number);
+        let [mut one, mut other] = [design.scenario(), design.with_rotated_zones().scenario()];
+        let without_faults = difference(&one, &other);
+        for scenario in [&mut one, &mut other] {
+            scenario["faults"] =
+                json!([{ "fault": "crash", "at": "500ms", "target": "zone:eu/a" }]);
+        }
+        without_faults.or_else(|| difference(&one, &other))
+    });
+}

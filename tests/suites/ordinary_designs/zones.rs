@@ -1,0 +1,153 @@
+//! Replicas in three zones survive the loss of any one, and so do the templates.
+
+use netsplit_core::guidance::design;
+use netsplit_core::guidance::guide::guide;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+use super::{metric, summarise};
+
+const ZONES: [&str; 3] = ["eu/a", "eu/b", "eu/c"];
+
+/// An application outside the zones of its backend, measured after the failover.
+fn in_front_of(backend: Value, step: &Value) -> Value {
+    let mut scenario = json!({
+        "v": 1, "duration": "20s", "warm_up": "10s",
+        "nodes": {
+            "users": { "kind": "client", "zone": "eu/d" },
+            "app": { "kind": "service", "zones": ["eu/d"], "concurrency": 200, "handlers": { "any": [step] } }
+        },
+        "calls": { "app->backend": { "timeout": "300ms", "retry": { "attempts": 3 } } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "20/s" } }
+    });
+    scenario["nodes"]["backend"] = backend;
+    scenario
+}
+
+fn store(zones: &[&str], fencing: bool) -> Value {
+    let replication =
+        json!({ "mode": "leader-follower", "acknowledge": "semi-sync", "fencing": fencing });
+    let store = json!({ "kind": "store", "zones": zones, "replication": replication });
+    in_front_of(store, &json!({ "call": "backend" }))
+}
+
+fn broker(zones: &[&str]) -> Value {
+    let replicated = json!({ "zones": zones, "lag": "2s", "timeout": "2s" });
+    let broker = json!({ "kind": "broker", "replicated": replicated, "topics": { "jobs": { "to": ["worker"] } } });
+    let mut scenario = in_front_of(broker, &json!({ "publish": "jobs", "to": "backend" }));
+    scenario["nodes"]["worker"] = json!({ "kind": "service", "zones": ["eu/d"] });
+    scenario
+}
+
+fn crash(target: &str) -> Value {
+    json!({ "fault": "crash", "at": "2s", "target": target, "scope": "host" })
+}
+
+fn availability(mut scenario: Value, faults: &[Value]) -> f64 {
+    scenario["faults"] = json!(faults);
+    metric(&summarise(&scenario, 1), "availability")
+}
+
+#[test]
+fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
+    for scenario in [store(&ZONES, false), store(&ZONES, true), broker(&ZONES)] {
+        for zone in ZONES {
+            let lost = format!("zone:{zone}");
+            let others = ["eu/a", "eu/b", "eu/c", "eu/d"]
+                .iter()
+                .filter(|other| **other != zone);
+            let others: Vec<_> = others.map(|other| format!("zone:{other}")).collect();
+            let cut = |to: Value| json!({ "fault": "cut", "at": "2s", "from": [lost], "to": to });
+            for fault in [crash(&lost), cut(Value::Null), cut(json!(others))] {
+                let found = availability(scenario.clone(), std::slice::from_ref(&fault));
+                assert_eq!(found, 1.0, "{fault}: {}", scenario["nodes"]["backend"]);
+            }
+        }
+    }
+}
+
+#[test]
+fn three_regions_survive_the_loss_of_any_one() {
+    for region in ["asia", "us", "africa"] {
+        let scenario = store(&["asia/a", "us/a", "africa/a"], true);
+        assert_eq!(
+            availability(scenario, &[crash(&format!("region:{region}"))]),
+            1.0,
+            "{region}"
+        );
+    }
+}
+
+#[test]
+fn the_monitor_is_lost_with_a_majority_of_its_zones() {
+    let both = [crash("zone:eu/a"), crash("zone:eu/b")];
+    assert_eq!(availability(store(&ZONES, false), &both), 0.0);
+    let two_regions = store(&["us/a", "us/b", "eu/c"], false);
+    assert_eq!(availability(two_regions, &[crash("region:us")]), 0.0);
+}
+
+#[test]
+fn a_monitor_that_is_placed_in_a_zone_is_lost_with_it() {
+    let scenario = store(&["eu/a", "eu/b", "eu/c", "eu/a"], false);
+    assert_eq!(availability(scenario, &[crash("zone:eu/a")]), 0.0);
+}
+
+/// Request types that need a single-process node of a template in that zone. The story of the template must name the node.
+fn stopped_types(template: &Value, zone: &Value) -> Vec<&'static str> {
+    let nodes = template["nodes"].as_object().expect("nodes");
+    let mut stopped = Vec::new();
+    for (name, node) in nodes.iter().filter(|(_, node)| node["zone"] == *zone) {
+        match node["kind"].as_str() {
+            Some("router") => stopped.extend(["look", "save"]),
+            Some("orchestrator" | "participant" | "table") => stopped.push("order"),
+            _ => continue,
+        }
+        let claim = template["story"]["claim"].as_str().expect("a story");
+        assert!(claim.contains(&format!("{name} (")), "{claim}");
+    }
+    stopped
+}
+
+/// The request types of a template that do not behave as its story says, once callers have noticed the loss of a zone.
+fn surprises(mut template: Value, zone: &Value, scope: &str) -> Vec<String> {
+    let stopped = stopped_types(&template, zone);
+    let target = format!("zone:{}", zone.as_str().expect("a zone"));
+    template["faults"] =
+        json!([{ "fault": "crash", "at": "2s", "target": target, "scope": scope }]);
+    (template["controls"], template["warm_up"]) = (json!([]), json!("10s"));
+    let summary = summarise(&template, 1);
+    let types = template["requests"]
+        .as_object()
+        .expect("request types")
+        .keys();
+    let surprising = types.filter_map(|name| {
+        let found = metric(&summary, &format!("availability of {name}"));
+        let is_expected = if stopped.contains(&name.as_str()) {
+            found == 0.0
+        } else {
+            found >= 0.99
+        };
+        (!is_expected).then(|| format!("{}, {target}, {scope}: {name} {found}", template["title"]))
+    });
+    surprising.collect()
+}
+
+#[test]
+fn every_template_survives_the_loss_of_each_zone_but_for_the_nodes_that_it_names() {
+    let (guide, mut cases) = (guide(), Vec::new());
+    for path in &guide.paths {
+        let template = design(&guide, &path.title, &path.answers).expect("a template");
+        let zones = template.value()["nodes"]["app"]["zones"].as_array();
+        for zone in zones.expect("zones") {
+            cases.extend(
+                ["host", "process"].map(|scope| (template.value().clone(), zone.clone(), scope)),
+            );
+        }
+    }
+    assert_eq!(cases.len(), guide.paths.len() * 6);
+    let found: Vec<_> = cases
+        .into_par_iter()
+        .flat_map_iter(|(template, zone, scope)| surprises(template, &zone, scope))
+        .collect();
+    assert!(found.is_empty(), "{found:#?}");
+}
