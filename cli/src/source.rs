@@ -9,16 +9,22 @@ use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
 use netsplit_core::scenario::Document;
 
+use crate::output;
+
 /// Maximum number of bytes that are read, so that a wrong file is refused before it fills the memory.
 const LARGEST: usize = 2_000_000;
 
-/// Reads the scenario that a text names.
+/// Reads the scenario that a text names, and prints the notices of a link on standard error. Every command loads its
+/// scenarios through this function.
 ///
 /// # Errors
 /// If there is none of this name, or it cannot be read.
 pub(crate) fn open(text: &str) -> Result<Link, Issues> {
     let mut link = find(text)?;
     link.document = link.document.with_limits(crate::arguments::run_limits());
+    for notice in link.notices() {
+        output::note(&notice);
+    }
     Ok(link)
 }
 

@@ -4,13 +4,13 @@
 //! and in base64url. Opening a broken link reports its problems and loads its valid parts.
 
 mod baseline;
+mod origin;
 mod packed;
 mod stem;
 mod view;
 
 use serde_json::Value;
 
-use crate::ENGINE;
 use crate::params::{Issue, Issues, shorten};
 use crate::presets;
 use crate::scenario::{ControlState, Document, apply, controls, differences};
@@ -51,18 +51,20 @@ pub const DEFAULT_LAB: &str = "start";
 /// Names with a meaning of their own; no control may be called so.
 pub const RESERVED_NAMES: [&str; 5] = ["lab", "seed", "t", "e", "x"];
 
-/// True if links use a name for something else than a control.
+/// True if no control may have this name.
 pub(crate) fn is_reserved(name: &str) -> bool {
-    VIEW_NAMES.contains(&name) || RESERVED_NAMES.contains(&name)
+    view::is_reserved(name) || RESERVED_NAMES.contains(&name)
 }
 
 impl Link {
     /// Opens the parts of an address behind `?` and `#`, each with or without that sign.
     pub fn open(query: &str, fragment: &str) -> Self {
-        Self::open_with(query, fragment, preset)
+        let revisions = Self::built_in_revisions(query, fragment);
+        Self::open_with_revisions(query, fragment, preset, &revisions)
     }
 
     /// The same, with labs from elsewhere: `find` gives the scenario of a lab, or says what is wrong with its name.
+    /// Such labs have no revisions; see [`Self::open_with_revisions`].
     pub fn open_with(
         query: &str,
         fragment: &str,
@@ -129,10 +131,13 @@ impl Link {
     /// Opens a whole link, with or without the address of the page. The page loads the valid parts of a broken link; a program
     /// that requests one run must not get another.
     ///
+    /// A link from an older engine opens, with [notices](Self::notices). A link from a newer engine is refused: it stores
+    /// differences from a lab that this release may not have.
+    ///
     /// # Errors
     /// All problems of the link.
     pub fn follow(text: &str) -> Result<Self, Issues> {
-        Self::follow_with(text, preset)
+        Self::strictly(text, Self::open)
     }
 
     /// The same, with labs from elsewhere, as for [`Self::open_with`].
@@ -143,6 +148,11 @@ impl Link {
         text: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
     ) -> Result<Self, Issues> {
+        Self::follow_with_revisions(text, find, &[])
+    }
+
+    /// Opens a whole link with `open`, and refuses it if it has any problem.
+    fn strictly(text: &str, open: impl FnOnce(&str, &str) -> Self) -> Result<Self, Issues> {
         let (query, fragment) = Self::parts(text);
         let names_lab = query.split('&').any(|pair| pair.starts_with("lab="));
         if !names_lab && !fragment.starts_with("s1=") {
@@ -153,11 +163,11 @@ impl Link {
             }
             .into());
         }
-        let link = Self::open_with(query, fragment, find);
+        let link = open(query, fragment);
         if link.problems.is_empty() {
             Ok(link)
         } else {
-            Err(Issues(link.problems.into_iter().map(refused).collect()))
+            Err(Issues(link.problems))
         }
     }
 
@@ -173,9 +183,7 @@ impl Link {
         if fragment.trim_start_matches('#').starts_with("s1=") {
             return None;
         }
-        let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
-        let lab = pairs.find(|(name, _)| name == "lab");
-        lab.map(|(_, id)| id.into_owned())
+        parameter(query, "lab")
     }
 
     /// Reads one `name=value`.
@@ -192,10 +200,10 @@ impl Link {
                 .map(|at| self.at = Some(at.as_secs()))
                 .err()
                 .map(|_| "a time such as 12.43s"),
-            "e" => return self.compare_engine(value),
+            "e" => return self.read_engine(value),
             "x" => return self.add_interventions(value),
             _ if VIEW_NAMES.contains(&name) => {
-                self.view.push((name.to_owned(), value.to_owned()));
+                self.read_view(name, value);
                 None
             }
             _ => {
@@ -209,19 +217,6 @@ impl Link {
             problem: format!("found \"{}\", allowed is {allowed}", shorten(value)),
         });
         self.problems.extend(issue);
-    }
-
-    fn compare_engine(&mut self, value: &str) {
-        if value != ENGINE {
-            let problem = format!(
-                "this link was made with engine {}, this page has {ENGINE}: it was run and judged again",
-                shorten(value)
-            );
-            self.problems.push(Issue {
-                path: "e".to_owned(),
-                problem,
-            });
-        }
     }
 
     fn add_interventions(&mut self, packed: &str) {
@@ -280,18 +275,11 @@ impl Link {
     }
 }
 
-/// The problem of a refused link. For a link of another engine, the page says that it ran the scenario again.
-fn refused(problem: Issue) -> Issue {
-    if problem.path != "e" {
-        return problem;
-    }
-    let says = format!(
-        "this link was not made with engine {ENGINE}, so its run may be another; allowed is to leave e out"
-    );
-    Issue {
-        problem: says,
-        ..problem
-    }
+/// The first value of a query parameter.
+fn parameter(query: &str, name: &str) -> Option<String> {
+    let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
+    let found = pairs.find(|(key, _)| key == name);
+    found.map(|(_, value)| value.into_owned())
 }
 
 /// The issues; those of the document as a whole get the path of the part behind `#`.
@@ -378,6 +366,7 @@ fn open_packed(packed: &str) -> Result<Document, Issues> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ENGINE;
 
     fn reopened(link: &Link) -> Link {
         let address = link.address();
@@ -490,7 +479,7 @@ mod tests {
             ("lab=start&colour=red", "", "allowed are rate"),
             ("lab=start&seed=-1", "", "whole number"),
             ("lab=start&t=soon", "", "a time such as"),
-            ("lab=start&e=0", "", "run and judged again"),
+            ("lab=start&e=999", "", "a newer Netsplit"),
             ("lab=start&x=AAAA", "", "not whole"),
             ("lab=start&seed=1&seed=2", "", "stands twice"),
             ("lab=start&lab=quorum", "", "stands twice"),
@@ -531,7 +520,7 @@ mod tests {
         for (text, part) in [
             ("https://example.org/", "holds no scenario"),
             ("?lab=start&rate=fast", "allowed is a rate"),
-            ("?lab=start&e=0", "leave e out"),
+            ("?lab=start&e=999", "a newer Netsplit"),
         ] {
             let issues = Link::follow(text).unwrap_err().to_string();
             assert!(issues.contains(part), "{text}: {issues}");

@@ -2,8 +2,10 @@
 //!
 //! Without the feature `presets` only the first is here: the page fetches the others when they are opened.
 
+mod revisions;
 mod search;
 
+pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search};
 
 use serde::{Deserialize, Serialize};

@@ -7,6 +7,7 @@
 //! reference/            all that a scenario may say: a page, and the schema for editors of JSON
 //! glossary/             words of the field: a page, and the file that the page of the labs takes them from
 //! labs/<id>.json        the scenario of a lab, which the page fetches
+//! labs/<id>.e<n>.json   an earlier revision of it, for links from engine n or older
 //! labs/<id>.svg         its diagram, for posts
 //! labs/<id>/index.html  the page of a lab
 //! ```
@@ -79,6 +80,11 @@ fn write(folder: &Path) -> Result<(), String> {
             &folder.join(id).join("index.html"),
             &page::of(&template, lab)?,
         )?;
+    }
+    for revision in presets::revisions() {
+        let file = revision.file_name();
+        let text = revision.text.ok_or(format!("{file} is not built in"))?;
+        save(&folder.join(file), text)?;
     }
     Ok(())
 }

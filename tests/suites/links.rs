@@ -5,17 +5,8 @@ use netsplit_core::link::Link;
 use netsplit_core::scenario::apply;
 use serde_json::{Value, json};
 
-/// Opens a link, which may be of another engine and must otherwise be valid.
 fn open(address: &str) -> Link {
-    let (query, fragment) = address.split_once('#').unwrap_or((address, ""));
-    let link = Link::open(query, fragment);
-    let problems: Vec<_> = link
-        .problems
-        .iter()
-        .filter(|problem| problem.path != "e")
-        .collect();
-    assert!(problems.is_empty(), "{address}: {problems:?}");
-    link
+    Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"))
 }
 
 /// The faults of a document, without their names.

@@ -26,8 +26,10 @@ const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
 pub fn run(scenario: JsValue, options: JsValue, home: String) -> Promise {
     future_to_promise(async move {
         let summary = summary(&scenario, &options, &home).await;
-        let summary = summary.map_err(|issues| thrown(&issues))?;
-        Ok(shown(&summary))
+        let (summary, notices) = summary.map_err(|issues| thrown(&issues))?;
+        let shown = shown(&summary);
+        set_notices(shown.unchecked_ref(), &notices);
+        Ok(shown)
     })
 }
 
@@ -56,6 +58,7 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
         set(&view, name, &value.into());
     }
     let parsed = Object::new();
+    set_notices(&parsed, &link.notices());
     set(
         &parsed,
         "lab",
@@ -68,7 +71,20 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
     Ok(parsed.into())
 }
 
-async fn summary(scenario: &JsValue, options: &JsValue, home: &str) -> Result<Summary, Issues> {
+/// Adds the notices of a link to a result, if there are any.
+fn set_notices(result: &Object, notices: &[String]) {
+    if !notices.is_empty() {
+        let list: Array = notices.iter().map(JsValue::from).collect();
+        set(result, "notices", &list);
+    }
+}
+
+/// The summary of a run, and the notices of its link.
+async fn summary(
+    scenario: &JsValue,
+    options: &JsValue,
+    home: &str,
+) -> Result<(Summary, Vec<String>), Issues> {
     let mut link = open(scenario, home).await?;
     let mut sample = None;
     if let Some(options) = options_of(options)? {
@@ -81,10 +97,11 @@ async fn summary(scenario: &JsValue, options: &JsValue, home: &str) -> Result<Su
         scenario::change(&mut link.document, &settings(&options)?)?;
     }
     let run = experiment::run_sampled(&link.document, link.seed, sample)?;
-    Ok(Summary {
+    let summary = Summary {
         digest: Some(run.recording.digest().to_string()),
         ..run.summary
-    })
+    };
+    Ok((summary, link.notices()))
 }
 
 /// The scenario that is meant.
@@ -103,7 +120,7 @@ async fn open(scenario: &JsValue, home: &str) -> Result<Link, Issues> {
     }
 }
 
-/// A whole link, with its lab fetched.
+/// A whole link, with its lab and the revisions that it may need fetched.
 async fn follow(text: &str, home: &str) -> Result<Link, Issues> {
     let (query, fragment) = Link::parts(text);
     let Some(id) = Link::lab_of(query, fragment) else {
@@ -114,7 +131,12 @@ async fn follow(text: &str, home: &str) -> Result<Link, Issues> {
         Err(unreachable @ Absence::Unreachable(_)) => return Err(unreachable.issue().into()),
         Ok(document) => Ok(document),
     };
-    Link::follow_with(text, |_| found)
+    let fetched = labs::revisions(query, fragment, home).await;
+    let mut revisions = Vec::new();
+    for (engine, text) in fetched.map_err(Issue::whole)? {
+        revisions.push((engine, Document::parse(&text)?));
+    }
+    Link::follow_with_revisions(text, |_| found, &revisions)
 }
 
 /// An object as JSON.

@@ -108,36 +108,66 @@ pub fn visit(query: String, fragment: String, manner: Manner, dispatch: Dispatch
     });
 }
 
-/// A link with its lab fetched, and the rest of the program: only the first lab does without it.
+/// A link with its lab and revisions fetched, and the rest of the program: only the first lab does without it.
 async fn source(query: String, fragment: String) -> Result<Source, Missing> {
+    let home = address::base();
     let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
-    let rest = (id.is_some() || !fragment.is_empty()).then(rest::load);
+    let has_revisions = !Link::revisions_of(&query, &fragment).is_empty();
+    let rest = (id.is_some() || has_revisions || !fragment.is_empty()).then(rest::load);
+    let missing = |says| Missing {
+        says,
+        query: query.clone(),
+        fragment: fragment.clone(),
+    };
     let lab = match id {
         None => None,
-        Some(id) => match text(&id, &address::base()).await {
+        Some(id) => match text(&id, &home).await {
             Ok(Some(text)) => Some(Ok(text)),
             Ok(None) => Some(Err(format!(
                 "there is no lab called \"{}\". Browse them under Labs.",
                 shorten(&id)
             ))),
-            Err(cause) => {
-                let says = unreachable(&id, &cause);
-                return Err(Missing {
-                    says,
-                    query,
-                    fragment,
-                });
-            }
+            Err(cause) => return Err(missing(unreachable(&id, &cause))),
         },
     };
+    let revisions = revisions(&query, &fragment, &home).await.map_err(missing)?;
     if let Some(rest) = rest {
         let _ = rest.await;
     }
-    Ok(Source::Link {
+    if revisions.is_empty() || matches!(lab, Some(Err(_))) {
+        return Ok(Source::Link {
+            query,
+            fragment,
+            lab,
+        });
+    }
+    let lab = lab.and_then(Result::ok);
+    Ok(Source::LinkWithRevisions {
         query,
         fragment,
-        lab,
+        lab: lab.unwrap_or_else(|| presets::first().text.to_owned()),
+        revisions,
     })
+}
+
+/// Fetches the lab revisions that a link may need, each as its engine and its text.
+///
+/// # Errors
+/// A sentence, if one could not be fetched.
+pub async fn revisions(
+    query: &str,
+    fragment: &str,
+    home: &str,
+) -> Result<Vec<(u32, String)>, String> {
+    let mut texts = Vec::new();
+    for revision in Link::revisions_of(query, fragment) {
+        let file = revision.file_name();
+        let text = read(&format!("{home}labs/{file}")).await;
+        let text = text.and_then(|text| text.ok_or_else(|| format!("the host has no {file}")));
+        let text = text.map_err(|cause| unreachable(revision.lab, &cause))?;
+        texts.push((revision.engine, text));
+    }
+    Ok(texts)
 }
 
 /// The scenario of a lab: the program's own, or that of the site whose address is `home`.

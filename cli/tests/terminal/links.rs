@@ -63,7 +63,7 @@ fn broken_links_are_refused_with_every_problem() {
         "#s1=abc",
         "#s1=%%%",
         "?lab=start&x=AAAA",
-        "?lab=start&e=0",
+        "?lab=start&e=999",
     ] {
         for command in ["open", "run", "link"] {
             let said = netsplit(&[command, link]);
@@ -85,4 +85,56 @@ fn no_link_is_given_away_that_does_not_open() {
     assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
     let wrong = changed("/workload/users/to", json!("nobody"));
     assert_eq!(with_input(&["link", "-"], wrong.as_bytes()).code, 2);
+}
+
+/// Each command that takes a scenario, with the arguments that keep it short. `LINK` stands for the link.
+const COMMANDS: [&str; 14] = [
+    "run LINK --json",
+    "run LINK --set workload.users.rate=1000/s --set slots=1 --json",
+    "why LINK --json",
+    "record LINK --as csv",
+    "compare LINK --with slots=1 --seeds 2 --json",
+    "sweep LINK --over slots=1,2 --seeds 1 --output csv",
+    "search LINK --runs 2 --faults 0 --json",
+    "inevitable LINK --set workload.users.rate=1000/s --set slots=1 --moments 2 --lucks 1 --json",
+    "claims LINK --seeds 1 --json",
+    "link LINK",
+    "open LINK",
+    "lint LINK --json",
+    "export LINK --as envoy",
+    "digest LINK",
+];
+
+#[test]
+fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
+    let own = file("older.json", scenario().to_string().as_bytes());
+    let current = netsplit(&["link", &own]).out;
+    let (_, packed) = current.trim().split_once('#').unwrap();
+    let older = format!("?e=1#{packed}");
+    let mut codes = Vec::new();
+    for command in COMMANDS {
+        let run = |link: &str| {
+            let line = command.replace("LINK", link);
+            netsplit(&line.split(' ').collect::<Vec<_>>())
+        };
+        let (old, new) = (run(&older), run(current.trim()));
+        let (notice, rest) = old.err.split_once('\n').unwrap_or_default();
+        assert!(
+            notice.contains("made with engine 1"),
+            "{command}: {}",
+            old.err
+        );
+        assert_eq!((old.code, rest), (new.code, new.err.as_str()), "{command}");
+        assert_eq!(old.out.is_empty(), new.out.is_empty(), "{command}");
+        codes.push(old.code);
+    }
+    assert_eq!(codes[..2], [0, 1], "the objectives decide the exit code");
+}
+
+#[test]
+fn an_older_link_to_a_lab_keeps_its_settings_when_shared_again() {
+    let said = netsplit(&["link", "?lab=start&rate=300/s&e=1"]);
+    assert_eq!(said.code, 0, "{}", said.err);
+    let opened = netsplit(&["open", said.out.trim()]);
+    assert_eq!(opened.json()["workload"]["users"]["rate"], "300/s");
 }

@@ -167,7 +167,7 @@ fn links_that_are_not_whole() {
             "made by a newer Netsplit",
         ),
         ("#s1=%%%".to_owned(), "cut short on the way"),
-        ("?lab=start&e=0".to_owned(), "not made with engine"),
+        ("?lab=start&e=999".to_owned(), "a newer Netsplit"),
         ("?lab=start&x=AAAA".to_owned(), "cut short on the way"),
         ("?lab=nowhere".to_owned(), "allowed is one of"),
     ] {

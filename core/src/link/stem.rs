@@ -14,6 +14,8 @@ pub struct Stem {
     view: Vec<(String, String)>,
     /// The whole scenario with its `#`, where differences do not say it.
     fragment: String,
+    /// Engine of the lab revision that the differences refer to; `None` for the current lab.
+    revision: Option<u32>,
 }
 
 impl Link {
@@ -23,6 +25,7 @@ impl Link {
             .lab
             .clone()
             .and_then(|lab| Some((lab, self.settings()?)));
+        let revision = self.revision().filter(|_| named.is_some());
         let (settings, fragment) = match named {
             Some((lab, mut settings)) => {
                 settings.insert(0, ("lab".to_owned(), lab));
@@ -34,6 +37,7 @@ impl Link {
             settings,
             view: self.view.clone(),
             fragment,
+            revision,
         }
     }
 }
@@ -49,7 +53,10 @@ impl Stem {
         if let Some(at) = at {
             query.append_pair("t", &Span::from_secs(at).to_string());
         }
-        query.append_pair("e", ENGINE);
+        match self.revision {
+            Some(engine) => query.append_pair("e", &engine.to_string()),
+            None => query.append_pair("e", ENGINE),
+        };
         query.extend_pairs(view.iter().chain(&self.view));
         // These characters need no escape in a query, and links should be readable.
         let plain = [("%2F", "/"), ("%3A", ":"), ("%2C", ",")].iter();

@@ -3,19 +3,37 @@
 use super::Link;
 use crate::kinds;
 use crate::params::{Issue, shorten};
-use crate::scenario::Tab;
+use crate::scenario::{Tab, apply};
 use crate::time::Span;
 
 /// Length in characters of the name of a run that is compared, at most.
 pub const LONGEST_NAME: usize = 40;
 
-/// Names that say how to show a lab rather than what it is; no control may be called so.
+/// Names that say how to show a lab rather than what it is. No lab has a control of such a name.
 pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
     "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
 ];
 
+/// The first release reserved only this many of [`VIEW_NAMES`]. Stored scenarios may have controls with the other names.
+const RESERVED_VIEW_NAMES: usize = 9;
+
+/// True for a view setting whose name no control may have.
+pub(super) fn is_reserved(name: &str) -> bool {
+    VIEW_NAMES[..RESERVED_VIEW_NAMES].contains(&name)
+}
+
 impl Link {
+    /// Reads a view setting. A control of the same name takes precedence if it accepts the value.
+    pub(super) fn read_view(&mut self, name: &str, value: &str) {
+        let is_control = !is_reserved(name)
+            && (self.document.scenario())
+                .is_ok_and(|scenario| scenario.controls.iter().any(|one| one.name == name));
+        if !is_control || apply(&mut self.document, name, value).is_err() {
+            self.view.push((name.to_owned(), value.to_owned()));
+        }
+    }
+
     /// Checks the view settings of the link, once the scenario that it shows is known.
     pub(super) fn check_view(&mut self) {
         let mut view = std::mem::take(&mut self.view);

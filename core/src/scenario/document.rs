@@ -10,6 +10,8 @@ use crate::params::{Field, Issue, Issues, item_name, place};
 /// A JSON document that should be a scenario. Whatever stands in it is kept, so nothing is lost on the way.
 #[derive(Clone, Debug)]
 pub struct Document {
+    /// Set on the original of a link; text and equality ignore it.
+    pub(crate) origin: Origin,
     value: Value,
     /// The document as typed values, once somebody has wanted them: a move of a slider wants them five times.
     read: OnceLock<Arc<Scenario>>,
@@ -21,6 +23,13 @@ impl PartialEq for Document {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
     }
+}
+
+/// The older engine and lab revision of the link that a document came from.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Origin {
+    pub(crate) older_engine: Option<u32>,
+    pub(crate) revision: Option<u32>,
 }
 
 /// The longest document that is read, in bytes.
@@ -73,6 +82,7 @@ impl Document {
     /// The document that says this scenario, with every default.
     pub(crate) fn of(scenario: Scenario) -> Self {
         Self {
+            origin: Origin::default(),
             value: scenario.write(),
             read: OnceLock::from(Arc::new(scenario)),
             limits: RunLimits::default(),
@@ -81,6 +91,7 @@ impl Document {
 
     fn holding(value: Value) -> Self {
         Self {
+            origin: Origin::default(),
             value,
             read: OnceLock::new(),
             limits: RunLimits::default(),

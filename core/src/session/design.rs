@@ -72,6 +72,17 @@ pub enum Source {
         /// Text of the lab that it names, or what is wrong with the name; `None` if the program carries it.
         lab: Option<Result<String, String>>,
     },
+    /// A link to a lab that has earlier revisions.
+    LinkWithRevisions {
+        /// Its part behind `?`.
+        query: String,
+        /// Its part behind `#`.
+        fragment: String,
+        /// Text of the current lab.
+        lab: String,
+        /// Engine and text of each revision that [`Link::revisions_of`] lists.
+        revisions: Vec<(u32, String)>,
+    },
     /// A file. It is opened only if it can be run.
     File {
         /// Its name, for sentences about it.
@@ -102,6 +113,19 @@ impl Source {
                     Link::open_with(query, fragment, |_| found)
                 }
             },
+            Self::LinkWithRevisions {
+                query,
+                fragment,
+                lab,
+                revisions,
+            } => {
+                let lab = Document::parse(lab)?;
+                let mut parsed = Vec::new();
+                for (engine, text) in revisions {
+                    parsed.push((*engine, Document::parse(text)?));
+                }
+                Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed)
+            }
             Self::File { text, .. } => Link::to(runnable(text)?),
         };
         Opened::of(&link)
@@ -118,7 +142,8 @@ pub(super) fn runnable(text: &str) -> Result<Document, Issues> {
 /// A [`Link`] as a page holds it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Opened {
-    /// The lab that it starts from, if it names one.
+    /// The lab that it starts from, if it names one. An earlier revision counts as a scenario of its own, so that links
+    /// made from it carry the whole scenario.
     pub lab: Option<String>,
     /// The scenario without changes.
     pub original: Arc<Design>,
@@ -136,7 +161,7 @@ pub struct Opened {
     pub stretch: Option<(f64, f64)>,
     /// The part of the run that is played, in seconds.
     pub window: Option<(f64, f64)>,
-    /// Problems of the parts that could not be read, in sentences.
+    /// Problems of the parts that could not be read, then the notices of the link, in sentences.
     pub problems: Vec<String>,
     /// The link without those parts.
     pub address: String,
@@ -156,8 +181,10 @@ impl Opened {
             None => (own, None),
         };
         let scenario = link.document.scenario();
+        let problems = link.problems.iter().map(ToString::to_string);
+        let is_current = link.revision().is_none();
         Ok(Self {
-            lab: link.lab.clone(),
+            lab: link.lab.clone().filter(|_| is_current),
             original: design(&link.original)?,
             first,
             second,
@@ -166,7 +193,7 @@ impl Opened {
             view: link.view.clone(),
             stretch: link.stretch(),
             window: link.window(),
-            problems: link.problems.iter().map(ToString::to_string).collect(),
+            problems: problems.chain(link.notices()).collect(),
             address: link.address(),
         })
     }

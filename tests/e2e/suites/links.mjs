@@ -1,7 +1,9 @@
 // Links: what a page shares, and what a page does with what it is given.
 
 import assert from "node:assert/strict";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
+import { Skipped } from "../harness.mjs";
 import { CONTROL, LAB, NODE, afterRun, alert, calling, inspector, metrics, node, shared, slider, small, state, tab, typed } from "../page.mjs";
 
 const markup = encodeURIComponent('<img src=x onerror="document.title=1">');
@@ -65,6 +67,48 @@ const broken = Object.entries(BROKEN).map(([name, link]) => [
 ]);
 
 export const tests = {
+  "a link from an older engine runs, with a notice": async (world) => {
+    const page = await world.open(`?lab=${LAB}&seed=7&e=1`);
+    assert.equal(await state(page), "ready");
+    await alert(page).getByText("This link was made with engine 1").waitFor();
+  },
+
+  "a link from a newer engine runs, with a warning": async (world) => {
+    const page = await world.open(`?lab=${LAB}&e=999`);
+    assert.equal(await state(page), "ready");
+    await alert(page).getByText("made by a newer Netsplit").waitFor();
+  },
+
+  "the JavaScript API runs a link from an older engine, with a notice": async (world) => {
+    const page = await world.fresh();
+    await page.goto(`${world.origin}/post`);
+    const [old, parsed, current, refusal] = await page.evaluate(async ([script, link]) => {
+      const { run, parse } = await import(script);
+      const results = [await run(`${link}&e=1`), await parse(`${link}&e=1`), await run(link)];
+      const brief = results.map(({ digest, notices }) => ({ digest, notices }));
+      return [...brief, await run(`${link}&e=999`).catch((error) => error.message)];
+    }, [world.address("netsplit.js"), `?lab=${LAB}&seed=7`]);
+    assert.match(old.digest, /^[0-9a-f]{16}$/);
+    assert.match(old.notices[0], /made with engine 1/);
+    assert.deepEqual(parsed.notices, old.notices);
+    assert.equal(current.notices, undefined);
+    assert.match(refusal, /made by a newer Netsplit/);
+  },
+
+  "every lab revision is on the site, and a link from its engine opens it": async (world) => {
+    const folder = new URL("../../../core/revisions/", import.meta.url);
+    if (!existsSync(folder)) throw new Skipped("no lab has a revision");
+    for (const file of readdirSync(folder)) {
+      const [, lab, engine] = file.match(/^(.+)\.e(\d+)\.json$/);
+      const link = `?lab=${lab}&e=${engine}`;
+      const page = await world.open(link);
+      await alert(page).getByText("This link opens its earlier revision").waitFor();
+      await page.goto(`${world.origin}/post`);
+      const parsed = await page.evaluate(async ([script, link]) => (await import(script)).parse(link), [world.address("netsplit.js"), link]);
+      assert.deepEqual(parsed.scenario, JSON.parse(readFileSync(new URL(file, folder), "utf8")), file);
+    }
+  },
+
   "a link leads to a chart": async (world) => {
     const page = await world.open(`?lab=${LAB}&chart=availability`);
     await page.waitForFunction(() => {

@@ -84,7 +84,7 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
         "t",
         &["found \"soon\"", "a time such as"],
     ),
-    ("lab=start&e=0", "e", &["run and judged again"]),
+    ("lab=start&e=999", "e", &["a newer Netsplit"]),
     ("lab=start&x=AAAA", "x", &["not whole"]),
     (
         "lab=start&rate=100/s&rate=200/s",

@@ -135,9 +135,14 @@ impl State {
             Intention::Set(name, text) => self.enter(name, text, problems.next()),
             Intention::Edit(_) => self.editing = Some(Shared::new(problems.collect())),
             Intention::Write(_) => self.mark_draft(issues),
-            Intention::Open(Source::Link {
-                query, fragment, ..
-            }) => self.miss(Missing::unreadable(query, fragment, &issues)),
+            Intention::Open(
+                Source::Link {
+                    query, fragment, ..
+                }
+                | Source::LinkWithRevisions {
+                    query, fragment, ..
+                },
+            ) => self.miss(Missing::unreadable(query, fragment, &issues)),
             Intention::Open(Source::File { name, .. }) => {
                 self.dialog = None;
                 self.complain(&format!("{name}: "), &issues);

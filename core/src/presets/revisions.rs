@@ -1,0 +1,44 @@
+//! Earlier revisions of labs, kept for links that no longer apply to the current lab.
+//!
+//! A link stores only its differences from a lab. When a lab loses a released path or control value, its released JSON is
+//! kept as `core/revisions/<id>.e<engine>.json` and listed here. The compatibility tests say when that is needed.
+
+/// A lab as it was released with an earlier engine.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Revision {
+    /// Id of the lab.
+    pub lab: &'static str,
+    /// The last engine that was released with this revision.
+    pub engine: u32,
+    /// The scenario as JSON. `None` without the feature `presets`: the page fetches it.
+    pub text: Option<&'static str>,
+}
+
+macro_rules! revisions {
+    ($($lab:literal @ $engine:literal,)*) => {
+        &[$(Revision {
+            lab: $lab,
+            engine: $engine,
+            #[cfg(feature = "presets")]
+            text: Some(include_str!(concat!("../../revisions/", $lab, ".e", $engine, ".json"))),
+            #[cfg(not(feature = "presets"))]
+            text: None,
+        }),*]
+    };
+}
+
+/// One line for each file, such as `"start" @ 1,` for `start.e1.json`.
+const REVISIONS: &[Revision] = revisions![];
+
+/// Every earlier revision of every lab.
+pub fn revisions() -> &'static [Revision] {
+    REVISIONS
+}
+
+impl Revision {
+    /// Name of its file, in `core/revisions/` and in the site's `labs/`.
+    pub fn file_name(&self) -> String {
+        format!("{}.e{}.json", self.lab, self.engine)
+    }
+}
