@@ -64,4 +64,4 @@ pub mod views;
 pub mod vocabulary;
 
 /// Version of the engine: it increases whenever the same scenario and seed may give another recording.
-pub const ENGINE: &str = "1";
+pub const ENGINE: &str = "2";
