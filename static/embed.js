@@ -1,14 +1,14 @@
 // <netsplit-lab lab="start" rate="300/s"> in any page.
 {
-  // A module would need CORS; in older snippets it is one.
-  const script = document.currentScript ?? document.querySelector('script[src$="embed.js"]');
+  // In a module, only the stack has its URL.
+  const home = new URL("./", document.currentScript?.src || /\w+:\/\/\S+/.exec(Error().stack));
   const own = "link height title class id style slot".split(" ");
   const make = (tag, parts) => Object.assign(document.createElement(tag), parts);
 
   class NetsplitLab extends HTMLElement {
     connectedCallback() {
       if (this.shadowRoot) return;
-      const url = new URL(this.getAttribute("link") ?? "", new URL("./", script.src));
+      const url = new URL((this.getAttribute("link") ?? "").replace(/^[^/?#]+=/, "?$&"), home);
       for (const { name, value } of this.attributes) {
         if (!own.includes(name) && !name.startsWith("data-")) url.searchParams.set(name, value);
       }

@@ -1,6 +1,10 @@
 // The page inside somebody else's.
 
 import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { host } from "../harness.mjs";
 import { BUTTON, CONTROL, LAB, button, diagram, state } from "../page.mjs";
 
 /** A page of somebody else's shows the run in its frame. */
@@ -23,7 +27,81 @@ async function posted(world, attributes, options = {}) {
 const frameOf = (page) => page.frameLocator("netsplit-lab iframe").locator('html[data-state="ready"]');
 const height = async (page) => Math.round((await page.locator("netsplit-lab").boundingBox()).height);
 
+/**
+ * Opens a post with this markup on another origin, and returns the address of its frame once the lab has run. The post's host also
+ * serves another widget's script, `widget/embed.js`.
+ * @param {import("../harness.mjs").World} world
+ * @param {string} markup
+ * @returns {Promise<URL>}
+ */
+async function frameAddress(world, markup) {
+  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-embed-"));
+  mkdirSync(path.join(folder, "widget"));
+  writeFileSync(path.join(folder, "widget", "embed.js"), "");
+  writeFileSync(path.join(folder, "index.html"), `<!doctype html><html lang="en"><title>A blog</title><link rel="icon" href="data:,"><body>${markup}`);
+  const blog = await host(folder);
+  try {
+    world.blog = blog.origin;
+    const page = await world.fresh();
+    await page.goto(blog.origin);
+    await frameOf(page).waitFor();
+    return new URL(await page.locator("netsplit-lab iframe").getAttribute("src"));
+  } finally {
+    blog.server.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** The site on a host that sends CORS headers, which a module script needs. */
+const openSite = (world) => `${world.origin}/open/`;
+const WIDGETS = '<script src="widget/embed.js"></script><script type="module" src="widget/embed.js"></script>';
+
+/** Released ways to load the script, given its address. 4c37c88 wrote a module, 9019ed6 a classic script. */
+const SCRIPTS = {
+  "a module": (src) => `<script type="module" src="${src}"></script>`,
+  "a module with a query string": (src) => `<script type="module" src="${src}?v=1/2"></script>`,
+  "a module between the scripts of another widget": (src) => `${WIDGETS}<script type="module" src="${src}"></script>${WIDGETS}`,
+  "an import": (src) => `<script type="module">import "${src}";</script>`,
+  "a classic script with a query string, after another widget": (src) => `${WIDGETS}<script async src="${src}?v=2"></script>`,
+};
+
+const scripts = Object.entries(SCRIPTS).map(([name, script]) => [
+  `an element loaded by ${name} finds the site`,
+  async (world) => {
+    const site = openSite(world);
+    const address = await frameAddress(world, `${script(`${site}embed.js`)}<netsplit-lab lab="start" attempts="2" height="420"></netsplit-lab>`);
+    assert.equal(address.href, `${site}?lab=start&attempts=2&embed=1`);
+  },
+]);
+
 export const tests = {
+  ...Object.fromEntries(scripts),
+
+  "released attributes become link parameters, except those of the element itself": async (world) => {
+    const parameters = {
+      lab: "start", attempts: "2", seed: "7", t: "12s", e: "1", view: "both", controls: "rate,attempts", theme: "dark", autoplay: "0",
+      from: "2s", to: "20s", tab: "charts", select: "db", stretch: "3s-4s", proof: "conservation", chart: "availability",
+      baseline: "attempts=1", "name-a": "Once", "name-b": "Twice", tiles: "p99,availability", step: "1",
+    };
+    const own = { height: "420", title: "A lab", class: "wide", id: "lab", style: "margin:0", slot: "figure", "data-note": "x" };
+    const attributes = Object.entries({ ...own, ...parameters }).map(([name, value]) => `${name}="${value}"`);
+    const script = `<script async src="${world.address("embed.js")}"></script>`;
+    const address = await frameAddress(world, `${script}<netsplit-lab ${attributes.join(" ")}></netsplit-lab>`);
+    assert.deepEqual(Object.fromEntries(address.searchParams), { ...parameters, embed: "1" });
+  },
+
+  "the attribute link may leave out its question mark": async (world) => {
+    const script = SCRIPTS["a module"](`${openSite(world)}embed.js`);
+    const address = await frameAddress(world, `${script}<netsplit-lab link="lab=start&amp;attempts=2"></netsplit-lab>`);
+    assert.equal(address.href, `${openSite(world)}?lab=start&attempts=2&embed=1`);
+  },
+
+  "an element with a link from an older engine shows the run and a notice": async (world) => {
+    const page = await posted(world, { link: `?lab=${LAB}&e=1` });
+    await frameOf(page).waitFor();
+    await page.frameLocator("netsplit-lab iframe").getByText("This link was made with engine 1").waitFor();
+  },
+
   "an element in a blog of another origin shows the run, as high as it says": async (world) => {
     const page = await posted(world, { lab: LAB, [CONTROL.name]: CONTROL.high, height: 420, title: "A lab" });
     await frameOf(page).waitFor();
