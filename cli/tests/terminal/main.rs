@@ -10,6 +10,7 @@ mod links;
 mod lint;
 mod outcomes;
 mod refusals;
+mod released_flags;
 mod run;
 mod said;
 mod search;

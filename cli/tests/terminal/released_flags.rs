@@ -1,0 +1,123 @@
+//! Every command, flag and keyword value of every release is still accepted. Add a table for each release; never change one.
+
+use crate::said::netsplit;
+
+/// A command with its positional arguments, and its flags. `--flag=a|b` stands for both values.
+type Commands = &'static [(&'static str, &'static str)];
+
+const RELEASE_4C37C88: Commands = &[
+    ("labs", "--verbose -v --json"),
+    (
+        "run start",
+        "--set=rate=400/s --seed=7 --max-seconds=60 --verbose -v --json",
+    ),
+    ("claims start", "--seeds=20 --json"),
+    (
+        "link start",
+        "--set=rate=400/s --seed=7 --base=https://example.org/",
+    ),
+    ("open start", ""),
+    ("lint start", ""),
+    ("schema", ""),
+    ("digest start", "--seeds=20 --json"),
+    (
+        "check -",
+        "--model=register|cas-register|kv --initial=nil|0|-1|:a --nil=absent|unknown --failed-cas=observed|no-effect --json",
+    ),
+    ("validate", "--only=M/M/1 --json"),
+];
+
+/// What this release added.
+const RELEASE_9019ED6: Commands = &[
+    (
+        "run start",
+        "--sample=1000 --junit=report.xml --markdown=report.md",
+    ),
+    ("why start", "--set=rate=400/s --seed=7 --request=12 --json"),
+    (
+        "record start",
+        "--set=rate=400/s --seed=7 --as=edn|jsonl|csv|perfetto|mermaid",
+    ),
+    (
+        "compare start quorum",
+        "--set=rate=400/s --seed=7 --with=rate=50/s --seeds=20 --jobs=2 --json",
+    ),
+    (
+        "sweep start",
+        "--set=rate=400/s --seed=7 --over=replicas=2,3|replicas=2..4 --seeds=20 --jobs=2 --metric=p99 --output=text|csv|json \
+         --shard=1/2",
+    ),
+    (
+        "search start",
+        "--set=rate=400/s --seed=7 --for=linearizable --runs=20 --seeds=20 --faults=2|0..3 --jobs=2 --save=found.json --json",
+    ),
+    (
+        "inevitable start",
+        "--set=rate=400/s --seed=7 --for=linearizable --moments=12 --lucks=20 --jobs=2 --json",
+    ),
+    ("lint start", "--strict --fix --seeds=20 --json"),
+    ("guide question=answer", "--json"),
+    ("new web-app", ""),
+    ("export start", "--as=envoy|istio|grpc|resilience4j|polly"),
+    (
+        "import -",
+        "--as=envoy|istio|grpc|resilience4j|polly --into=start --call=lb->app",
+    ),
+    ("products envoy", ""),
+    ("latency -", "--unit=1s --verbose -v"),
+    (
+        "check -",
+        "--model=mutex|list-append|rw-register|multi-register|long-fork|bank|counter|set|queue \
+         --consistency=linearizable|sequential|causal|read-your-writes|monotonic-reads|monotonic-writes|writes-follow-reads \
+         --consistency=strict-serializable|serializable|snapshot-isolation|snapshot|read-committed \
+         --keys=tuples|field|none|detect --read-value=result",
+    ),
+    ("validate", "--rows=rows.json"),
+];
+
+/// Parses a command line without running it: arguments before `--help` are checked first.
+fn parse(command: &str, flag: &str) -> Result<(), String> {
+    let line = format!("{command} {flag} --help");
+    let said = netsplit(&line.split_whitespace().collect::<Vec<_>>());
+    if said.code == 0 {
+        Ok(())
+    } else {
+        Err(said.err)
+    }
+}
+
+/// Each value of a flag, as an argument of its own.
+fn spellings(flag: &str) -> Vec<String> {
+    match flag.split_once('=') {
+        Some((name, values)) => values
+            .split('|')
+            .map(|value| format!("{name}={value}"))
+            .collect(),
+        None => vec![flag.to_owned()],
+    }
+}
+
+#[test]
+fn released_commands_and_flags_are_accepted() {
+    for (command, flags) in RELEASE_4C37C88.iter().chain(RELEASE_9019ED6) {
+        for flag in flags.split(' ').flat_map(spellings) {
+            assert_eq!(parse(command, &flag), Ok(()), "netsplit {command} {flag}");
+        }
+    }
+    for flag in ["--version", "-V", "--help", "-h"] {
+        assert_eq!(netsplit(&[flag]).code, 0, "netsplit {flag}");
+    }
+}
+
+#[test]
+fn parsing_alone_refuses_unknown_commands_flags_and_values() {
+    for (command, flag) in [
+        ("walk start", ""),
+        ("run start", "--colour"),
+        ("run start", "--json=yes"),
+        ("record start", "--as=xml"),
+        ("check -", "--model=stack"),
+    ] {
+        assert!(parse(command, flag).is_err(), "netsplit {command} {flag}");
+    }
+}
