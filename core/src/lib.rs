@@ -13,6 +13,12 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+#[doc(hidden)]
+mod deprecated;
+#[doc(hidden)]
+#[expect(deprecated, reason = "released paths")]
+pub use deprecated::{metrics, outcome};
+
 pub mod consensus;
 pub mod detection;
 pub mod driver;

@@ -37,5 +37,11 @@ mod curve;
 mod spans;
 mod steps;
 
+#[doc(hidden)]
+mod deprecated;
+#[doc(hidden)]
+#[expect(deprecated, reason = "a released path")]
+pub use deprecated::bands;
+
 /// The style sheet of every scene: the variables of both themes, and the classes of the shapes.
 pub const STYLE: &str = include_str!("style.css");

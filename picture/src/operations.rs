@@ -13,6 +13,9 @@ use crate::scene::{Anchor, Element, Group, Scene};
 use crate::stretch::{FOOT, HEAD, StretchOptions};
 use crate::time_axis::TimeAxis;
 
+#[doc(hidden)]
+pub use crate::deprecated::operations::*;
+
 /// Height of a lane.
 const LANE: f64 = 24.0;
 /// Height of a bar.

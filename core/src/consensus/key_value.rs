@@ -12,6 +12,9 @@
 use super::StateMachine;
 use std::collections::BTreeMap;
 
+#[doc(hidden)]
+pub use crate::deprecated::key_value::*;
+
 /// A change to one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Command {

@@ -40,6 +40,9 @@ use crate::recording::{Level, Recording};
 use crate::scenario::Document;
 use crate::summary::Summary;
 
+#[doc(hidden)]
+pub use crate::deprecated::experiment::*;
+
 /// A run that has ended.
 #[derive(Clone, Debug)]
 pub struct Run {

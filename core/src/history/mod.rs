@@ -46,6 +46,9 @@ pub use keys::Keys;
 use crate::params::{Issue, shorten};
 use crate::sort;
 
+#[doc(hidden)]
+pub use crate::deprecated::history::*;
+
 /// Larger files are refused: a checker that swaps is a checker that hangs.
 pub const LARGEST: usize = 100_000_000;
 

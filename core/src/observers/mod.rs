@@ -35,7 +35,7 @@ const PRICES: &[Observer] = &[cost::COST];
 const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
 
 /// Every observer, in the order in which what they bring is shown.
-const ALL: [&[Observer]; 8] = [
+pub(crate) const ALL: [&[Observer]; 8] = [
     REQUESTS,
     &[stores::STORES],
     PRICES,

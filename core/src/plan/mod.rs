@@ -39,6 +39,9 @@ use crate::scenario::RunLimits;
 use crate::time::{Instant, Span};
 use crate::topology::NodeShape;
 
+#[doc(hidden)]
+pub use crate::deprecated::plan::*;
+
 /// Everything that a simulation needs.
 #[derive(Clone, Debug)]
 pub struct Plan {

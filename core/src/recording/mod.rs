@@ -28,7 +28,12 @@ pub use unfinished::Unfinished;
 
 use crate::plan::{Plan, ResolvedTarget};
 use crate::time::{Instant, Span};
-use crate::vocabulary::{Outcome, RequestKind, Verb};
+use crate::vocabulary::{RequestKind, Verb};
+
+#[doc(hidden)]
+pub use crate::deprecated::recording::*;
+#[doc(hidden)]
+pub use crate::vocabulary::Outcome;
 
 /// The observed facts of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

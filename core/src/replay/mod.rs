@@ -30,6 +30,17 @@ pub struct Replay {
     keyframes: Vec<State>,
 }
 
+impl Clone for Replay {
+    fn clone(&self) -> Self {
+        Self {
+            plan: Arc::clone(&self.plan),
+            recording: Arc::clone(&self.recording),
+            tables: tables(&self.plan, &self.recording),
+            keyframes: self.keyframes.clone(),
+        }
+    }
+}
+
 /// The tables of every node.
 fn tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTable>)> {
     let nodes = 0..plan.shape.topology.nodes.len() as u32;

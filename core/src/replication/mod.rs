@@ -8,3 +8,6 @@ mod single;
 mod waiting;
 
 pub use single::{Input, Output, Record, Single, SingleReply};
+
+#[doc(hidden)]
+pub use crate::deprecated::replication::*;

@@ -38,3 +38,6 @@ pub use limiter::{
 pub use probe::{ProbeSettings, Probed, StartupProbe};
 pub use retry_limits::{ActiveSettings, RetryLimitSettings, RetryLimits, TokenSettings};
 pub use rules::{CallKind, Failure, Method, Retry, RetryRules, expected_attempts};
+
+#[doc(hidden)]
+pub use crate::deprecated::resilience::*;

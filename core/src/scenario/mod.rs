@@ -58,6 +58,9 @@ pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, 
 use crate::params::{self, Field, Issues, Path, declare};
 use crate::time::Span;
 
+#[doc(hidden)]
+pub use crate::deprecated::scenario::*;
+
 /// The version of the scenario format that this engine writes.
 pub const VERSION: u32 = 1;
 

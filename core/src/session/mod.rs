@@ -28,6 +28,9 @@ use crate::replay::Replay;
 use crate::time::Instant;
 use crate::views::{Viewer, WantedRequests};
 
+#[doc(hidden)]
+pub use crate::deprecated::session::*;
+
 /// Reply to the page: an answer, and bulk data that travels beside it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reply {

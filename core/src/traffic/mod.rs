@@ -22,3 +22,6 @@ pub use pace::Pace;
 pub use placement::Placement;
 pub use pool::{Admission, Next, Order, Pool, PoolSettings, STANDING};
 pub use turns::Turns;
+
+#[doc(hidden)]
+pub use crate::deprecated::traffic::*;

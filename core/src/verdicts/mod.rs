@@ -8,3 +8,6 @@ pub mod linearizability;
 mod minimal;
 mod settings;
 pub mod workloads;
+
+#[doc(hidden)]
+pub use crate::deprecated::verdicts::*;

@@ -12,9 +12,12 @@ use std::path::{Path, PathBuf};
 pub(super) fn small(base: &Path, area: &Area) -> Outcome<PathBuf> {
     match area.knows {
         None => whole(base),
-        Some(known) => lay(&base.join("small"), |root| {
-            small_root(root, area.folder, known)
-        }),
+        Some(known) => {
+            let root = |root: &str| small_root(root, area.folder, known);
+            let ground = lay(&base.join("small"), root)?;
+            remove_deprecated(&ground.join("core").join("src")).map_err(unwritable(&ground))?;
+            Ok(ground)
+        }
     }
 }
 
@@ -77,6 +80,33 @@ fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
+/// Disconnects the module `deprecated`, which needs the whole core, from all sources in a folder.
+fn remove_deprecated(folder: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            remove_deprecated(&path)?;
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            fs::write(&path, without_deprecated(&fs::read_to_string(&path)?))?;
+        }
+    }
+    Ok(())
+}
+
+/// Blanks the lines that declare or re-export `deprecated`, with their attributes. Mutants keep their line numbers.
+fn without_deprecated(source: &str) -> String {
+    let mut lines: Vec<_> = source.lines().collect();
+    let mut blank = false;
+    for line in lines.iter_mut().rev() {
+        let is_reexport = line.starts_with("pub use ") && line.contains("deprecated::");
+        blank = is_reexport || *line == "mod deprecated;" || (blank && line.starts_with("#["));
+        if blank {
+            *line = "";
+        }
+    }
+    lines.join("\n") + "\n"
+}
+
 /// The workspace without its other members.
 fn only(members: &[&str], workspace: &str) -> String {
     let line = |line: &str| match line.split_once(" = ") {
@@ -113,6 +143,15 @@ mod tests {
         assert_eq!(
             small_root(root, "verdicts/linearizability", &["time"]),
             "//! The core.\n\n\npub const ENGINE: u8 = 1;\npub mod time;\npub mod verdicts { pub mod linearizability; }\n"
+        );
+    }
+
+    #[test]
+    fn the_small_ground_has_no_deprecated_paths_and_the_same_line_numbers() {
+        let source = "#[doc(hidden)]\nmod deprecated;\n#[cfg(test)]\nmod tests;\n#[doc(hidden)]\npub use crate::deprecated::raft::*;\n";
+        assert_eq!(
+            without_deprecated(source),
+            "\n\n#[cfg(test)]\nmod tests;\n\n\n"
         );
     }
 

@@ -4,6 +4,8 @@
 //! every file of that name: where a folder holds all of one concept, its files may belong to different layers. The most
 //! specific name counts. A module may import from its own row and from the rows above its own in the table, which is
 //! printed with the bottom first.
+//!
+//! The module `deprecated` is outside the table: it may import from every layer, and other modules may only re-export it.
 
 use super::{Finding, Source};
 
@@ -12,6 +14,9 @@ const SECTION: &str = "## Core, from the bottom up";
 
 /// Words that begin a path and name no module of core.
 const RELATIVE: [&str; 3] = ["crate", "super", "self"];
+
+/// The module that keeps released paths working.
+const DEPRECATED: &str = "deprecated";
 
 /// The layers, from the bottom up.
 #[derive(Debug)]
@@ -88,13 +93,31 @@ pub(super) fn upwards(table: &Table, source: &Source) -> Vec<Finding> {
     upwards.collect()
 }
 
-/// The path of the module that a file of core holds, unless it is a test or the root.
+/// Each use of the module `deprecated` other than a glob re-export, since its aliases would bypass the layers.
+pub(super) fn deprecated_is_only_reexported(source: &Source) -> Vec<Finding> {
+    let Some(own) = module(&source.path) else {
+        return Vec::new();
+    };
+    let is_reexport = |line: usize| {
+        let text = source.code.lines().nth(line - 1).unwrap_or_default();
+        text.starts_with("pub use crate::deprecated::") && text.ends_with("::*;")
+    };
+    let what = "`deprecated` may only be re-exported: import the item from its current module";
+    imports(&source.code, &own)
+        .into_iter()
+        .filter(|import| import.path.first().is_some_and(|first| first == DEPRECATED))
+        .filter(|import| !is_reexport(import.line))
+        .map(|import| source.finding(import.line, what))
+        .collect()
+}
+
+/// The path of the module that a file of core holds, unless it is a test, the root or part of `deprecated`.
 pub(super) fn module(path: &str) -> Option<Vec<String>> {
     let path = path.strip_prefix("core/src/")?.strip_suffix(".rs")?;
     let path = path.strip_suffix("/mod").unwrap_or(path);
     let own = segments(path);
     let is_test = own.iter().any(|word| word == "tests");
-    (!is_test && path != "lib").then_some(own)
+    (!is_test && path != "lib" && own[0] != DEPRECATED).then_some(own)
 }
 
 /// A path of core that a file names.
@@ -274,6 +297,16 @@ mod tests {
             names("core/src/scenario/tests.rs", "use crate::views;\n"),
             [""; 0]
         );
+    }
+
+    #[test]
+    fn deprecated_paths_may_import_anything_and_are_only_reexported() {
+        let aliases = "pub use crate::views::Viewer;\n";
+        assert_eq!(found("core/src/deprecated/mod.rs", aliases), []);
+        let text = "pub use crate::deprecated::time::*;\nuse crate::deprecated::time::Viewer;\n";
+        let findings = deprecated_is_only_reexported(&Source::new("core/src/time.rs", text));
+        let lines: Vec<_> = findings.iter().map(|finding| finding.line).collect();
+        assert_eq!(lines, [2]);
     }
 
     #[test]

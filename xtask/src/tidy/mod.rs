@@ -78,11 +78,12 @@ impl Source {
 type Rule = fn(&Source) -> Vec<Finding>;
 
 /// Rules for every file of Rust.
-const RULES: [Rule; 7] = [
+const RULES: [Rule; 8] = [
     length::of_file,
     length::of_functions,
     names::of_modules,
     attributes::with_reasons,
+    core_layers::deprecated_is_only_reexported,
     determinism::no_hashed_collections,
     determinism::no_platform_floats,
     determinism::no_catch_all,

@@ -54,11 +54,16 @@ pub use message::{AppendEntries, Appended, Effect, Effects, Input, RaftMessage, 
 pub use parameters::{Parameters, ReadMode, Transition};
 pub use snapshots::Snapshot;
 
-use super::{ClientReply, Payload, Sessions, StateMachine};
+use super::{ClientReply, Sessions, StateMachine};
 use crate::machine::Output;
 use crate::time::Instant;
 use durable::Disk;
 use leader::Leading;
+
+#[doc(hidden)]
+pub use super::Payload;
+#[doc(hidden)]
+pub use crate::deprecated::raft::*;
 
 /// Volatile state on all servers (figure 2), and the state of the current election.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -77,6 +77,9 @@ pub use regions::Regions;
 use replica::Replica;
 pub use wars::{Trip, fresh_after};
 
+#[doc(hidden)]
+pub use crate::deprecated::quorum::*;
+
 /// Settings of a store with quorums.
 #[expect(
     clippy::struct_excessive_bools,

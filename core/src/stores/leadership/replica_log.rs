@@ -28,7 +28,8 @@ pub struct ReplicaLog {
 
 impl ReplicaLog {
     /// Goes on by what was observed next, unless the logs of others are needed for it: see [`ReplicaLogs`].
-    fn take(&mut self, what: &Observed) {
+    #[doc(hidden)]
+    pub fn take(&mut self, what: &Observed) {
         match *what {
             Observed::Became { role, term } => self.role = Some((role, term)),
             Observed::Appended {

@@ -37,6 +37,9 @@ mod tests;
 pub use orchestrator::{Input, Orchestrator, Output, Phase, Record, SagaSettings, SagaState};
 pub use participant::{Command, Effect, Entry, Participant, ParticipantOutput, transfer};
 
+#[doc(hidden)]
+pub use crate::deprecated::saga::*;
+
 /// Idempotency key of an order: an order with a known key is a repetition.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key {

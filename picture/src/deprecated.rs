@@ -1,0 +1,20 @@
+//! Released paths of items that have been renamed. `docs/upgrading.md` lists the replacements.
+
+use crate::lettering::Face;
+
+#[deprecated = "use `state_timelines`"]
+pub mod bands {
+    pub use crate::state_timelines::draw;
+}
+
+pub(crate) mod operations {
+    #[deprecated = "use `Highlight`"]
+    pub type Standing<'a> = crate::operations::Highlight<'a>;
+}
+
+#[doc(hidden)]
+impl Face {
+    #[deprecated = "use `Face::Digit`"]
+    #[expect(non_upper_case_globals, reason = "it replaces a variant")]
+    pub const Tiny: Self = Self::Digit;
+}
