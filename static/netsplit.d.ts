@@ -99,6 +99,29 @@ export interface ScenarioError extends Error {
   issues: Issue[];
 }
 
+/** @deprecated Use {@link Summary}. */
+export type Outcome = Summary;
+
+/** @deprecated Use {@link StateTimeline}. */
+export type Bands = StateTimeline;
+
+/** @deprecated Use {@link StateTimelineRow}. */
+export type BandRow = StateTimelineRow;
+
+/** @deprecated Use {@link StateTimelineSpan}. */
+export type BandSpan = StateTimelineSpan;
+
+// Deprecated fields, which `netsplit.js` adds. TypeScript merges these declarations with the generated ones below.
+export interface Summary {
+  /** @deprecated Use `state_timelines`. */
+  bands: StateTimeline[];
+}
+
+export interface NodeShape {
+  /** @deprecated Use `auxiliaries.count` where `auxiliaries.role` is `"coordinator"`. */
+  coordinators: number;
+}
+
 // Made from the core from here on.
 
 /** Summary of a run. */
@@ -727,7 +750,7 @@ export type Scenario = {
   /** Family of the preset in the gallery. Default: `"own"`. */
   family?: string;
   /** Things that go wrong. */
-  faults?: {
+  faults?: ({
     /** Start time. From 0s to 86400s. */
     at: string;
     fault: "crash";
@@ -906,7 +929,7 @@ export type Scenario = {
     /** Path of the parameter, such as `nodes.app.concurrency`. */
     path: string;
     value: unknown;
-  }[];
+  })[];
   /** Name of the preset, where it is one. */
   id?: string | null;
   /** The network. */
@@ -987,7 +1010,7 @@ export type Scenario = {
       work?: string;
     } | null;
     /** Steps for each request: by its type, else by its operation (`read`, `write`), else by `any`. An event that the service subscribes to has its steps under its topic, else it is handled as a write. */
-    handlers?: Record<string, {
+    handlers?: Record<string, ({
       work: string;
     } | {
       call: string;
@@ -1041,7 +1064,7 @@ export type Scenario = {
       to: string;
       /** The event goes with the acknowledgement of the one that is handled: the broker takes both or neither, and nobody sees it before (a transaction from read to write). Only for an answer to what the same broker has delivered. Default: `false`. */
       transactional?: boolean;
-    }[]>;
+    })[]>;
     kind: "service";
     /** The name shown in the diagram; the name of the node if left out. */
     label?: string | null;
@@ -1750,13 +1773,13 @@ export type Scenario = {
     /** Participants among which the accounts are divided, by the remainder of their numbers, for two-phase commit. A step that names one of them goes to the one that has its account: the key of the request for the first step, any account for the others. */
     shards?: string[];
     /** Steps of a saga, in order: `{"debit": node}` takes the amount, `{"credit": node}` gives it, `{"action": node}` does something that moves no money. */
-    steps: {
+    steps: ({
       debit: string;
     } | {
       credit: string;
     } | {
       action: string;
-    }[];
+    })[];
     /** Wait for the answer to the first attempt; twice as long for each further one, and up to half more. From 1ms to 3600s. Default: `"1s"`. */
     timeout?: string;
     /** Time of work for a request, before its saga begins. Default: `"1ms"`. */
@@ -1843,7 +1866,7 @@ export type Scenario = {
     /** Time of work for a statement. Default: `"200us"`. */
     statement?: string;
     /** The transactions that callers may ask for, by name, each statement by statement. */
-    transactions: Record<string, {
+    transactions: Record<string, ({
       read: string[];
     } | {
       require: string;
@@ -1852,7 +1875,7 @@ export type Scenario = {
     } | {
       /** Time that passes while the transaction is open, such as that of a caller who computes. */
       work: string;
-    }[]>;
+    })[]>;
     /** The columns of a row, each with its whole number at the start. */
     values: Record<string, number>;
     /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
@@ -2160,7 +2183,7 @@ export type Scenario = {
       /** Values of controls or paths that differ from the lab's. */
       set?: Record<string, unknown>;
       /** Parts of the page that are opened or pointed at. Each metric changes by what is set; each verdict changes or has evidence. */
-      shows?: {
+      shows?: ({
         metric: string;
       } | {
         verdict: string;
@@ -2168,7 +2191,7 @@ export type Scenario = {
         tab: "charts" | "latencies" | "operations" | "space-time" | "log";
       } | {
         select: string;
-      }[];
+      })[];
     })[];
     /** Things to watch. Default: `""`. */
     watch?: string;

@@ -8,6 +8,18 @@ await rest();
 /** The address of the site: labs are fetched from there when they are asked for. */
 const home = new URL("./", import.meta.url).href;
 
-export const run = (scenario, options) => start(scenario, options, home);
+/**
+ * Adds the deprecated fields that netsplit.d.ts declares.
+ * @param {import("./netsplit").Summary} summary
+ */
+function withDeprecatedFields(summary) {
+  summary.bands = summary.state_timelines;
+  for (const node of summary.topology.nodes) {
+    node.coordinators = node.auxiliaries.role === "coordinator" ? node.auxiliaries.count : 0;
+  }
+  return summary;
+}
+
+export const run = (scenario, options) => start(scenario, options, home).then(withDeprecatedFields);
 export const parse = (link) => read(link, home);
 export { References };

@@ -3,9 +3,12 @@
 //! The part of `netsplit.d.ts` below the line that says so is made from the core; after an intended change of the core,
 //! `UPDATE_TYPES=1 cargo test --package netsplit-tests types` writes it anew.
 
+use std::collections::BTreeMap;
+
 use netsplit_core::params::Field;
 use netsplit_core::scenario::{Scenario, Step};
 use netsplit_tests::typescript::{alias, interfaces};
+use serde_json::json;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/netsplit.d.ts");
 const LINE: &str = "// Made from the core from here on.\n";
@@ -57,4 +60,69 @@ fn a_field_that_is_added_changes_the_types() {
         "\n/** One. */\nexport interface One {\n  a: (number | null)[];\n}\n"
     );
     assert!(after.contains("  b: [number, string];\n"), "{after}");
+}
+
+#[test]
+fn a_list_of_alternatives_is_parenthesized() {
+    let object =
+        |name: &str| json!({ "type": "object", "properties": { name: { "enum": [1, 2] } } });
+    let list = |items| alias("List", "", &json!({ "type": "array", "items": items }));
+    assert_eq!(
+        list(json!({ "oneOf": [object("a"), object("b")] })),
+        "\nexport type List = ({\n  a?: 1 | 2;\n} | {\n  b?: 1 | 2;\n})[];\n"
+    );
+    assert_eq!(
+        list(object("a")),
+        "\nexport type List = {\n  a?: 1 | 2;\n}[];\n"
+    );
+}
+
+#[test]
+fn every_released_name_is_declared() {
+    let text = std::fs::read_to_string(FILE).expect("netsplit.d.ts is readable");
+    let declared = exports(&text);
+    let released = include_str!("released_types.txt").lines();
+    let mut missing = Vec::new();
+    for line in released.filter(|line| !line.starts_with('#')) {
+        let (name, members) = line.split_once(' ').unwrap_or((line, ""));
+        let Some(found) = declared.get(name) else {
+            missing.push(name.to_owned());
+            continue;
+        };
+        let lost = members
+            .split_whitespace()
+            .filter(|one| !found.contains(one));
+        missing.extend(lost.map(|member| format!("{name}.{member}")));
+    }
+    assert!(missing.is_empty(), "netsplit.d.ts lacks {missing:?}");
+}
+
+/// The exports of a declaration file with their direct members. An alias has the members of its target.
+fn exports(text: &str) -> BTreeMap<&str, Vec<&str>> {
+    let mut exports: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut aliases = Vec::new();
+    let mut current = "";
+    for line in text.lines() {
+        if let Some(declaration) = line.strip_prefix("export ") {
+            let (_keyword, rest) = declaration.split_once(' ').expect("an export has a name");
+            current = identifier(rest);
+            exports.entry(current).or_default();
+            if let Some((_, target)) = rest.split_once(" = ") {
+                aliases.push((current, identifier(target)));
+            }
+        } else if let Some(member) = line.strip_prefix("  | \"").or(line.strip_prefix("  ")) {
+            exports.entry(current).or_default().push(identifier(member));
+        }
+    }
+    for (name, target) in aliases.into_iter().filter(|(_, target)| !target.is_empty()) {
+        let members = exports.get(target).cloned().unwrap_or_default();
+        exports.insert(name, members);
+    }
+    exports
+}
+
+/// The identifier that a text starts with; empty if there is none.
+fn identifier(text: &str) -> &str {
+    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+    words.next().unwrap_or_default()
 }

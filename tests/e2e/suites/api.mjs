@@ -91,6 +91,26 @@ export const tests = {
     assert.ok(values.some((value) => value > 0) && values.every((value) => value === null || Number.isFinite(value)));
   },
 
+  "a summary has its deprecated fields": async (world) => {
+    const page = await elsewhere(world);
+    const store = (replication) => ({ kind: "store", replication });
+    const load = (to) => ({ loop: "open", to, rate: "10/s" });
+    const { bands, state_timelines, topology } = await page.evaluate((scenario) => netsplit.run(scenario), {
+      v: 1,
+      duration: "2s",
+      nodes: {
+        a: store({ mode: "quorum", coordinators: 2 }),
+        b: store({ mode: "leader-follower" }),
+        c: { kind: "client" },
+        d: { kind: "client" },
+      },
+      workload: { c: load("a"), d: load("b") },
+    });
+    assert.ok(bands.length > 0, "the leader has a timeline");
+    assert.deepEqual(bands, state_timelines);
+    assert.deepEqual(topology.nodes.map(({ coordinators }) => coordinators), [2, 0, 0, 0]);
+  },
+
   "what is wrong is thrown with path, found and allowed": async (world) => {
     world.absent = /nowhere/;
     const page = await elsewhere(world);

@@ -21,9 +21,23 @@ fn comment(text: &str, level: usize) -> String {
 
 /// A type as the element of a list.
 fn list(item: &str) -> String {
-    if item.contains(" | ") && !item.starts_with('{') {
+    if is_union(item) {
         format!("({item})[]")
     } else {
         format!("{item}[]")
     }
+}
+
+/// True if a type has a `|` outside all brackets. Comments stand on lines of their own.
+fn is_union(kind: &str) -> bool {
+    let code = kind.lines().filter(|line| !line.trim().starts_with("/**"));
+    let mut depth = 0;
+    code.flat_map(str::chars).any(|letter| {
+        match letter {
+            '{' | '(' | '[' | '<' => depth += 1,
+            '}' | ')' | ']' | '>' => depth -= 1,
+            _ => {}
+        }
+        letter == '|' && depth == 0
+    })
 }
