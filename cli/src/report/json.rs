@@ -11,6 +11,9 @@ use serde_json::{Value, json};
 
 use super::Report;
 
+/// Metrics that are always in `summary`: `null` for a scenario without a leader.
+const ALWAYS_PRESENT: [&str; 3] = ["first_leader", "leaderless", "terms"];
+
 /// Structure of a run as JSON.
 #[derive(Serialize)]
 pub(crate) struct Shape<'a> {
@@ -31,11 +34,12 @@ pub(crate) struct Shape<'a> {
 /// A run as JSON.
 pub(crate) fn json(report: &Report) -> Shape<'_> {
     let summary = &report.summary;
-    let metrics = summary.metrics.iter();
+    let mut metrics = BTreeMap::from(ALWAYS_PRESENT.map(|id| (id, None)));
+    for metric in &summary.metrics {
+        metrics.insert(metric.id.as_str(), metric.value);
+    }
     Shape {
-        summary: metrics
-            .map(|metric| (metric.id.as_str(), metric.value))
-            .collect(),
+        summary: metrics,
         nodes: &summary.nodes,
         routes: summary.routes.iter().map(route).collect(),
         curves: summary
@@ -55,18 +59,21 @@ pub(crate) fn json(report: &Report) -> Shape<'_> {
 }
 
 /// A route with named counts, so that readers need not know their order.
+///
+/// A peer route has `messages`, and the fields of every other route too: each message counts as an original attempt.
 fn route(route: &RouteSummary) -> Value {
     let words = Outcome::ALL.map(Outcome::word);
     let outcomes: BTreeMap<_, _> = words.into_iter().zip(&route.outcomes).collect();
-    if let Some(messages) = route.messages {
-        return json!({ "route": route.route, "messages": messages });
-    }
-    json!({
+    let mut fields = json!({
         "route": route.route,
-        "attempts": route.attempts,
-        "originals": route.originals,
+        "attempts": route.messages.unwrap_or(route.attempts),
+        "originals": route.messages.unwrap_or(route.originals),
         "outcomes": outcomes,
-    })
+    });
+    if let Some(messages) = route.messages {
+        fields["messages"] = messages.into();
+    }
+    fields
 }
 
 fn verdicts(summary: &Summary) -> Vec<Value> {
