@@ -20,8 +20,6 @@ mod connections;
 #[cfg(not(target_arch = "wasm32"))]
 mod conservation;
 #[cfg(not(target_arch = "wasm32"))]
-mod consumer;
-#[cfg(not(target_arch = "wasm32"))]
 mod controls;
 #[cfg(not(target_arch = "wasm32"))]
 mod deliveries;

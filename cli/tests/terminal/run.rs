@@ -1,5 +1,8 @@
 //! `run` and `lint`.
 
+mod json_fields;
+mod readme;
+
 use serde_json::{Value, json};
 
 use crate::said::{changed, command, file, netsplit, scenario, with_input};

@@ -1,0 +1,11 @@
+//! Programs written against the releases 4c37c88 and 9019ed6, and examples of the README.
+//!
+//! A compile error here is a breaking change. Fix the library, not these files: keep a moved item in the module
+//! `deprecated`, and extend a type by a method or a new type instead of a field or variant.
+#![expect(deprecated, reason = "released programs use released names")]
+
+mod paths_4c37c88;
+mod paths_9019ed6;
+mod program_4c37c88;
+mod program_9019ed6;
+mod readme;

@@ -1,0 +1,89 @@
+// The JavaScript and HTML examples of README.md, run as they are written there.
+
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { host } from "../harness.mjs";
+
+/** @typedef {import("../harness.mjs").World} World */
+
+const README = readFileSync(new URL("../../../README.md", import.meta.url), "utf8");
+
+/** The address that stands for the reader's own site. */
+const PLACEHOLDER = "https://YOUR-HOST/netsplit/";
+
+/**
+ * The first group of every match in the README, pointed at the site under test.
+ * @param {World} world
+ * @param {RegExp} pattern
+ * @returns {string[]}
+ */
+function examples(world, pattern) {
+  const found = [...README.matchAll(pattern)].map(([, text]) => text.replaceAll(PLACEHOLDER, world.address()));
+  assert.ok(found.length > 0, `the README has no example that matches ${pattern}`);
+  return found;
+}
+
+/**
+ * Opens a blog post of another origin with this body.
+ * @param {World} world
+ * @param {string} body
+ * @returns {Promise<import("playwright-core").Page>}
+ */
+async function post(world, body) {
+  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-readme-"));
+  const blog = await host(folder);
+  try {
+    writeFileSync(path.join(folder, "index.html"), `<!doctype html><title>A post</title><link rel="icon" href="data:,">${body}`);
+    world.blog = blog.origin;
+    const page = await world.fresh();
+    await page.goto(blog.origin);
+    return page;
+  } finally {
+    blog.server.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** @type {Record<string, (world: World) => Promise<void>>} */
+export const tests = {
+  "the JavaScript example gives the availability of a run": async (world) => {
+    for (const source of examples(world, /^```js\n(.*?)^```/gms)) {
+      const page = await world.fresh();
+      await page.goto(`${world.origin}/post`);
+      // The last line of the example is an expression: the module exports its value.
+      const lines = source.trimEnd().split("\n");
+      const module = [...lines.slice(0, -1), `export default ${lines.at(-1)}`].join("\n");
+      const availability = await page.evaluate(async (text) => {
+        const address = URL.createObjectURL(new Blob([text], { type: "text/javascript" }));
+        return (await import(address)).default;
+      }, module);
+      assert.ok(availability > 0 && availability <= 1, `the availability is ${availability}`);
+    }
+  },
+
+  "the HTML example embeds a lab with its setting": async (world) => {
+    for (const html of examples(world, /^```html\n(.*?)^```/gms)) {
+      const page = await post(world, html);
+      const ready = page.frameLocator("netsplit-lab iframe").locator('html[data-state="ready"]');
+      assert.equal(await ready.locator('[data-control="attempts"] input[type=text]').inputValue(), "2");
+    }
+  },
+
+  "the address for a frame shows a lab": async (world) => {
+    for (const query of examples(world, /`(\?lab=[^`]*embed=1)`/g)) {
+      const page = await world.open(query);
+      assert.equal(await page.evaluate(() => document.documentElement.dataset.state), "ready");
+    }
+  },
+
+  "the picture for Markdown exists and leads to a lab": async (world) => {
+    for (const markdown of examples(world, /`(\[!\[[^`]*)`/g)) {
+      const [picture, link] = [...markdown.matchAll(/\((.*?)\)/g)].map(([, address]) => address);
+      const page = await world.open(link);
+      assert.equal(await page.evaluate(() => document.documentElement.dataset.state), "ready");
+      assert.match(await (await fetch(picture)).text(), /<svg/);
+    }
+  },
+};
