@@ -47,9 +47,9 @@ fn work<E: Experiment + Send>((shared, answered): &(Mutex<E>, Condvar), seen: &i
             continue;
         };
         drop(experiment);
-        let answer = trial.run();
+        let answer = trial.evaluate();
         experiment = lock(shared);
-        experiment.answer(number, answer);
+        experiment.record(number, answer);
         seen(&experiment);
         answered.notify_all();
     }

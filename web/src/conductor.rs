@@ -3,10 +3,11 @@
 use netsplit_core::experiment::inevitable::{Extent, Inquest, Turn};
 use netsplit_core::experiment::search::{Bounds, Finding, Search};
 use netsplit_core::experiment::seeds::Estimate;
-use netsplit_core::experiment::{Chance, Experiment, TrialNumber};
+use netsplit_core::experiment::{Experiment, TrialNumber, TrialResult};
 use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
 use netsplit_core::session::{Documents, Source, WantedLink};
+use netsplit_core::summary::Holds;
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::Packed;
@@ -63,6 +64,10 @@ pub struct Report {
     pub found: Option<Found>,
     /// The moments of an inquest, each with the chance of the failure.
     pub moments: Vec<(String, Estimate)>,
+    /// Why runs were inconclusive, one line for each reason.
+    pub inconclusive: Vec<String>,
+    /// The fault space of a search, in sentences.
+    pub space: Vec<String>,
 }
 
 /// A failure that a search has found.
@@ -106,9 +111,9 @@ impl Conductor {
     }
 
     /// Takes answers of trials, and gives up to `wanted` further ones.
-    pub fn go_on(&mut self, answers: Vec<(TrialNumber, Vec<String>)>, wanted: u32) -> Box<Report> {
-        for (number, violated) in answers {
-            self.0.answer(number, violated);
+    pub fn go_on(&mut self, answers: Vec<(TrialNumber, TrialResult)>, wanted: u32) -> Box<Report> {
+        for (number, result) in answers {
+            self.0.record(number, result);
         }
         let trials = (0..wanted).map_while(|_| self.0.next_trial());
         Box::new(Report {
@@ -129,15 +134,40 @@ impl Reporting for Search {
         } else if self.shrinks() {
             format!("Found in run {runs}; now the smallest scenario that still fails is looked for")
         } else {
-            format!("Nothing has broken in {}", Chance { times: 0, runs })
+            without_finding(self)
         };
         Report {
             stage,
             steps: (runs, BOUNDS.runs),
             found: self.finding().map(found),
+            inconclusive: self.inconclusive().lines(),
+            space: self.coverage().lines(),
             ..Report::default()
         }
     }
+}
+
+/// The stage of a search that has found no violation.
+fn without_finding(search: &Search) -> String {
+    let mut sentences = Vec::new();
+    if search.outcome() == Holds::No {
+        let violated = search.violated_before().join(", ");
+        sentences.push(format!(
+            "Already violated without added faults, and not searched for: {violated}"
+        ));
+    }
+    let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
+    if inconclusive > 0 {
+        sentences.push(format!(
+            "Inconclusive: {inconclusive} of {runs} runs could not be checked"
+        ));
+    }
+    sentences.push(match search.bound() {
+        Some(bound) => format!("Violations in {bound}"),
+        None if search.is_over() => "No run passed, so there is no confidence bound".to_owned(),
+        None => "No run has passed yet".to_owned(),
+    });
+    sentences.join(". ")
 }
 
 fn found(finding: &Finding) -> Found {
@@ -163,6 +193,7 @@ fn found(finding: &Finding) -> Found {
 impl Reporting for Inquest {
     fn report(&self) -> Report {
         let known = self.turns().len();
+        let measured = self.turns().iter().filter(|turn| turn.chance().runs > 0);
         let stage = if self.is_over() {
             self.says().trim_end_matches('.').to_owned()
         } else {
@@ -171,7 +202,8 @@ impl Reporting for Inquest {
         Report {
             stage,
             steps: (known as u32, EXTENT.moments),
-            moments: self.turns().iter().map(moment).collect(),
+            moments: measured.map(moment).collect(),
+            inconclusive: self.inconclusive().lines(),
             ..Report::default()
         }
     }

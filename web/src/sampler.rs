@@ -3,7 +3,7 @@
 //! It hears the designs first, then one run after the other: whoever waits for a run has no other use for it.
 
 use netsplit_core::experiment::seeds::{Answers, Design};
-use netsplit_core::experiment::{Trial, TrialNumber};
+use netsplit_core::experiment::{Trial, TrialNumber, TrialResult};
 use netsplit_core::scenario::Document;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -33,7 +33,7 @@ pub enum Order {
     /// An experiment that it conducts from now on.
     Begin(Box<Brief>),
     /// Answers of trials of that experiment, and the number of further trials that are wanted.
-    Conduct(Vec<(TrialNumber, Vec<String>)>, u32),
+    Conduct(Vec<(TrialNumber, TrialResult)>, u32),
 }
 
 /// An answer of a sampler.
@@ -41,8 +41,8 @@ pub enum Order {
 pub enum Done {
     /// That of a run of a design.
     Sample(Box<Sample>),
-    /// Objectives and verdicts that a trial violates.
-    Tried(TrialNumber, Vec<String>),
+    /// The result of a trial.
+    Tried(TrialNumber, TrialResult),
     /// The state of an experiment, or the reason why there is none.
     Conducted(Result<Box<Report>, String>),
 }
@@ -88,7 +88,7 @@ impl Sampler {
                 return None;
             }
             Order::Run(place) => Done::Sample(Box::new(run(&self.designs, place))),
-            Order::Try(number, trial) => Done::Tried(number, trial.unpack::<Trial>()?.run()),
+            Order::Try(number, trial) => Done::Tried(number, trial.unpack::<Trial>()?.evaluate()),
             Order::Begin(brief) => Done::Conducted(self.begin(&brief)),
             Order::Conduct(answers, wanted) => {
                 Done::Conducted(Ok(self.conductor.as_mut()?.go_on(answers, wanted)))

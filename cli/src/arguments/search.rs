@@ -11,8 +11,12 @@ use super::{Selection, seeds};
 #[derive(Args)]
 #[command(after_help = "\
 Each run has another seed, and random faults: crashes, pauses, cuts, slow work, lost or late messages, errors and wrong clocks, of one
-process or one call each. The first run that violates what held before is made as small as it can be and still fail: without the faults
-that do not matter, and the others milder, shorter and later. The same search finds the same.
+process or one call each. Some outages outlast the design's timeouts, some take a whole zone, and a replica may be lost permanently.
+The first run that violates what held before is made as small as it can be and still fail: without the faults that do not matter, and
+the others milder, shorter and later. The same search finds the same.
+
+If nothing is found, the report gives a confidence bound and the fault space that it covers. A run that is truncated or leaves an
+objective undecided is inconclusive, and does not count toward the bound.
 
 Examples:
   netsplit search start
@@ -20,7 +24,8 @@ Examples:
   netsplit search quorum --faults 0              other luck alone
   netsplit search mine.json --for 'availability >= 99.9%' --save broken.json
 
-Exit codes: 0 if nothing was found, 1 if something was, 2 if the input is refused.")]
+Exit codes: 0 if nothing was found, 1 if something was or if the scenario violates an objective as it is, 2 if the input is refused,
+3 if nothing was found but runs were inconclusive.")]
 pub(crate) struct Search {
     /// The scenario.
     #[command(flatten)]
@@ -57,7 +62,8 @@ Examples:
   netsplit inevitable mine.json --for 'request 42 <= 80ms'
   netsplit inevitable '?lab=start&seed=7' --lucks 100 --json
 
-Exit codes: 0 if the question has an answer, 2 if the input is refused, such as a run that does not fail.")]
+Exit codes: 0 if the question has an answer, 2 if the input is refused, such as a run that does not fail, 3 if runs were
+inconclusive.")]
 pub(crate) struct Inevitable {
     /// The scenario.
     #[command(flatten)]

@@ -3,6 +3,7 @@
 use netsplit_core::experiment::inevitable::{Extent, Inquest, Turn};
 use netsplit_core::panel::LogLine;
 use netsplit_core::params::Issues;
+use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
 use crate::arguments;
@@ -10,11 +11,11 @@ use crate::output::{self, Progress, harmless, one_line};
 use crate::table::Table;
 use crate::trials::conduct;
 
-/// Finds the moment, and says what happened around it.
+/// Finds the moment, and says what happened around it. The outcome is undecided if any run was inconclusive.
 ///
 /// # Errors
 /// The problems of the scenario, or if its run does not fail.
-pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<bool, Issues> {
+pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<Holds, Issues> {
     let link = asked.selection.load()?;
     let extent = Extent {
         moments: asked.moments,
@@ -40,7 +41,10 @@ pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<bool, Issues> 
             text(&inquest, link.seed)
         )))?;
     }
-    Ok(true)
+    Ok(match inquest.inconclusive().runs {
+        0 => Holds::Yes,
+        _ => Holds::Undecided,
+    })
 }
 
 fn listed(inquest: &Inquest) -> Value {
@@ -53,6 +57,7 @@ fn listed(inquest: &Inquest) -> Value {
             "runs": chance.runs,
             "from": from,
             "to": to,
+            "inconclusive": turn.inconclusive(),
         })
     };
     let turns = inquest.turns().iter().map(turn);
@@ -63,6 +68,7 @@ fn listed(inquest: &Inquest) -> Value {
         "jump": jump.map(|(one, other)| [one.at.as_secs(), other.at.as_secs()]),
         "says": inquest.says(),
         "events": inquest.events(),
+        "inconclusive": inquest.inconclusive(),
     })
 }
 
@@ -77,13 +83,22 @@ fn text(inquest: &Inquest, seed: u32) -> String {
             &format!("{} of {}", chance.times, chance.runs),
             &format!("{:.0} to {:.0} %", from * 100.0, to * 100.0),
             &bar(chance.share()),
+            &match turn.inconclusive() {
+                0 => String::new(),
+                runs => format!("{runs} inconclusive"),
+            },
         ]);
     }
+    let reasons = inquest.inconclusive().lines().into_iter();
+    let reasons: Vec<_> = reasons
+        .map(|line| format!("  {}\n", one_line(&line)))
+        .collect();
     format!(
-        "Violated on seed {seed}: {}\n\n{}\n{}\n{}",
+        "Violated on seed {seed}: {}\n\n{}\n{}\n{}{}",
         inquest.want(),
         table.text(),
         inquest.says(),
+        reasons.concat(),
         happened(&inquest.events())
     )
 }

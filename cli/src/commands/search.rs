@@ -1,8 +1,8 @@
 //! `search`: looks for a failure, and makes it small.
 
-use netsplit_core::experiment::Chance;
 use netsplit_core::experiment::search::{Bounds, Finding, Search, Told};
 use netsplit_core::params::Issues;
+use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use serde_json::{Value, json};
 
@@ -10,11 +10,11 @@ use crate::arguments;
 use crate::output::{self, Progress, harmless, one_line};
 use crate::trials::conduct;
 
-/// Searches. Returns true if nothing was found.
+/// Searches, and returns the outcome.
 ///
 /// # Errors
 /// The problems of the scenario, or a file that cannot be written.
-pub(super) fn search(asked: &arguments::Search) -> Result<bool, Issues> {
+pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
     let link = asked.selection.load()?;
     let title = link.document.scenario()?.title.clone();
     let bounds = Bounds {
@@ -39,11 +39,11 @@ pub(super) fn search(asked: &arguments::Search) -> Result<bool, Issues> {
     } else {
         let text = match (search.finding(), &told) {
             (Some(finding), Some(told)) => found(&search, finding, told),
-            _ => nothing(&search, asked.faults),
+            _ => nothing(&search),
         };
         output::print(&harmless(&format!("{}\n\n{text}{saved}", one_line(&title))))?;
     }
-    Ok(told.is_none())
+    Ok(search.outcome())
 }
 
 fn stage(search: &Search, runs: u32) -> String {
@@ -56,51 +56,95 @@ fn stage(search: &Search, runs: u32) -> String {
 }
 
 fn listed(search: &Search, told: Option<&Told>) -> Value {
-    let chance = Chance {
-        times: u32::from(told.is_some()),
-        runs: search.tried(),
-    };
+    let coverage = search.coverage();
+    let mut space = json!(coverage);
+    space["says"] = json!(coverage.lines());
+    let wants = search.wants().iter();
+    let checked = wants.map(|want| (want.clone(), json!(search.passed_for(want))));
     json!({
         "found": told,
         "runs": search.tried(),
-        "at_most": told.is_none().then(|| chance.interval().1),
+        "at_most": search.bound().map(|bound| bound.interval().1),
         "searched": search.wants(),
         "violated_before": search.violated_before(),
+        "holds": search.outcome(),
+        "passed": search.passed(),
+        "passed_for": Value::Object(checked.collect()),
+        "inconclusive": search.inconclusive(),
+        "space": space,
     })
 }
 
-/// The objectives and verdicts that held, and the bound on how likely a violation can be.
-fn nothing(search: &Search, (fewest, most): (u32, u32)) -> String {
-    let before = before(search);
-    if search.wants().is_empty() {
-        return format!("There is nothing left that could break.\n{before}");
+/// The report of a search without a finding: the outcome, the confidence bound and the space that it covers.
+fn nothing(search: &Search) -> String {
+    let (headline, held) = match search.outcome() {
+        Holds::Yes => ("Nothing was found.", "All of this held"),
+        Holds::No => (
+            "Failed: the scenario violates an objective without added faults. No other violation was found.",
+            "Passed where checked",
+        ),
+        Holds::Undecided => (
+            "Inconclusive: no violation was found, but not every run could be checked.",
+            "Passed where checked",
+        ),
+    };
+    let bound = match search.bound() {
+        Some(bound) => format!("Violations in {bound}\n"),
+        None => "No run passed, so there is no confidence bound.\n".to_owned(),
+    };
+    let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
+        0 => String::new(),
+        runs => format!(
+            "Not counted: {} of {} runs, in which an objective had no fault to recover from, no time to recover or nothing to check.\n",
+            count(runs),
+            count(search.tried())
+        ),
+    };
+    let (mut passed, mut never) = (Vec::new(), Vec::new());
+    for want in search.wants() {
+        match search.passed_for(want) {
+            0 => never.push(want.clone()),
+            runs if runs == search.tried() => passed.push(want.clone()),
+            runs => passed.push(format!(
+                "{want} (checked in {} of {} runs)",
+                count(runs),
+                count(search.tried())
+            )),
+        }
     }
-    let faults = match (fewest, most) {
-        (_, 0) => "without added faults".to_owned(),
-        _ if fewest == most => format!("with {most} random faults each"),
-        _ => format!("with {fewest} to {most} random faults each"),
-    };
-    let chance = Chance {
-        times: 0,
-        runs: search.tried(),
-    };
-    format!(
-        "Nothing was found in runs on other seeds, {faults}.\nViolations in {chance}\n\nAll of this held\n{}{before}",
-        lines(search.wants())
-    )
+    [
+        format!("{headline}\n{bound}{unchecked}"),
+        inconclusive(search),
+        section(held, &passed),
+        section("Not checked in any run", &never),
+        before(search),
+        section(
+            "Fault space searched; the result says nothing about faults outside it",
+            &search.coverage().lines(),
+        ),
+    ]
+    .concat()
+}
+
+/// The runs that neither passed nor failed, by reason.
+fn inconclusive(search: &Search) -> String {
+    let (all, runs) = (count(search.tried()), count(search.inconclusive().runs));
+    let heading = format!("Inconclusive, and not counted as passing: {runs} of {all} runs");
+    section(&heading, &search.inconclusive().lines())
 }
 
 fn found(search: &Search, finding: &Finding, told: &Told) -> String {
     let evidence = told.evidence.as_ref();
     let evidence = evidence.map(|evidence| format!("  {}\n", one_line(evidence)));
     format!(
-        "Violated: {}\n  {}\n{}\n{}\n{}A link to the evidence, for the page and for all commands\n  {}\n{}",
+        "Violated: {}\n  {}\n{}\n{}\n{}A link to the evidence, for the page and for all commands\n  {}\n{}{}",
         told.violated,
         one_line(&told.says),
         evidence.unwrap_or_default(),
         causes(search, finding, told),
         without(told) + &effort(search, finding),
         told.link,
+        inconclusive(search),
         before(search),
     )
 }
@@ -145,7 +189,7 @@ fn effort(search: &Search, finding: &Finding) -> String {
         1 => "with one fault".to_owned(),
         count => format!("with {count} faults"),
     };
-    let run = Unit::Count.print(f64::from(search.tried()));
+    let run = count(search.tried());
     let smaller = match finding.runs {
         0 => String::new(),
         runs => format!("; {runs} more runs found the smallest that still fails"),
@@ -155,14 +199,20 @@ fn effort(search: &Search, finding: &Finding) -> String {
 
 /// Objectives and verdicts that the search left out, because they are violated anyway.
 fn before(search: &Search) -> String {
-    let before = search.violated_before();
-    if before.is_empty() {
+    let heading = "Not searched for, because violated as it is (--for NAME does)";
+    section(heading, search.violated_before())
+}
+
+/// Lines under a heading; nothing if there are none.
+fn section(heading: &str, all: &[String]) -> String {
+    if all.is_empty() {
         return String::new();
     }
-    format!(
-        "\nNot searched for, because violated as it is (--for NAME does)\n{}",
-        lines(before)
-    )
+    format!("\n{heading}\n{}", lines(all))
+}
+
+fn count(number: u32) -> String {
+    Unit::Count.print(f64::from(number))
 }
 
 fn lines(all: &[String]) -> String {

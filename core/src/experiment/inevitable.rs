@@ -13,9 +13,9 @@
 use std::sync::Arc;
 
 use super::seeds::Estimate;
-use super::trial::{Experiment, OtherLuck, Trial, TrialNumber};
-use super::violated::{judged_by, violated};
-use super::{Chance, RequestGoal, judge, plan, record};
+use super::trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
+use super::violated::{evaluate, judged_by};
+use super::{Chance, InconclusiveRuns, RequestGoal, judge, plan, record};
 use crate::panel::LogLine;
 use crate::params::{Issue, Issues};
 use crate::plan::Plan;
@@ -23,6 +23,7 @@ use crate::recording::Level;
 use crate::replay::Replay;
 use crate::scenario::Document;
 use crate::sort;
+use crate::summary::Holds;
 use crate::time::{Instant, Span};
 
 /// Moments that are looked at first, evenly spread.
@@ -53,8 +54,8 @@ pub struct Extent {
 pub struct Turn {
     /// The moment.
     pub at: Instant,
-    /// For each luck whether the failure is there again; none while its run is under way. Each luck is the same at all moments.
-    fails: Vec<Option<bool>>,
+    /// The result for each luck; none while its run is under way. Each luck is the same at all moments.
+    results: Vec<Option<TrialResult>>,
 }
 
 /// The search for the moment, in progress.
@@ -87,8 +88,9 @@ impl Inquest {
         }
         let asked = judged_by(&plan, extent.want.as_deref())?;
         let recording = record(&plan, seed, Level::Totals);
-        let Some(want) = violated(&plan, &recording, &asked).into_iter().next() else {
-            return Err(holds(extent.want.as_deref(), seed).into());
+        let result = evaluate(&plan, &recording, &asked);
+        let Some(want) = result.violated.first().cloned() else {
+            return Err(no_failure(&plan, extent.want.as_deref(), seed, &result).into());
         };
         let summary = judge(&plan, &recording);
         let evidence = summary.verdict(&want);
@@ -164,20 +166,50 @@ impl Inquest {
     /// The two moments next to each other between which the chance rises most, if it is much, and chance does not explain it.
     pub fn jump(&self) -> Option<(&Turn, &Turn)> {
         let (one, other) = self.steepest()?;
-        let differences = one.fails.iter().zip(&other.fails);
-        let number = |fails: &Option<bool>| f64::from(u8::from(*fails == Some(true)));
-        let differences = differences.map(|(one, other)| number(other) - number(one));
+        let differences = one.fails().zip(other.fails());
+        let number = |fails: Option<bool>| fails.map(|fails| f64::from(u8::from(fails)));
+        let differences =
+            differences.filter_map(|(one, other)| Some(number(other)? - number(one)?));
         let rise = Estimate::of(&differences.collect::<Vec<_>>())?;
         rise.is_clear().then_some((one, other))
     }
 
-    /// The answer in a sentence.
+    /// The inconclusive runs so far. They count neither as failures nor as passes.
+    pub fn inconclusive(&self) -> InconclusiveRuns {
+        let mut all = InconclusiveRuns::default();
+        for result in self.turns.iter().flat_map(Turn::inconclusive_results) {
+            all.add(result.inconclusive.iter().cloned());
+        }
+        all
+    }
+
+    /// The answer in a sentence, followed by another if runs were inconclusive.
     pub fn says(&self) -> String {
-        let (Some(first), Some(last)) = (self.turns.first(), self.turns.last()) else {
-            return String::new();
-        };
+        let all = self.turns.len() as u64 * u64::from(self.extent.lucks);
+        match (self.conclusion(), self.inconclusive().runs) {
+            (conclusion, 0) => conclusion.unwrap_or_default(),
+            (Some(conclusion), runs) => {
+                format!(
+                    "{conclusion} This leaves out {runs} of {all} runs, which were inconclusive."
+                )
+            }
+            (None, runs) => format!("There is no answer: {runs} of {all} runs were inconclusive."),
+        }
+    }
+
+    /// The moments that have at least one conclusive run.
+    fn measured(&self) -> Vec<&Turn> {
+        let turns = self.turns.iter();
+        turns.filter(|turn| turn.chance().runs > 0).collect()
+    }
+
+    /// What the conclusive runs show; `None` unless the first moment has some.
+    fn conclusion(&self) -> Option<String> {
+        let turns = self.measured();
+        let first = self.turns.first().filter(|turn| turn.chance().runs > 0)?;
+        let last = *turns.last()?;
         let share = |turn: &Turn| format!("{:.0} %", turn.chance().share() * 100.0);
-        if let Some((one, other)) = self.jump() {
+        Some(if let Some((one, other)) = self.jump() {
             let [from, to] = [one, other].map(|turn| turn.at.as_secs());
             let (before, behind) = (share(one), share(other));
             format!(
@@ -195,7 +227,7 @@ impl Inquest {
                 share(first)
             )
         } else if last.chance().share() - first.chance().share() < RISE {
-            let shares = self.turns.iter().map(|turn| turn.chance().share() * 100.0);
+            let shares = turns.iter().map(|turn| turn.chance().share() * 100.0);
             let (least, most) = shares.fold((100.0, 0.0), |(least, most), share| {
                 (f64::min(least, share), f64::max(most, share))
             });
@@ -204,19 +236,16 @@ impl Inquest {
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();
-            let rises = self
-                .turns
-                .iter()
-                .rposition(|turn| level(turn) <= level(first));
+            let rises = turns.iter().rposition(|turn| level(turn) <= level(first));
             let rises = rises.unwrap_or_default();
-            let mut later = self.turns[rises..].iter();
+            let mut later = turns[rises..].iter().copied();
             let ends = later.find(|turn| level(turn) >= level(last));
-            let [(from, before), (to, behind)] = [&self.turns[rises], ends.unwrap_or(last)]
-                .map(|turn| (turn.at.as_secs(), share(turn)));
+            let [(from, before), (to, behind)] =
+                [turns[rises], ends.unwrap_or(last)].map(|turn| (turn.at.as_secs(), share(turn)));
             format!(
                 "No single moment decided it: with other luck from {from:.3} s on {before} of the runs fail, from {to:.3} s on {behind}."
             )
-        }
+        })
     }
 
     /// Events of the run between the two moments of the jump.
@@ -230,7 +259,8 @@ impl Inquest {
 
     /// The two moments next to each other between which the chance rises most, if it is worth a look.
     fn steepest(&self) -> Option<(&Turn, &Turn)> {
-        let pairs = self.turns.windows(2).map(|pair| (&pair[0], &pair[1]));
+        let turns = self.measured();
+        let pairs = turns.windows(2).map(|pair| (pair[0], pair[1]));
         let rise = |(one, other): &(&Turn, &Turn)| other.chance().share() - one.chance().share();
         let steepest = pairs.max_by(|one, other| rise(one).total_cmp(&rise(other)));
         steepest.filter(|pair| rise(pair) >= RISE)
@@ -240,7 +270,8 @@ impl Inquest {
     fn next_moment(&self) -> Option<Instant> {
         let (one, other) = self.steepest()?;
         let middle = whole(one.at + Span((other.at - one.at).0 / 2));
-        let is_new = one.at < middle && middle < other.at;
+        let is_known = self.turns.iter().any(|turn| turn.at == middle);
+        let is_new = one.at < middle && middle < other.at && !is_known;
         (is_new && (self.turns.len() as u32) < self.extent.moments).then_some(middle)
     }
 }
@@ -270,12 +301,16 @@ impl Experiment for Inquest {
     }
 
     fn answer(&mut self, number: TrialNumber, violated: Vec<String>) {
+        self.record(number, TrialResult::conclusive(violated));
+    }
+
+    fn record(&mut self, number: TrialNumber, result: TrialResult) {
         let (lucks, place) = (self.extent.lucks, number.place);
         let turn = self.open.get_mut((place / lucks) as usize);
-        if let Some(answer) = turn.and_then(|turn| turn.fails.get_mut((place % lucks) as usize)) {
-            *answer = Some(!violated.is_empty());
+        if let Some(answer) = turn.and_then(|turn| turn.results.get_mut((place % lucks) as usize)) {
+            *answer = Some(result);
         }
-        let mut answers = self.open.iter().flat_map(|turn| &turn.fails);
+        let mut answers = self.open.iter().flat_map(|turn| &turn.results);
         if answers.all(Option::is_some) {
             self.turns.append(&mut self.open);
             sort::by_key(&mut self.turns, |turn| turn.at);
@@ -301,9 +336,11 @@ fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2]
     };
     let own = goal.find(&recording).ok_or_else(unknown)?;
     let way = [own.arrived, own.completed.min(recording.end)];
-    goal.is_missed(&recording)
-        .then_some(way)
-        .ok_or_else(|| holds(Some(&goal.text()), seed))
+    let result = evaluate(plan, &recording, &[goal.text()]);
+    if result.violated.is_empty() {
+        return Err(no_failure(plan, Some(&goal.text()), seed, &result));
+    }
+    Ok(way)
 }
 
 /// A moment as a whole number of milliseconds.
@@ -314,28 +351,67 @@ fn whole(at: Instant) -> Instant {
 impl Turn {
     /// A moment whose runs have not been made.
     fn open(at: Instant, lucks: u32) -> Self {
-        let fails = vec![None; lucks as usize];
-        Self { at, fails }
+        let results = vec![None; lucks as usize];
+        Self { at, results }
     }
 
-    /// The chance of the failure, if luck is other from here on.
+    /// For each luck whether the failure recurs; `None` for a run that is inconclusive or has not ended.
+    fn fails(&self) -> impl Iterator<Item = Option<bool>> {
+        self.results
+            .iter()
+            .map(|result| match outcome(result.as_ref()?) {
+                Holds::No => Some(true),
+                Holds::Yes => Some(false),
+                Holds::Undecided => None,
+            })
+    }
+
+    fn inconclusive_results(&self) -> impl Iterator<Item = &TrialResult> {
+        let results = self.results.iter().flatten();
+        results.filter(|result| outcome(result) == Holds::Undecided)
+    }
+
+    /// Number of inconclusive runs, which [`Self::chance`] leaves out.
+    pub fn inconclusive(&self) -> u32 {
+        self.inconclusive_results().count() as u32
+    }
+
+    /// The chance of the failure among the conclusive runs, if luck is other from here on.
     pub fn chance(&self) -> Chance {
-        let count = |wanted: &[Option<bool>]| {
-            let answers = self.fails.iter().filter(|answer| wanted.contains(answer));
-            answers.count() as u32
-        };
         Chance {
-            times: count(&[Some(true)]),
-            runs: count(&[Some(true), Some(false)]),
+            times: self.fails().flatten().filter(|fails| *fails).count() as u32,
+            runs: self.fails().flatten().count() as u32,
         }
     }
 }
 
-/// Says that there is no failure to ask about.
-fn holds(want: Option<&str>, seed: u32) -> Issue {
-    let what = want.unwrap_or("every objective and verdict");
+/// The outcome of a trial that has a single objective.
+fn outcome(result: &TrialResult) -> Holds {
+    match (result.violated.is_empty(), result.inconclusive.is_empty()) {
+        (false, _) => Holds::No,
+        (true, false) => Holds::Undecided,
+        (true, true) => Holds::Yes,
+    }
+}
+
+/// Says that there is no failure to ask about, because the run passed or is inconclusive.
+fn no_failure(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) -> Issue {
+    let is_required =
+        |own: &String| want.is_some() || plan.goals.iter().any(|(goal, _)| goal == own);
+    let mut reasons = result.inconclusive.iter();
+    let found = match reasons.find(|reason| reason.want.as_ref().is_none_or(is_required)) {
+        Some(reason) => {
+            let says = reason.says.trim_end_matches('.');
+            format!("the run on seed {seed} is inconclusive. {says}")
+        }
+        None if result.inconclusive.is_empty() => {
+            let what = want.unwrap_or("every objective and verdict");
+            format!("{what} holds on seed {seed}")
+        }
+        None => format!("no objective or verdict fails on seed {seed}"),
+    };
     Issue::whole(format!(
-        "{what} holds on seed {seed}; allowed is a run that fails, such as one that `netsplit search` finds"
+        "{found}; allowed is a run that fails, such as one that `netsplit search` finds"
     ))
 }
 
@@ -375,7 +451,7 @@ mod tests {
         };
         let mut inquest = Inquest::new(document, seed, extent)?;
         while let Some((number, trial)) = inquest.next_trial() {
-            inquest.answer(number, trial.run());
+            inquest.record(number, trial.evaluate());
         }
         assert!(inquest.is_over());
         Ok(inquest)
@@ -431,7 +507,7 @@ mod tests {
     fn a_run_that_holds_is_refused() {
         let issues = asked(&coin("0%"), 1).unwrap_err().to_string();
         assert!(
-            issues.contains("every objective and verdict holds on seed 1"),
+            issues.contains("on seed 1; allowed is a run that fails"),
             "{issues}"
         );
     }

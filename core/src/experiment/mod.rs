@@ -2,6 +2,7 @@
 
 mod chance;
 mod claims;
+mod inconclusive;
 pub mod inevitable;
 mod judge;
 mod lint;
@@ -21,11 +22,12 @@ mod why;
 
 pub use chance::Chance;
 pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
+pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
 pub use judge::{judge, objective};
 pub use lint::lint;
 pub use mishaps::mishaps;
 pub use request_goal::RequestGoal;
-pub use trial::{Experiment, OtherLuck, Trial, TrialNumber};
+pub use trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
 pub use tries::validate_tries;
 pub use why::{Inquiry, waterfall, why};
 

@@ -1,8 +1,6 @@
-//! Objectives and verdicts that a run violates, and nothing else of it.
+//! Evaluates selected objectives and verdicts on a run, without computing a whole summary.
 
-use std::sync::Arc;
-
-use super::{RequestGoal, catalogue, objective};
+use super::{Inconclusive, RequestGoal, TrialResult, catalogue, objective};
 use crate::observer::Facts;
 use crate::observers;
 use crate::params::{Issue, listed};
@@ -40,38 +38,69 @@ pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>,
     Ok(vec![asked.to_owned()])
 }
 
-/// Those of some objectives, verdicts and goals for requests that a run violates. One that was cut short cannot tell.
-pub(super) fn violated(plan: &Arc<Plan>, recording: &Recording, wants: &[String]) -> Vec<String> {
-    if recording.truncated.is_some() {
-        return Vec::new();
-    }
+/// Evaluates objectives, verdicts and request goals. A truncated run can prove a violation, but never a pass.
+pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> TrialResult {
     let catalogue = catalogue();
-    let goals = wants.iter();
-    let goals = goals.filter_map(|want| Some((want, Goal::parse(want, &catalogue).ok()?)));
-    let goals: Vec<_> = goals.collect();
+    let goals: Vec<_> = wants
+        .iter()
+        .map(|want| Goal::parse(want, &catalogue))
+        .collect();
     let facts = Facts::new(plan, recording);
-    let is_measured = |(_, goal): &(&String, Goal)| matches!(goal, Goal::Metric { .. });
-    let metrics = if goals.iter().any(is_measured) {
+    let is_complete = recording.truncated.is_none();
+    let is_metric = |goal: &Goal| matches!(goal, Goal::Metric { .. });
+    // Metrics describe the whole measured window, so a truncated run has none.
+    let metrics = if is_complete && goals.iter().flatten().any(is_metric) {
         observers::measure(&facts)
     } else {
         Vec::new()
     };
     let is_asked = |id: &str| {
-        let mut goals = goals.iter();
-        goals.any(|(_, goal)| matches!(goal, Goal::Verdict(asked) if asked == id))
+        let mut goals = goals.iter().flatten();
+        goals.any(|goal| matches!(goal, Goal::Verdict(asked) if asked == id))
     };
     let verdicts = observers::verdicts().filter(|verdict| is_asked(verdict.id));
     let verdicts: Vec<_> = verdicts.filter_map(|verdict| verdict.of(&facts)).collect();
-    let is_violated = |(want, goal): &(&String, Goal)| {
-        objective(want, goal, &metrics, &verdicts).holds == Holds::No
+    let mut result = TrialResult::default();
+    result
+        .inconclusive
+        .extend(Inconclusive::truncated(recording));
+    for (want, goal) in wants.iter().zip(goals) {
+        let (holds, says) = match (RequestGoal::parse(want), goal) {
+            (Some(Ok(goal)), _) => (
+                request_holds(goal, recording),
+                "The run has no such request.".to_owned(),
+            ),
+            (None, Ok(goal)) => {
+                let result = objective(want, &goal, &metrics, &verdicts);
+                (result.holds, result.says)
+            }
+            (Some(Err(problem)), _) | (None, Err(problem)) => (Holds::Undecided, problem),
+        };
+        match holds {
+            Holds::No => result.violated.push(want.clone()),
+            Holds::Undecided if is_complete => {
+                result
+                    .inconclusive
+                    .push(Inconclusive::undecided(want, &says));
+            }
+            Holds::Undecided | Holds::Yes => {}
+        }
+    }
+    result
+}
+
+/// The outcome of a request goal. A request that is in flight when the run is truncated may still have succeeded, unless it is already late.
+fn request_holds(goal: RequestGoal, recording: &Recording) -> Holds {
+    let Some(request) = goal.find(recording) else {
+        return Holds::Undecided;
     };
-    let violated = goals.iter().filter(|one| is_violated(one));
-    let missed = wants.iter().filter(
-        |want| matches!(RequestGoal::parse(want), Some(Ok(goal)) if goal.is_missed(recording)),
-    );
-    violated
-        .map(|(want, _)| *want)
-        .chain(missed)
-        .cloned()
-        .collect()
+    let is_late = |within| request.latency_until(recording.end) > within;
+    let is_cut_off = recording.truncated.is_some() && request.outcome.is_none();
+    if is_cut_off && !goal.within.is_some_and(is_late) {
+        Holds::Undecided
+    } else if goal.is_missed(recording) {
+        Holds::No
+    } else {
+        Holds::Yes
+    }
 }

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::mem::take;
 
-use netsplit_core::experiment::TrialNumber;
+use netsplit_core::experiment::{TrialNumber, TrialResult};
 
 use crate::conductor::{AHEAD, Brief, Report};
 use crate::pool::Task;
@@ -20,7 +20,7 @@ pub struct Trials {
     /// Trials that nobody runs yet.
     waiting: VecDeque<(TrialNumber, Packed)>,
     /// Answers that the conductor has not got yet.
-    answers: Vec<(TrialNumber, Vec<String>)>,
+    answers: Vec<(TrialNumber, TrialResult)>,
     refusal: Option<String>,
     broken: Option<String>,
     cancelled: bool,
@@ -76,7 +76,7 @@ impl Task for Trials {
 
     fn take(&mut self, done: Done) {
         match done {
-            Done::Tried(number, violated) => self.answers.push((number, violated)),
+            Done::Tried(number, result) => self.answers.push((number, result)),
             Done::Conducted(Ok(report)) => self.hear(*report),
             Done::Conducted(Err(refusal)) => self.refusal = Some(refusal),
             Done::Sample(_) => {}
@@ -154,6 +154,23 @@ mod tests {
         let [one, four] = [1, 4].map(|samplers| searched("availability >= 99%", samplers).report);
         assert_eq!(one, four);
         assert_eq!(one.found.unwrap().faults.len(), 1);
+    }
+
+    #[test]
+    fn an_objective_that_no_run_decides_is_inconclusive() {
+        let report = searched("event_p99 <= 1s", 2).report;
+        assert!(
+            report.stage.starts_with("Inconclusive: 1000 of 1000 runs"),
+            "{}",
+            report.stage
+        );
+        assert!(report.inconclusive[0].contains("event_p99 <= 1s was not decided"));
+        assert!(
+            report
+                .space
+                .iter()
+                .any(|line| line.contains("single processes of db"))
+        );
     }
 
     #[test]

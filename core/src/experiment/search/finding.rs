@@ -157,9 +157,15 @@ impl FaultKind {
             (None, None) => "between all".to_owned(),
         };
         match self {
-            Self::Crash(crash) => match crash.scope {
-                Scope::Process => format!("{} crashes and refuses connections", crash.target),
-                Scope::Host => format!("the host of {} is gone and silent", crash.target),
+            Self::Crash(crash) => match (crash.target.split_once(':'), crash.scope) {
+                (Some((kind @ ("zone" | "region"), name)), Scope::Process) => {
+                    format!("every server in {kind} {name} is down and refuses connections")
+                }
+                (Some((kind @ ("zone" | "region"), name)), Scope::Host) => {
+                    format!("{kind} {name} is down and silent")
+                }
+                (_, Scope::Process) => format!("{} crashes and refuses connections", crash.target),
+                (_, Scope::Host) => format!("the host of {} is gone and silent", crash.target),
             },
             Self::Restart(restart) => format!("{} restarts", restart.target),
             Self::Rollout(rollout) => format!("{} is replaced", rollout.target),

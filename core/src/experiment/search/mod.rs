@@ -9,27 +9,35 @@
 //! the one that is left 5 s -> 200 ms   milder, shorter, later
 //! ```
 
+mod coverage;
 mod finding;
+mod liveness;
 mod race;
 mod smaller;
 mod space;
+mod tally;
 #[cfg(test)]
 mod tests;
+mod timeouts;
 
+pub use coverage::{Coverage, TimeParameter};
 pub use finding::{Finding, Told};
 pub use space::MOST_FAULTS;
 
 use serde_json::Value;
 
-use super::plan;
-use super::trial::{Experiment, Trial, TrialNumber};
+use super::trial::{Experiment, Trial, TrialNumber, TrialResult};
 use super::violated::judged_by;
+use super::{Chance, InconclusiveRuns, plan};
 use crate::link::Link;
 use crate::params::{Issue, Issues};
 use crate::scenario::Document;
+use crate::summary::Holds;
+use liveness::Needs;
 use race::Race;
 use smaller::{Case, Limits, WAYS};
 use space::Space;
+use tally::Tally;
 
 /// The most runs that make a finding smaller.
 const SHRINKING: u32 = 300;
@@ -54,10 +62,15 @@ pub struct Search {
     /// The faults of the scenario itself, and how many of them are no subject of the search.
     own: (Vec<Value>, usize),
     wants: Vec<String>,
+    /// Those that the user asked for: the objective of the bounds, or else those of the scenario.
+    required: Vec<String>,
+    /// True if the scenario violates one of its objectives without any change.
+    fails_unchanged: bool,
     /// Objectives and verdicts that are violated without any change.
     violated_before: Vec<String>,
     race: Race,
     tried: u32,
+    tally: Tally,
     stage: Stage,
 }
 
@@ -92,7 +105,11 @@ impl Search {
     pub fn new(link: Link, bounds: Bounds) -> Result<Self, Issues> {
         let plan = plan(&link.document)?;
         let wants = judged_by(&plan, bounds.want.as_deref())?;
-        let space = Space::new(&link.document, &plan);
+        let required = match bounds.want {
+            Some(_) => wants.clone(),
+            None => plan.goals.iter().map(|(want, _)| want.clone()).collect(),
+        };
+        let space = Space::new(&link.document, &*link.document.scenario()?, &plan);
         if space.is_empty() && bounds.faults.0 > 0 {
             let problem = "nothing here can go wrong: allowed are 0 faults";
             return Err(Issue::whole(problem).into());
@@ -107,9 +124,12 @@ impl Search {
             bounds,
             space,
             wants,
+            required,
+            fails_unchanged: false,
             violated_before: Vec::new(),
             race: Race::default(),
             tried: 0,
+            tally: Tally::default(),
             stage: Stage::Searches,
         })
     }
@@ -142,6 +162,61 @@ impl Search {
         &self.violated_before
     }
 
+    /// The outcome: failed if there is a finding or the unchanged scenario violates one of its objectives, passed if the search is over with
+    /// runs that passed and none that was inconclusive, and undecided otherwise.
+    pub fn outcome(&self) -> Holds {
+        if self.finding().is_some() || self.fails_unchanged {
+            Holds::No
+        } else if self.is_over() && self.tally.passed > 0 && self.tally.inconclusive.runs == 0 {
+            Holds::Yes
+        } else {
+            Holds::Undecided
+        }
+    }
+
+    /// Runs in which every objective that was asked for, and is still searched, passed.
+    pub fn passed(&self) -> u32 {
+        self.tally.passed
+    }
+
+    /// Runs in which one objective or verdict passed.
+    pub fn passed_for(&self, want: &str) -> u32 {
+        self.tally.checked.get(want).copied().unwrap_or_default()
+    }
+
+    /// Runs that were truncated, could not be planned, or did not decide an objective that was asked for.
+    pub fn inconclusive(&self) -> &InconclusiveRuns {
+        &self.tally.inconclusive
+    }
+
+    /// The bound on the chance of a violation in a run of [`Self::coverage`], from the runs that passed. `None` if no run passed, or if a
+    /// violation was found.
+    pub fn bound(&self) -> Option<Chance> {
+        let runs = self.tally.passed;
+        (runs > 0 && !self.shrinks() && self.finding().is_none())
+            .then_some(Chance { times: 0, runs })
+    }
+
+    /// The fault space that is sampled.
+    pub fn coverage(&self) -> Coverage {
+        let wants = self
+            .wants
+            .iter()
+            .filter(|want| Needs::of(want) != Needs::Nothing);
+        Coverage {
+            faults: self.bounds.faults,
+            after_recovery: wants.cloned().collect(),
+            ..self.space.coverage()
+        }
+    }
+
+    /// The objectives and verdicts that can be checked in a case.
+    fn wants_of(&self, case: &Case) -> Vec<String> {
+        let applies =
+            |want: &&String| Needs::of(want).is_met(&case.faults, &self.own.0, self.space.duration);
+        self.wants.iter().filter(applies).cloned().collect()
+    }
+
     /// The first run is the scenario as it is; the others have other luck, and more and more faults.
     fn case(&self, place: u32) -> Case {
         let (fewest, most) = self.bounds.faults;
@@ -167,16 +242,22 @@ impl Search {
         document
     }
 
-    fn searched(&mut self, place: u32, first: Option<String>, violated: Vec<String>) {
+    fn searched(&mut self, place: u32, first: Option<String>, result: TrialResult) {
         self.tried = place + 1;
+        let case = self.case(place);
         match first {
             Some(_) if place == 0 && self.bounds.want.is_none() => {
+                let violated = &result.violated;
+                self.fails_unchanged = self.required.iter().any(|want| violated.contains(want));
                 self.wants.retain(|want| !violated.contains(want));
-                self.violated_before = violated;
+                self.required.retain(|want| !violated.contains(want));
+                self.violated_before.clone_from(violated);
             }
-            Some(want) => return self.shrink(self.case(place), want),
+            Some(want) => return self.shrink(case, want),
             None => {}
         }
+        self.tally
+            .add(result, &self.wants_of(&case), &self.required);
         if self.tried >= self.bounds.runs || self.wants.is_empty() {
             self.stage = Stage::Ended(None);
         }
@@ -281,18 +362,25 @@ impl Experiment for Search {
             document: self.document(&case),
             seed: case.seed,
             other_luck: None,
-            wants: self.wants.clone(),
+            wants: self.wants_of(&case),
         };
         Some((number, trial))
     }
 
     fn answer(&mut self, number: TrialNumber, violated: Vec<String>) {
-        self.race.keep(number, violated);
-        while let Some((place, violated)) = self.race.take() {
-            let first = self.wants.iter().find(|want| violated.contains(want));
+        self.record(number, TrialResult::conclusive(violated));
+    }
+
+    fn record(&mut self, number: TrialNumber, result: TrialResult) {
+        self.race.keep(number, result);
+        while let Some((place, result)) = self.race.take() {
+            let first = self
+                .wants
+                .iter()
+                .find(|want| result.violated.contains(want));
             let first = first.cloned();
             match &mut self.stage {
-                Stage::Searches => self.searched(place, first, violated),
+                Stage::Searches => self.searched(place, first, result),
                 Stage::Shrinks(_) => self.shrunk(place, first.is_some()),
                 Stage::Ended(_) => return,
             }

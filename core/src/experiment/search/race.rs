@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::experiment::TrialNumber;
+use crate::experiment::{TrialNumber, TrialResult};
 
 /// Hands out places, and takes their answers in the order of the places.
 #[derive(Default, Debug)]
@@ -10,7 +10,7 @@ pub(super) struct Race {
     round: u32,
     given: u32,
     taken: u32,
-    early: BTreeMap<u32, Vec<String>>,
+    early: BTreeMap<u32, TrialResult>,
 }
 
 impl Race {
@@ -35,14 +35,14 @@ impl Race {
     }
 
     /// Keeps an answer until its turn comes.
-    pub(super) fn keep(&mut self, number: TrialNumber, answer: Vec<String>) {
+    pub(super) fn keep(&mut self, number: TrialNumber, answer: TrialResult) {
         if number.round == self.round && number.place < self.given {
             self.early.insert(number.place, answer);
         }
     }
 
     /// The next answer in the order of the places, if it is there.
-    pub(super) fn take(&mut self) -> Option<(u32, Vec<String>)> {
+    pub(super) fn take(&mut self) -> Option<(u32, TrialResult)> {
         let place = self.taken;
         let answer = self.early.remove(&place)?;
         self.taken += 1;

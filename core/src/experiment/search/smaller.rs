@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use super::space::{Space, milder, shorter, span, with};
+use super::space::{Space, milder, span, with};
 use crate::time::Span;
 
 /// A scenario that is tried: its faults, and the seed.
@@ -62,7 +62,7 @@ fn milder_ones(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
 }
 
 fn shorter_ones(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    each(case, limits, shorter)
+    each(case, limits, |fault| limits.space.shorter(fault))
 }
 
 /// Later by the whole time that is left, by half of it, or by a quarter: more of the run is undisturbed.

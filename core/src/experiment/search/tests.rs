@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::*;
+use crate::plan::PlannedFault;
 use crate::time::{Instant, Span};
 
 /// Three servers and a database. Users need all of it.
@@ -45,7 +46,7 @@ fn conducted(document: &Document, bounds: Bounds, at_once: usize) -> Search {
         let (number, trial) = under_way
             .pop()
             .expect("it is not over, so a run is under way");
-        search.answer(number, trial.run());
+        search.record(number, trial.evaluate());
     }
     search
 }
@@ -152,10 +153,14 @@ fn only_what_is_judged_can_be_wanted() {
 }
 
 #[test]
-fn every_drawn_fault_is_allowed_and_over_in_time() {
+fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
     for lab in ["start", "raft-replication", "caching", "saga-orchestration"] {
         let document = crate::presets::find(lab).unwrap().document();
-        let space = Space::new(&document, &plan(&document).unwrap());
+        let space = Space::new(
+            &document,
+            &document.scenario().unwrap(),
+            &plan(&document).unwrap(),
+        );
         let drawn: Vec<_> = (0..40).flat_map(|run| space.draw(run, 5)).collect();
         assert_eq!(drawn.len(), 200, "{lab}");
         let mut all = document.clone();
@@ -175,6 +180,14 @@ fn every_drawn_fault_is_allowed_and_over_in_time() {
             .faults
             .iter()
             .filter(|fault| fault.origin as usize >= own);
-        assert!(added.all(|fault| fault.to < end), "{lab}");
+        let is_permanent = |fault: &PlannedFault| {
+            let target = &drawn[fault.origin as usize - own]["target"];
+            let mut allowed = space.coverage().permanent.into_iter();
+            fault.to == Instant::NEVER && allowed.any(|allowed| *target == allowed)
+        };
+        assert!(
+            added.all(|fault| fault.to < end || is_permanent(fault)),
+            "{lab}"
+        );
     }
 }

@@ -5,6 +5,7 @@ use netsplit_core::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
+use super::search::notes;
 use super::sweep::choice;
 use super::{StudyCardProps, choosing, progress, use_in_sight, use_links, use_work};
 use crate::conductor::Aim;
@@ -43,6 +44,7 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
                    the luck, the failure was inevitable." }
             </p>
             { progress(props, &work, current) }
+            { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
             if !moments.is_empty() {
                 <Chances moments={moments.clone()} dispatch={props.dispatch.clone()} />
             }

@@ -25,17 +25,32 @@ pub(super) fn Search(props: &StudyCardProps) -> Html {
     html! {
         <div ref={place}>
             <p class="hint">
-                { "Runs with other luck, and with up to three random faults each: crashes, cuts, pauses, slow work, lost messages, wrong clocks. The first \
-                   that breaks what holds now is made as small as it can be and still fail." }
+                { "Runs with other luck, and with up to three random faults each: crashes, cuts, pauses, slow work, lost messages, wrong clocks, outages \
+                   that outlast the design's timeouts, zone loss and permanent loss of a replica. The first that breaks what holds now is made as small as it can be and still fail." }
             </p>
             { progress(props, &work, current) }
+            { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
             if let Some(finding) = finding {
                 { found(props, finding) }
+            } else {
+                { notes("Fault space searched; the result says nothing about faults outside it", &trials.report.space) }
             }
             if let Some(link) = links.last() {
                 <Snippet name="In a terminal" text={format!("netsplit search '{link}'")} />
             }
         </div>
+    }
+}
+
+/// A list under a heading; nothing if it is empty.
+pub(super) fn notes(heading: &str, lines: &[String]) -> Html {
+    html! {
+        if !lines.is_empty() {
+            <div class="found">
+                <p><b>{ heading }</b></p>
+                <ul class="hint">{ for lines.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+            </div>
+        }
     }
 }
 
