@@ -176,7 +176,9 @@ fn times(slow: f64, usual: f64) -> [String; 3] {
 pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
     let height = request.rows.len() as f64 * ROW;
     let left = (width * 0.36).clamp(140.0, 250.0);
-    let axis = TimeAxis::between(width, left, request.from, request.to);
+    // Background calls, and work for a caller that has given up, may outlast the request.
+    let ends = request.rows.iter().map(|row| row.to.unwrap_or(row.from));
+    let axis = TimeAxis::between(width, left, request.from, ends.fold(request.to, f64::max));
     let mut scene = Scene::new("p-waterfall", width, height + 24.0);
     scene.label = shown(&request.says, 240);
     for (seconds, _) in axis.ticks() {

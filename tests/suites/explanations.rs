@@ -1,1 +1,108 @@
-//! Placeholder.
+//! `search`, `inevitable` and `why` on designs whose answers are known.
+
+mod search;
+mod why;
+
+use netsplit_core::scenario::{Document, Step};
+use serde_json::{Value, json};
+
+fn document(scenario: &Value) -> Document {
+    Document::from_value(scenario.clone()).unwrap()
+}
+
+/// Users call `app`, which runs these steps; `target` is another node.
+fn design(steps: &Value, target: &Value) -> Value {
+    json!({
+        "v": 1, "duration": "10s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 1000, "handlers": { "any": steps } },
+            "target": target
+        },
+        "network": { "latency": "1ms" },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "20/s", "arrivals": "constant", "mix": { "reads": "0%", "keys": 1000 } } }
+    })
+}
+
+fn service(steps: &Value) -> Value {
+    json!({ "kind": "service", "concurrency": 1000, "handlers": { "any": steps } })
+}
+
+/// A database whose transaction `pay` locks its only row and holds it for a time.
+fn database(work: &str) -> Value {
+    json!({
+        "kind": "database", "values": { "paid": 0 }, "statement": "1ms", "fsync": "2ms",
+        "transactions": { "pay": [{ "write": { "paid": "paid + 1" } }, { "work": work }] }
+    })
+}
+
+/// `app` publishes to the broker `target`, which delivers to `mail`.
+fn with_events(mut topic: Value, handler: &Value) -> Value {
+    topic["to"] = json!(["mail"]);
+    let broker =
+        json!({ "kind": "broker", "work": "1ms", "fsync": "3ms", "topics": { "sent": topic } });
+    let mut scenario = design(&json!([{ "publish": "sent", "to": "target" }]), &broker);
+    scenario["nodes"]["mail"] =
+        json!({ "kind": "service", "concurrency": 1000, "handlers": { "sent": handler } });
+    scenario
+}
+
+/// For each kind of step that calls a node, a design in which `app` reaches `target` by that step.
+fn one_design_per_step() -> Vec<(&'static str, Value)> {
+    let (plain, store) = (
+        service(&json!([{ "work": "1ms" }])),
+        json!({ "kind": "store" }),
+    );
+    let work = json!([{ "work": "1ms" }]);
+    let designs = [
+        design(&json!([{ "call": "target" }]), &plain),
+        design(&json!([{ "parallel": ["target"] }]), &plain),
+        design(&json!([{ "async": ["target"] }]), &plain),
+        design(&json!([{ "read": "target" }]), &store),
+        design(
+            &json!([{ "read": "target" }, { "compare_and_set": "target" }]),
+            &store,
+        ),
+        design(&json!([{ "try": [{ "call": "target" }] }]), &plain),
+        design(
+            &json!([{ "cached": "target", "load": work }]),
+            &json!({ "kind": "cache" }),
+        ),
+        design(&json!([{ "fan_out": "target", "calls": 2 }]), &plain),
+        design(
+            &json!([{ "transaction": "pay", "at": "target" }]),
+            &database("1ms"),
+        ),
+        design(
+            &json!([{ "locked": "target", "do": work }]),
+            &json!({ "kind": "locks" }),
+        ),
+        with_events(json!({}), &work),
+    ];
+    let named = |design: Value| {
+        let steps = design["nodes"]["app"]["handlers"]["any"]
+            .as_array()
+            .unwrap();
+        (step_name(steps.last().unwrap()), design)
+    };
+    designs.into_iter().map(named).collect()
+}
+
+/// The match is exhaustive, so that a new kind of step fails to compile until it has a design above.
+fn step_name(step: &Value) -> &'static str {
+    use netsplit_core::params::{Field, Issues, Path};
+    match Step::read(step, &Path::root(), &mut Issues::default()).unwrap() {
+        Step::Work(_) | Step::Fail(_) => panic!("{step} calls no node"),
+        Step::Call(_) => "call",
+        Step::Parallel(_) => "parallel",
+        Step::Async(_) => "async",
+        Step::Read(_) => "read",
+        Step::CompareAndSet(_) => "compare_and_set",
+        Step::Try(_) => "try",
+        Step::Cached(_) => "cached",
+        Step::FanOut(_) => "fan_out",
+        Step::Transaction(_) => "transaction",
+        Step::Locked(_) => "locked",
+        Step::Publish(_) => "publish",
+    }
+}

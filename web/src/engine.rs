@@ -306,7 +306,7 @@ impl Line {
             Response::Inspected { run, .. } => (4, *run),
             Response::Operations { run, .. } => (5, *run),
             Response::SpaceTime { run, .. } => (6, *run),
-            Response::Why { run, .. } => (7, *run),
+            Response::Why { run, .. } | Response::Explained { run, .. } => (7, *run),
             Response::Written { run, .. } => (8, *run),
             Response::Linked { run, .. } => (LINKS, *run),
             Response::Amended(_) => (INTENTIONS, 0),
@@ -335,7 +335,7 @@ fn lane_of(request: &Request) -> usize {
         Request::Inspect { .. } => 4,
         Request::Operations { .. } => 5,
         Request::SpaceTime { .. } => 6,
-        Request::Why { .. } => 7,
+        Request::Why { .. } | Request::Explain { .. } => 7,
         Request::Write { .. } => 8,
         Request::Read(Reading::Link { .. }) => LINKS,
         Request::Read(Reading::Amend { .. }) => INTENTIONS,
@@ -352,6 +352,7 @@ fn run_of(request: &Request) -> u32 {
         | Request::Operations { run, .. }
         | Request::SpaceTime { run, .. }
         | Request::Why { run, .. }
+        | Request::Explain { run, .. }
         | Request::Write { run, .. }
         | Request::Read(Reading::Link { run, .. }) => *run,
         Request::Read(Reading::Amend { .. }) => 0,

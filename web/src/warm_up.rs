@@ -31,6 +31,7 @@ impl WarmUp {
             | Request::Operations { .. }
             | Request::SpaceTime { .. }
             | Request::Why { .. }
+            | Request::Explain { .. }
             | Request::Write { .. }
             | Request::Read(_) => {}
         }

@@ -1,9 +1,10 @@
-//! `why`: where the time of slow requests went, or that of one request.
+//! `why`: where the time of slow requests went, or that of one request; where requests failed; where events were delayed.
 
 use netsplit_core::experiment;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::unit::Unit;
-use netsplit_core::views::{Waterfall, Why};
+use netsplit_core::views::{EventDelays, Failures, Waterfall, Why};
+use serde::Serialize;
 
 use crate::arguments;
 use crate::output::{self, harmless, one_line};
@@ -26,16 +27,81 @@ pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
         }
         .map(|_| true);
     }
-    let why = experiment::why(&run, link.seed);
-    if why.slow.requests == 0 {
+    let explanation = experiment::explain(&run, link.seed);
+    let report = Report {
+        why: &explanation.latency,
+        failures: &explanation.failures,
+        events: explanation.events.as_ref(),
+        truncated: run.summary.truncated.as_deref(),
+    };
+    if report.why.slow.requests == 0 {
         return Err(Issue::whole("no request was sent in the measured window").into());
     }
     if asked.json {
-        output::print_json(&why)?;
+        output::print_json(&report)?;
     } else {
-        output::print(&harmless(&text(&why)))?;
+        output::print(&harmless(&report.text()))?;
     }
     Ok(true)
+}
+
+/// The output of the command, as it is printed in JSON.
+#[derive(Serialize)]
+struct Report<'a> {
+    #[serde(flatten)]
+    why: &'a Why,
+    failures: &'a Failures,
+    events: Option<&'a EventDelays>,
+    truncated: Option<&'a str>,
+}
+
+impl Report<'_> {
+    fn text(&self) -> String {
+        let sections = [
+            self.truncated.map(|says| format!("{says}\n")),
+            (self.failures.failed > 0).then(|| failures(self.failures)),
+            self.events.map(events),
+            Some(text(self.why)),
+        ];
+        sections
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join("\n")
+    }
+}
+
+fn failures(failures: &Failures) -> String {
+    let mut table = Table::new(0..2);
+    table.row(&["share", "--request", "cause"]);
+    for cause in &failures.causes {
+        table.row(&[
+            &Unit::Share.print(cause.share),
+            &cause.example.to_string(),
+            &cause.says,
+        ]);
+    }
+    format!("{}\n{}", one_line(&failures.says), table.text())
+}
+
+fn events(events: &EventDelays) -> String {
+    let mut table = Table::new(0..2);
+    let parts = events
+        .parts
+        .iter()
+        .map(|part| (part.slow, part.usual, part.says.as_str()));
+    if !events.parts.is_empty() {
+        table.row(&["slow", "usual", ""]);
+        for (slow, usual, says) in parts.chain([(events.slow, events.usual, "publish to handled")])
+        {
+            table.row(&[
+                &Unit::Seconds.print(slow),
+                &Unit::Seconds.print(usual),
+                says,
+            ]);
+        }
+    }
+    format!("{}\n{}", one_line(&events.says), table.text())
 }
 
 fn missing(number: u32, count: usize) -> Issue {

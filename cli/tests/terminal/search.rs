@@ -99,3 +99,91 @@ fn what_cannot_be_searched_is_refused() {
         assert!(said.err.contains(part), "{}", said.err);
     }
 }
+
+#[test]
+fn the_bound_comes_with_the_space_that_it_covers() {
+    let search = |more: &[&str]| {
+        let arguments = [
+            &["search", "-", "--runs", "8", "--for", "conservation"],
+            more,
+        ]
+        .concat();
+        with_input(&arguments, scenario().to_string().as_bytes())
+    };
+    let text = search(&[]).out;
+    for part in [
+        "All of this held",
+        "at most one per run: app/1, app/2",
+        "Zone loss: not tried",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    let json = search(&["--json"]).json();
+    assert_eq!(
+        (&json["holds"], &json["passed"]),
+        (&json!("yes"), &json!(8))
+    );
+    assert_eq!(json["space"]["permanent"], json!(["app/1", "app/2"]));
+}
+
+#[test]
+fn an_undecided_objective_is_inconclusive() {
+    let undecided = changed("/objectives/0/want", json!("event_p99 <= 1s"));
+    let run = |arguments: &[&str]| with_input(arguments, undecided.as_bytes());
+    let said = run(&["search", "-", "--runs", "4"]);
+    assert_eq!(said.code, 3, "{}{}", said.out, said.err);
+    assert!(
+        said.out.contains("not counted as passing: 4 of 4 runs"),
+        "{}",
+        said.out
+    );
+    assert!(
+        !said.out.contains("All of this held") && !said.out.contains("95 %"),
+        "{}",
+        said.out
+    );
+    let json = run(&["search", "-", "--runs", "4", "--json"]).json();
+    assert_eq!(
+        (&json["holds"], &json["at_most"]),
+        (&json!("undecided"), &json!(null))
+    );
+    assert_eq!(
+        json["inconclusive"]["reasons"][0]["first"]["want"],
+        "event_p99 <= 1s"
+    );
+    let said = run(&["inevitable", "-"]);
+    assert_eq!(said.code, 2);
+    assert!(
+        said.err.contains("the run on seed 1 is inconclusive"),
+        "{}",
+        said.err
+    );
+}
+
+#[test]
+fn an_objective_that_fails_without_faults_fails_the_search() {
+    let impossible = changed("/objectives/0/want", json!("p99 <= 1us"));
+    let said = with_input(&["search", "-", "--runs", "2"], impossible.as_bytes());
+    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
+    assert!(!said.out.contains("All of this held"), "{}", said.out);
+}
+
+#[test]
+fn why_explains_failed_requests_and_late_events() {
+    let failing = changed(
+        "/nodes/app/handlers/any/0",
+        json!({ "fail": { "503": "50%" } }),
+    );
+    let text = with_input(&["why", "-"], failing.as_bytes()).out;
+    assert!(
+        text.contains("Main cause: service unavailable at app."),
+        "{text}"
+    );
+    let json = with_input(&["why", "-", "--json"], failing.as_bytes()).json();
+    assert_eq!(
+        (&json["failures"]["causes"][0]["at"], &json["events"]),
+        (&json!("app"), &json!(null))
+    );
+    let text = netsplit(&["why", "exactly-once"]).out;
+    assert!(text.contains("handler: work at Payment"), "{text}");
+}

@@ -262,6 +262,9 @@ pub trait Runtime {
     /// Duration of a piece of work here and now.
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span;
 
+    /// Notes that the driver works on a request for so long from now, so that explanations do not take that time for a wait.
+    fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
+
     /// True if a fault makes the process fail at what has this key.
     fn errs(&self, key: DrawKey) -> bool;
 

@@ -29,7 +29,7 @@ pub use mishaps::mishaps;
 pub use request_goal::RequestGoal;
 pub use trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
 pub use tries::validate_tries;
-pub use why::{Inquiry, waterfall, why};
+pub use why::{Inquiry, explain, waterfall, why};
 
 use std::sync::Arc;
 

@@ -7,7 +7,7 @@ use crate::luck::Seed;
 use crate::nodes::{Progress, Simulation};
 use crate::plan::Plan;
 use crate::recording::{Level, Recording, Step};
-use crate::views::{Groups, Viewer, WantedRequests, Waterfall, Why};
+use crate::views::{Explanation, Groups, Viewer, WantedRequests, Waterfall, Why};
 
 /// A run that is made again to follow some of its requests.
 pub struct Inquiry {
@@ -33,6 +33,12 @@ impl Inquiry {
         let steps = self.simulation.finish().steps;
         viewer.why(&self.groups, &steps)
     }
+
+    /// The same, with the causes of failed requests and the delays of events.
+    pub fn explain(self, viewer: &Viewer) -> Explanation {
+        let steps = self.simulation.finish().steps;
+        viewer.explain(&self.groups, &steps)
+    }
 }
 
 /// The same run, with the steps of some requests.
@@ -45,9 +51,14 @@ fn again(plan: &Arc<Plan>, recording: &Recording, seed: u32, requests: &[u32]) -
 
 /// Says where the time of slow requests went.
 pub fn why(run: &Run, seed: u32) -> Why {
+    explain(run, seed).latency
+}
+
+/// Says where the time of slow requests went, where requests failed, and where events were delayed.
+pub fn explain(run: &Run, seed: u32) -> Explanation {
     let mut inquiry = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
     while inquiry.advance(u32::MAX) == Progress::Running {}
-    inquiry.finish(&Viewer::new(
+    inquiry.explain(&Viewer::new(
         Arc::clone(&run.plan),
         Arc::clone(&run.recording),
     ))

@@ -26,7 +26,7 @@ use crate::plan::Plan;
 use crate::recording::Recording;
 use crate::replay::Replay;
 use crate::time::Instant;
-use crate::views::{Viewer, WantedRequests};
+use crate::views::{Explanation, Viewer, WantedRequests};
 
 #[doc(hidden)]
 pub use crate::deprecated::session::*;
@@ -46,6 +46,19 @@ const KEPT: usize = 8;
 /// Bytes that the recordings of all of them may take; the last run is kept however large it is.
 const MEMORY: u64 = 96_000_000;
 
+/// Makes the response to a question from the explanation of a run.
+type Answering = fn(u32, Explanation) -> Response;
+
+fn latency_only(run: u32, explanation: Explanation) -> Response {
+    let why = explanation.latency;
+    Response::Why { run, why }
+}
+
+fn explained(run: u32, explanation: Explanation) -> Response {
+    let explanation = Box::new(explanation);
+    Response::Explained { run, explanation }
+}
+
 /// The worker's side: takes questions at any time, works in slices, answers.
 #[derive(Default)]
 pub struct Session {
@@ -53,8 +66,8 @@ pub struct Session {
     running: Option<Running>,
     /// The run that the page is about to ask for.
     ahead: Option<Ahead>,
-    /// The run that is made again for a question, with its number.
-    inquiry: Option<(u32, Box<Inquiry>)>,
+    /// The run that is made again for a question, with its number and the form of the answer.
+    inquiry: Option<(u32, Box<Inquiry>, Answering)>,
     /// Runs that ended, the last one at the end.
     past: VecDeque<Past>,
     /// Answers to give.
@@ -185,7 +198,8 @@ impl Session {
                 });
             }
             Request::Read(reading) => self.read(&reading),
-            Request::Why { run, wanted } => self.inquire(run, wanted),
+            Request::Why { run, wanted } => self.inquire(run, wanted, latency_only),
+            Request::Explain { run, wanted } => self.inquire(run, wanted, explained),
             Request::Write { run, format } => self.look(run, |past| Response::Written {
                 run,
                 format,
@@ -241,23 +255,23 @@ impl Session {
     }
 
     /// Begins to make a run again that is still kept.
-    fn inquire(&mut self, run: u32, wanted: WantedRequests) {
+    fn inquire(&mut self, run: u32, wanted: WantedRequests, answering: Answering) {
         self.inquiry = self.kept(run).map(|past| {
             let inquiry = Inquiry::new(&past.plan, &past.recording, past.seed, wanted);
-            (run, Box::new(inquiry))
+            (run, Box::new(inquiry), answering)
         });
     }
 
     /// Goes on with a run that is made again; returns the answer once it has ended.
     fn inquire_further(&mut self, events: u32) -> Option<Reply> {
-        let (run, mut inquiry) = self.inquiry.take()?;
+        let (run, mut inquiry, answering) = self.inquiry.take()?;
         if inquiry.advance(events) == Progress::Running {
-            self.inquiry = Some((run, inquiry));
+            self.inquiry = Some((run, inquiry, answering));
             return None;
         }
-        let why = inquiry.finish(&self.kept(run)?.viewer);
+        let explanation = inquiry.explain(&self.kept(run)?.viewer);
         Some(Reply {
-            answer: Response::Why { run, why },
+            answer: answering(run, explanation),
             bulk: Vec::new(),
         })
     }

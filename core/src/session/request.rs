@@ -9,7 +9,9 @@ use crate::link::Stem;
 use crate::panel::{LogLine, Sought, StateTable};
 use crate::params::Issues;
 use crate::summary::Summary;
-use crate::views::{Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why};
+use crate::views::{
+    Explanation, Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why,
+};
 
 /// Request from the page to the worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -92,6 +94,13 @@ pub enum Request {
     },
     /// A question that takes no run.
     Read(Reading),
+    /// The same as [`Self::Why`], with the causes of failed requests and the delays of events.
+    Explain {
+        /// Number of the run that is meant.
+        run: u32,
+        /// The requests that are shown one by one.
+        wanted: WantedRequests,
+    },
 }
 
 /// A question about scenarios. It brings their texts, so anybody can answer it.
@@ -231,5 +240,12 @@ pub enum Response {
         run: u32,
         /// The link; `None` if the texts were not those of designs.
         stem: Option<Stem>,
+    },
+    /// The answer to [`Request::Explain`].
+    Explained {
+        /// Number of the run.
+        run: u32,
+        /// Slow requests, failed requests and late events.
+        explanation: Box<Explanation>,
     },
 }

@@ -23,7 +23,10 @@ pub use excerpt::{Because, Excerpt, excerpt};
 pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
 pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};
 pub use stretch::Stretch;
-pub use why::{Group, Groups, Part, Row, Spent, WantedRequests, Waterfall, Why};
+pub use why::{
+    EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group, Groups, Part,
+    Row, Spent, WantedRequests, Waterfall, Why,
+};
 
 use crate::plan::Plan;
 use crate::recording::Recording;

@@ -293,7 +293,9 @@ impl State {
             Response::SpaceTime { run, diagram } if run == self.shown => {
                 self.has_space_time(diagram);
             }
-            Response::Why { run, why } => self.why = Some((run, Shared::new(why))),
+            Response::Explained { run, explanation } => {
+                self.why = Some((run, Shared::new(*explanation)));
+            }
             Response::Amended(amended) => self.amended(amended),
             Response::Linked {
                 run,
@@ -305,6 +307,7 @@ impl State {
             | Response::Inspected { .. }
             | Response::Operations { .. }
             | Response::SpaceTime { .. }
+            | Response::Why { .. }
             | Response::Written { .. } => {}
         }
     }

@@ -20,7 +20,7 @@ use netsplit_core::panel::{LogLine, Sought, StateTable};
 use netsplit_core::params::Issues;
 use netsplit_core::session::{Design, Opened, Outline, Reading, WantedLink};
 use netsplit_core::summary::Summary;
-use netsplit_core::views::{WantedRequests, Why};
+use netsplit_core::views::{Explanation, WantedRequests};
 
 pub use action::Action;
 pub use editing::Typed;
@@ -115,7 +115,7 @@ pub struct State {
     /// View of a stretch of the run.
     pub look: Look,
     /// Where the time of slow requests went, with the number of the run.
-    pub why: Option<(u32, Shared<Why>)>,
+    pub why: Option<(u32, Shared<Explanation>)>,
     /// The requests that are shown one by one with it.
     pub requests: WantedRequests,
     /// Metrics that the try that was done last points at.

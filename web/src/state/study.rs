@@ -103,7 +103,11 @@ impl State {
     fn shown(&self, want: &str) -> Option<[f64; 2]> {
         if let Some(Ok(goal)) = RequestGoal::parse(want) {
             let (_, why) = self.why.as_ref()?;
-            let own = why.shown.iter().find(|one| one.request == goal.request)?;
+            let own = why
+                .latency
+                .shown
+                .iter()
+                .find(|one| one.request == goal.request)?;
             return Some([own.from, own.to]);
         }
         let verdict = self.summary.as_ref()?.verdict(want)?;

@@ -39,7 +39,7 @@ pub struct PanelProps {
     /// The stretch that is shown, in seconds.
     pub stretch: Option<(f64, f64)>,
     /// Where the time of slow requests went, once that is known.
-    pub why: Option<Shared<views::Why>>,
+    pub why: Option<Shared<views::Explanation>>,
     /// The requests that are shown one by one with it.
     pub requests: WantedRequests,
     /// Receiver of actions.

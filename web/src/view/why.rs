@@ -1,4 +1,5 @@
-//! Why slow requests are slow: their time beside that of usual ones, and each of the slowest as a waterfall.
+//! Why slow requests are slow: their time beside that of usual ones, and each of the slowest as a waterfall. Below that, why
+//! requests failed and events were late.
 
 use netsplit_core::experiment::RequestGoal;
 use netsplit_core::time::Span;
@@ -18,7 +19,7 @@ use crate::{browser, scene};
 #[derive(Properties, PartialEq)]
 pub struct WhyProps {
     /// The answer, once it is there.
-    pub why: Option<Shared<views::Why>>,
+    pub why: Option<Shared<views::Explanation>>,
     /// The requests that are shown one by one.
     pub wanted: WantedRequests,
     /// Receiver of actions.
@@ -44,7 +45,11 @@ pub fn Why(props: &WhyProps) -> Html {
             }
         });
     }
-    let known = props.why.as_ref().filter(|why| why.slow.requests > 0);
+    let known = props
+        .why
+        .as_ref()
+        .map(|why| &why.latency)
+        .filter(|why| why.slow.requests > 0);
     html! {
         <div class="view why" ref={place}>
             <h3>{ "Why slow requests are slow" }</h3>
@@ -64,7 +69,64 @@ pub fn Why(props: &WhyProps) -> Html {
             } else {
                 <p class="nothing">{ if props.why.is_some() { "There was nothing to measure." } else { "The run is made again, to follow its requests." } }</p>
             }
+            if let Some(why) = &props.why {
+                { failures(&why.failures, &props.dispatch) }
+                { for why.events.iter().map(events) }
+            }
         </div>
+    }
+}
+
+/// The causes of failed requests, each with the way to an example; nothing if none failed.
+fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
+    let row = |cause: &views::FailureCause| {
+        let (dispatch, example) = (dispatch.clone(), cause.example);
+        let onclick =
+            move |_: MouseEvent| dispatch.dispatch(Action::Follow(WantedRequests::One(example)));
+        html! {
+            <tr>
+                <th scope="row">{ &cause.says }</th>
+                <td>{ Unit::Share.print(cause.share) }</td>
+                <td><button type="button" class="link" {onclick}>{ format!("request {example}") }</button></td>
+            </tr>
+        }
+    };
+    let rows = failures.causes.iter().map(row).collect();
+    html! {
+        if failures.failed > 0 {
+            { section("Why requests failed", &failures.says, ["Cause", "Share", "Example"], rows) }
+        }
+    }
+}
+
+/// The parts of the delay of events.
+fn events(events: &views::EventDelays) -> Html {
+    let row = |part: &views::EventPart| {
+        let [slow, usual] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
+        html! { <tr><th scope="row">{ &part.says }</th><td>{ slow }</td><td>{ usual }</td></tr> }
+    };
+    let rows = events.parts.iter().map(row).collect();
+    section(
+        "Why events are late",
+        &events.says,
+        ["Part", "Slowest 1 %", "Typical"],
+        rows,
+    )
+}
+
+/// A heading, a summary and a table.
+fn section(heading: &str, says: &str, columns: [&str; 3], rows: Vec<Html>) -> Html {
+    html! {
+        <>
+        <h3>{ heading }</h3>
+        <p>{ says }</p>
+        if !rows.is_empty() {
+            <table class="causes" aria-label={heading.to_owned()}>
+                <thead><tr>{ for columns.into_iter().map(|column| html! { <th scope="col">{ column }</th> }) }</tr></thead>
+                <tbody>{ for rows.into_iter() }</tbody>
+            </table>
+        }
+        </>
     }
 }
 

@@ -185,7 +185,7 @@ fn use_why(state: &Handle, engine: &Engine) {
     use_effect_with(asked, move |(seen, run, wanted)| {
         if *seen {
             let (run, wanted) = (*run, *wanted);
-            engine.ask(Request::Why { run, wanted });
+            engine.ask(Request::Explain { run, wanted });
         }
     });
 }

@@ -11,10 +11,10 @@ use crate::plan::Goal;
 use crate::time::Span;
 
 /// Verdicts and metrics that measure the recovery from a fault, so that a run without faults has nothing to check.
-const AFTER_A_FAULT: [&str; 3] = ["recovers", "recovery", "drained"];
+const AFTER_A_FAULT: [&str; 4] = ["recovers", "convergence", "drained", "recovery"];
 
 /// Verdicts and metrics of the state at the end of a run.
-const AT_THE_END: [&str; 15] = [
+const AT_THE_END: [&str; 13] = [
     "adds-up",
     "complete",
     "converges",
@@ -24,11 +24,9 @@ const AT_THE_END: [&str; 15] = [
     "orders-whole",
     "projections-whole",
     "rows-and-events",
-    "convergence",
     "lacking",
-    "left_in_doubt",
     "orders_torn",
-    "projection_behind",
+    "phantoms",
     "rows_untold",
 ];
 

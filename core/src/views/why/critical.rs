@@ -27,8 +27,8 @@ pub(super) struct Piece {
 
 /// Requests of a run that were followed.
 pub(super) struct Followed<'a> {
-    plan: &'a Plan,
-    recording: &'a Recording,
+    pub(super) plan: &'a Plan,
+    pub(super) recording: &'a Recording,
     journeys: BTreeMap<u32, Journey>,
     outages: Vec<Vec<Outage>>,
 }
@@ -60,11 +60,7 @@ impl<'a> Followed<'a> {
         let Some(journey) = self.journey(request) else {
             return Vec::new();
         };
-        let mut path = Path {
-            journey,
-            outages: &self.outages,
-            pieces: Vec::new(),
-        };
+        let mut path = self.path(journey);
         if let Some(call) = journey.calls.first() {
             let client = self.plan.shape.routes[call.route as usize].from;
             let client = self.plan.shape.topology.nodes[client as usize].first;
@@ -72,6 +68,39 @@ impl<'a> Followed<'a> {
             path.call(call, client, from, to);
         }
         path.pieces
+    }
+
+    /// The critical path of one attempt of a call, from when it was sent until a moment.
+    pub(super) fn attempt_pieces(
+        &self,
+        journey: &Journey,
+        call: &Call,
+        attempt: &Attempt,
+        to: Instant,
+    ) -> Vec<Piece> {
+        let shape = &self.plan.shape;
+        let caller = shape.topology.nodes[shape.routes[call.route as usize].from as usize].first;
+        let mut path = self.path(journey);
+        path.attempt(call, attempt, caller, (attempt.sent, to));
+        path.pieces
+    }
+
+    /// The time between two moments for which a process did not run.
+    pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
+        let outages = self.outages[process as usize].iter();
+        Span(
+            outages
+                .map(|outage| (outage.to.min(to) - outage.from.max(from)).0)
+                .sum(),
+        )
+    }
+
+    fn path<'b>(&'b self, journey: &'b Journey) -> Path<'b> {
+        Path {
+            journey,
+            outages: &self.outages,
+            pieces: Vec::new(),
+        }
     }
 }
 

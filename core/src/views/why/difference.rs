@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::critical::Followed;
-use super::{Group, Groups, Part, Place, Spent, Why};
+use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why};
 use crate::plan::Shape;
 use crate::recording::Step;
 use crate::sort;
@@ -47,10 +47,23 @@ type Parts = BTreeMap<(Spent, Place), Means>;
 impl Viewer {
     /// Where the time of slow requests went; `steps` are those of all requests in both groups.
     pub fn why(&self, groups: &Groups, steps: &[Step]) -> Why {
+        self.latency(&Followed::new(&self.plan, &self.recording, steps), groups)
+    }
+
+    /// The same, with the causes of failed requests and the delays of events.
+    pub fn explain(&self, groups: &Groups, steps: &[Step]) -> Explanation {
         let followed = Followed::new(&self.plan, &self.recording, steps);
-        let by_place = parts(&followed, groups);
+        Explanation {
+            latency: self.latency(&followed, groups),
+            failures: groups.failed.explain(&followed),
+            events: groups.events.explain(&followed),
+        }
+    }
+
+    fn latency(&self, followed: &Followed<'_>, groups: &Groups) -> Why {
+        let by_place = parts(followed, groups);
         let by_node = of_nodes(&by_place, &self.plan.shape);
-        let [slow, usual] = [&groups.slow, &groups.usual].map(|group| summed_up(&followed, group));
+        let [slow, usual] = [&groups.slow, &groups.usual].map(|group| summed_up(followed, group));
         let says = if slow.mean - usual.mean > usual.mean * HARDLY {
             self.difference(&by_place, &by_node, slow.mean - usual.mean)
         } else {
@@ -65,7 +78,7 @@ impl Viewer {
             shown: groups
                 .shown
                 .iter()
-                .filter_map(|request| self.waterfall(&followed, *request))
+                .filter_map(|request| self.waterfall(followed, *request))
                 .collect(),
         }
     }
@@ -82,7 +95,7 @@ impl Viewer {
             .into_iter()
             .map(|((spent, place), means)| Part {
                 spent: *spent,
-                says: spent.says(&place.name(&self.plan.shape)),
+                says: spent.says(*place, &self.plan.shape),
                 slow: means.slow,
                 usual: means.usual,
             })
@@ -90,7 +103,7 @@ impl Viewer {
         if !others.is_empty() {
             told.push(Part {
                 spent: Spent::Rest,
-                says: Spent::Rest.says(""),
+                says: REST.to_owned(),
                 slow: others.iter().map(|(_, means)| means.slow).sum(),
                 usual: others.iter().map(|(_, means)| means.usual).sum(),
             });
@@ -104,7 +117,7 @@ impl Viewer {
             return String::new();
         };
         let shape = &self.plan.shape;
-        let what = spent.says(&node.name(shape));
+        let what = spent.says(node, shape);
         let at_node = by_place.iter();
         let at_node =
             at_node.filter(|((own, place), _)| *own == spent && place.of_node(shape) == node);

@@ -1,6 +1,9 @@
 //! The requests that are compared, slow ones and usual ones, and those that are shown one by one.
 
 use super::WantedRequests;
+use super::events::EventSample;
+use super::failures::FailureSample;
+use crate::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 use crate::observer::Facts;
 use crate::plan::Plan;
 use crate::recording::Recording;
@@ -23,6 +26,10 @@ pub struct Groups {
     pub(super) wanted: WantedRequests,
     /// Those that are shown one by one.
     pub(super) shown: Vec<u32>,
+    /// Requests that failed.
+    pub(super) failed: FailureSample,
+    /// Slow and typical deliveries of events.
+    pub(super) events: EventSample,
 }
 
 impl Groups {
@@ -59,12 +66,22 @@ impl Groups {
             usual: thinned(requests[first..first + around].iter(), MOST),
             wanted,
             shown,
+            failed: FailureSample::of(recording, before(from)..before(to)),
+            events: EventSample::of(plan, recording, (from, to)),
         }
     }
 
     /// All of them.
     pub fn requests(&self) -> Vec<u32> {
-        [&self.slow[..], &self.usual, &self.shown].concat()
+        let events = self.events.requests();
+        [
+            &self.slow[..],
+            &self.usual,
+            &self.shown,
+            self.failed.requests(),
+            &events,
+        ]
+        .concat()
     }
 }
 
@@ -79,6 +96,21 @@ fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
     here.sort_unstable_by(|one, other| other.cmp(one));
     here.truncate(SHOWN);
     here.into_iter().map(|(_, number)| number).collect()
+}
+
+/// At most `max` items, one at random from each of as many equal ranges. A fixed stride would resonate with round robin.
+pub(super) fn stratified<T: Copy>(all: &[T], max: usize) -> Vec<T> {
+    let (count, luck) = (all.len().min(max) as u64, Luck::new(Seed(0)));
+    let pick = |range: u64| {
+        let [from, to] = [range, range + 1].map(|range| range * all.len() as u64 / count);
+        let draw = luck.draw(
+            Entity::named("why"),
+            Purpose::Chaos,
+            DrawKey::ordinal(range),
+        );
+        all[from as usize + draw.below((to - from) as u32) as usize]
+    };
+    (0..count).map(pick).collect()
 }
 
 /// At most so many of a list, at regular intervals.

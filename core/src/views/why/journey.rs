@@ -28,6 +28,8 @@ pub(super) struct Journey {
 #[derive(Clone, Debug)]
 pub(super) struct Call {
     pub(super) route: u16,
+    /// True if a task of the request waited for it.
+    pub(super) is_awaited: bool,
     pub(super) from: Instant,
     /// [`Instant::NEVER`] if it did not end.
     pub(super) to: Instant,
@@ -86,6 +88,11 @@ pub(super) fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<
 }
 
 impl Journey {
+    /// The calls that the request caused and did not wait for: `async` steps, unconfirmed publishes, unlocks, event deliveries.
+    pub(super) fn background(&self) -> impl Iterator<Item = &Call> {
+        self.calls.iter().skip(1).filter(|call| !call.is_awaited)
+    }
+
     fn take(&mut self, shape: &Shape, step: &Step) {
         let at = step.at;
         match step.what {
@@ -157,17 +164,17 @@ impl Journey {
     fn begin_call(&mut self, at: Instant, id: CallId, by: Option<TaskId>, route: u16) {
         let place = self.calls.len();
         self.places.insert(id, place);
+        let waiter = by.and_then(|task| self.task(task));
+        let is_awaited = waiter.map(|task| task.calls.push(place)).is_some();
         self.calls.push(Call {
             route,
+            is_awaited,
             from: at,
             to: Instant::NEVER,
             attempts: Vec::new(),
             waits: Vec::new(),
             waits_now: None,
         });
-        if let Some(task) = by.and_then(|task| self.task(task)) {
-            task.calls.push(place);
-        }
     }
 
     /// An attempt reaches its process. Where the network has doubled it, the first one counts.

@@ -1,10 +1,14 @@
 //! Why a latency is what it is: where the time of single requests went, and what slow ones have that others have not.
 //!
 //! A run that was made again, following some of its requests, has their [steps](crate::recording::Step). They make
-//! journeys, whose critical path fills the latency; groups of them are compared, and single ones shown as waterfalls.
+//! journeys, whose critical path fills the latency; groups of them are compared, and single ones shown as waterfalls. The same journeys
+//! explain failed requests and the delays of events.
 
 mod critical;
+mod deliveries;
 mod difference;
+mod events;
+mod failures;
 mod groups;
 mod journey;
 #[cfg(test)]
@@ -13,12 +17,26 @@ mod waterfall;
 
 use serde::{Deserialize, Serialize};
 
+pub use events::{EventDelays, EventPart, EventStage};
+pub use failures::{FailureCause, Failures};
 pub use groups::Groups;
 
 use crate::panel::Tone;
 use crate::plan::Shape;
 use crate::time::Instant;
 use crate::unit::Unit;
+
+/// Why requests were slow, why they failed, and why events were late.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// Where the time of slow requests went.
+    pub latency: Why,
+    /// Where requests failed.
+    pub failures: Failures,
+    /// Where events were delayed; `None` if none was published in the measured window.
+    pub events: Option<EventDelays>,
+}
 
 /// Where the time of slow requests went, beside that of usual ones.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -186,39 +204,59 @@ enum Place {
     Call(u16),
 }
 
+/// Description of the parts that are too small to be listed.
+const REST: &str = "everything else";
+
 impl Spent {
     /// Description of a request meanwhile, in a few words.
-    fn does(self) -> &'static str {
-        match self {
+    fn does(self, place: Place, shape: &Shape) -> String {
+        let words = match self {
             Self::Queue => "waits for a slot",
             Self::Work => "works",
-            Self::Inside => "waits for disks, replicas or locks",
+            Self::Inside => return format!("waits for {}", place.awaits(shape)),
             Self::Travel => "is on the way",
             Self::Gate => "waits for a permit",
             Self::Backoff => "waits before the next attempt",
             Self::InVain => "in vain",
             Self::Standstill => "is down",
             Self::Rest => "all else",
-        }
+        };
+        words.to_owned()
     }
 
     /// The same as a part of a latency, with the name of the place.
-    fn says(self, place: &str) -> String {
+    fn says(self, place: Place, shape: &Shape) -> String {
+        let (awaited, place) = (place.awaits(shape), place.name(shape));
         match self {
             Self::Queue => format!("waiting for a slot at {place}"),
             Self::Work => format!("work at {place}"),
-            Self::Inside => format!("waiting for disks, replicas or locks of {place}"),
+            Self::Inside => format!("waiting for {awaited} of {place}"),
             Self::Travel => format!("on the way from {place}"),
             Self::Gate => format!("waiting for a permit ({place})"),
             Self::Backoff => format!("waiting before a retry ({place})"),
             Self::InVain => format!("attempts in vain at {place}"),
             Self::Standstill => format!("{place} standing still or down"),
-            Self::Rest => "everything else".to_owned(),
+            Self::Rest => REST.to_owned(),
         }
     }
 }
 
 impl Place {
+    /// What a request waits for here while it neither works nor waits for a call.
+    fn awaits(self, shape: &Shape) -> &'static str {
+        let node = match self {
+            Self::Process(process) => shape.processes[process as usize].node,
+            Self::Call(route) => shape.routes[route as usize].from,
+        } as usize;
+        if shape.traits[node].grants_locks {
+            "a lock"
+        } else if shape.topology.nodes[node].kind == "orchestrator" {
+            "the participants and the log"
+        } else {
+            "disks, replicas or locks"
+        }
+    }
+
     /// The node that a process belongs to, named by its first one.
     fn of_node(self, shape: &Shape) -> Self {
         match self {

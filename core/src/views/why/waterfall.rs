@@ -2,11 +2,11 @@
 
 use super::critical::Followed;
 use super::journey::{Attempt, Call, Journey, Task};
-use super::{Row, Spent, Waterfall};
+use super::{Place, Row, Spent, Waterfall};
 use crate::panel::Tone;
+use crate::plan::Shape;
 use crate::recording::Step;
 use crate::time::Instant;
-use crate::topology::Topology;
 use crate::views::Viewer;
 
 /// Most rows: a request may call thousands.
@@ -22,11 +22,12 @@ impl Viewer {
     pub(super) fn waterfall(&self, followed: &Followed<'_>, request: u32) -> Option<Waterfall> {
         let journey = followed.journey(request)?;
         let mut rows = Listing {
-            topology: &self.plan.shape.topology,
+            shape: &self.plan.shape,
             journey,
             rows: Vec::new(),
         };
         rows.call(journey.calls.first()?, 0);
+        journey.background().for_each(|call| rows.background(call));
         let mut rows = rows.rows;
         let more = rows.len().saturating_sub(ROWS) as u32;
         rows.truncate(ROWS);
@@ -45,7 +46,7 @@ impl Viewer {
 
 /// Writes the rows of a request.
 struct Listing<'a> {
-    topology: &'a Topology,
+    shape: &'a Shape,
     journey: &'a Journey,
     rows: Vec<Row>,
 }
@@ -58,6 +59,20 @@ enum Part<'a> {
 }
 
 impl Listing<'_> {
+    /// A call that the request did not wait for. It may end after the request.
+    fn background(&mut self, call: &Call) {
+        self.rows.push(Row {
+            depth: 0,
+            from: call.from.as_secs(),
+            to: ended(call.to),
+            says: format!("background: {}", Place::Call(call.route).name(self.shape)),
+            spent: None,
+            outcome: String::new(),
+            tone: Tone::Plain,
+        });
+        self.call(call, 1);
+    }
+
     /// The attempts of a call, and the waits between them.
     fn call(&mut self, call: &Call, depth: u32) {
         let waits = call
@@ -68,7 +83,11 @@ impl Listing<'_> {
             .attempts
             .iter()
             .map(|one| (one.sent, Part::Attempt(one)));
-        self.all(waits.chain(attempts).collect(), depth);
+        self.all(
+            waits.chain(attempts).collect(),
+            depth,
+            Place::Call(call.route),
+        );
     }
 
     /// Waits, work and calls of a task.
@@ -84,10 +103,10 @@ impl Listing<'_> {
         parts.extend(calls.map(|call| (call.from, Part::Call(call))));
         parts.sort_by_key(|(from, _)| *from);
         parts.extend(idle(&parts, begun, task.left));
-        self.all(parts, depth);
+        self.all(parts, depth, Place::Process(task.process));
     }
 
-    fn all(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32) {
+    fn all(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32, place: Place) {
         parts.sort_by_key(|(from, _)| *from);
         for (from, part) in parts {
             match part {
@@ -96,7 +115,7 @@ impl Listing<'_> {
                     depth,
                     from: from.as_secs(),
                     to: ended(to),
-                    says: spent.does().to_owned(),
+                    says: spent.does(place, self.shape),
                     spent: Some(spent),
                     outcome: String::new(),
                     tone: Tone::Plain,
@@ -110,7 +129,7 @@ impl Listing<'_> {
     fn attempt(&mut self, attempt: &Attempt, depth: u32) {
         let to = attempt
             .to
-            .map(|to| self.topology.processes[to as usize].label.as_str());
+            .map(|to| self.shape.topology.processes[to as usize].label.as_str());
         let to = to.unwrap_or("not sent");
         let says = match attempt.number {
             1 => to.to_owned(),

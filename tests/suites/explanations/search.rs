@@ -1,0 +1,248 @@
+//! The fault space of `search`, and inconclusive runs in `search` and `inevitable`.
+
+use netsplit_core::experiment::inevitable::{Extent, Inquest};
+use netsplit_core::experiment::search::{Bounds, Finding, Search};
+use netsplit_core::experiment::{Experiment, InconclusiveCause, Trial};
+use netsplit_core::link::Link;
+use netsplit_core::summary::Holds;
+use serde_json::{Value, json};
+
+use super::{design, document, one_design_per_step, service};
+
+fn begun(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
+    let want = want.map(str::to_owned);
+    Search::new(Link::to(document(scenario)), Bounds { runs, faults, want }).unwrap()
+}
+
+fn searched(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
+    let mut search = begun(scenario, runs, faults, want);
+    while let Some((number, trial)) = search.next_trial() {
+        search.record(number, trial.evaluate());
+    }
+    assert!(search.is_over());
+    search
+}
+
+/// The faults of each run that a search would make.
+fn drawn(scenario: &Value, runs: u32) -> Vec<Vec<Value>> {
+    let mut search = begun(scenario, runs, (3, 3), None);
+    let trials = std::iter::from_fn(|| search.next_trial());
+    let faults = trials.filter_map(|(_, trial)| trial.document.get("faults")?.as_array().cloned());
+    faults.collect()
+}
+
+fn store(replication: &Value) -> Value {
+    json!({
+        "v": 1, "duration": "60s",
+        "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
+        "calls": { "users->db": { "timeout": "1s" } },
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "5/s", "mix": { "reads": "0%" } } }
+    })
+}
+
+fn failover_after(timeout: &str) -> Value {
+    store(
+        &json!({ "mode": "leader-follower", "replicas": 2, "lag": "1s", "timeout": timeout, "heartbeat": "1s" }),
+    )
+}
+
+#[test]
+fn an_outage_that_outlasts_the_failover_timeout_loses_writes() {
+    for timeout in ["30s", "50s"] {
+        let search = searched(&failover_after(timeout), 1000, (0, 3), Some("nothing-lost"));
+        let finding = search
+            .finding()
+            .expect("asynchronous replication loses writes");
+        assert_eq!(finding.faults().len(), 1, "{:?}", finding.faults());
+        assert_eq!((search.outcome(), search.bound()), (Holds::No, None));
+    }
+}
+
+#[test]
+fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
+    let coverage = begun(&failover_after("90s"), 1, (0, 3), None).coverage();
+    assert_eq!(
+        coverage.timeouts_not_reached[0].path,
+        "nodes.db.replication.timeout"
+    );
+    assert!(
+        coverage
+            .timeouts
+            .iter()
+            .any(|one| one.path == "calls.users->db.timeout")
+    );
+    assert_eq!(coverage.permanent, ["db/1", "db/2"]);
+    let lines = coverage.lines().join("\n");
+    assert!(
+        lines.contains("need a longer run: nodes.db.replication.timeout (90.0 s)"),
+        "{lines}"
+    );
+}
+
+#[test]
+fn zones_are_lost_and_every_node_keeps_a_replica() {
+    let mut scenario = design(
+        &json!([{ "call": "target" }]),
+        &service(&json!([{ "work": "1ms" }])),
+    );
+    scenario["nodes"]["app"]["replicas"] = json!(3);
+    scenario["nodes"]["app"]["zones"] = json!(["home/a", "home/b", "home/c"]);
+    let (mut zones, mut permanent) = (Vec::new(), Vec::new());
+    for faults in drawn(&scenario, 300) {
+        let crashes = faults.iter().filter(|fault| fault["fault"] == "crash");
+        let target = |fault: &Value| fault["target"].as_str().unwrap().to_owned();
+        let for_good: Vec<_> = crashes
+            .clone()
+            .filter(|fault| fault.get("lasts").is_none())
+            .map(target)
+            .collect();
+        assert!(for_good.len() <= 1, "{faults:?}");
+        permanent.extend(for_good);
+        zones.extend(crashes.map(target).filter(|target| target.contains(':')));
+    }
+    for all in [&mut zones, &mut permanent] {
+        all.sort();
+        all.dedup();
+    }
+    assert_eq!(zones, ["zone:home/a", "zone:home/b", "zone:home/c"]);
+    // The only replica of `target` is in the first zone.
+    assert_eq!(
+        permanent,
+        ["app/1", "app/2", "app/3", "zone:home/b", "zone:home/c"]
+    );
+}
+
+#[test]
+fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
+    for (step, scenario) in one_design_per_step() {
+        let faults = drawn(&scenario, 60).concat();
+        assert!(
+            faults
+                .iter()
+                .any(|fault| fault["fault"] == "crash" && fault["target"] == "target"),
+            "{step}"
+        );
+        assert!(
+            faults
+                .iter()
+                .any(|fault| fault["from"] == json!(["app"]) && fault["to"] == json!(["target"])),
+            "{step}"
+        );
+    }
+}
+
+#[test]
+fn a_replica_that_is_down_at_the_end_is_no_failure_to_converge() {
+    let mut scenario = store(&json!({ "mode": "multi-leader", "replicas": 3 }));
+    scenario["duration"] = json!("30s");
+    let search = searched(&scenario, 60, (1, 1), Some("converges"));
+    assert_eq!(
+        search.outcome(),
+        Holds::Yes,
+        "{:?}",
+        search.finding().map(Finding::faults)
+    );
+    assert!((20..60).contains(&search.passed()), "{}", search.passed());
+    assert_eq!(search.coverage().after_recovery, ["converges"]);
+}
+
+#[test]
+fn a_truncated_run_does_not_pass() {
+    let scenario = json!({
+        "v": 1, "duration": "600s",
+        "nodes": { "buyers": { "kind": "client" }, "till": service(&json!([{ "work": "2ms" }])) },
+        "workload": { "buyers": { "loop": "open", "to": "till", "rate": "5000/s" } },
+        "faults": [{ "fault": "crash", "at": "300s", "target": "till" }],
+        "objectives": [{ "want": "availability >= 99%" }]
+    });
+    let search = searched(&scenario, 1, (0, 0), None);
+    assert_eq!((search.outcome(), search.bound()), (Holds::Undecided, None));
+    assert_eq!(
+        search.inconclusive().reasons[0].first.cause,
+        InconclusiveCause::Truncated
+    );
+    assert_eq!(search.passed_for("availability >= 99%"), 0);
+}
+
+fn healthy() -> Value {
+    design(
+        &json!([{ "call": "target" }]),
+        &service(&json!([{ "work": "1ms" }])),
+    )
+}
+
+/// The same trial with a scenario that cannot be planned.
+fn invalid(mut trial: Trial) -> Trial {
+    trial
+        .document
+        .intervene(json!({ "fault": "crash", "at": "1s", "target": "missing" }));
+    trial
+}
+
+#[test]
+fn inconclusive_runs_do_not_add_to_the_bound() {
+    let mut search = begun(&healthy(), 10, (0, 0), Some("availability >= 99%"));
+    while let Some((number, trial)) = search.next_trial() {
+        let trial = if number.place < 3 {
+            invalid(trial)
+        } else {
+            trial
+        };
+        search.record(number, trial.evaluate());
+    }
+    assert_eq!(
+        (search.outcome(), search.inconclusive().runs),
+        (Holds::Undecided, 3)
+    );
+    assert_eq!(search.bound().unwrap().runs, 7);
+    assert_eq!(
+        search.inconclusive().reasons[0].first.cause,
+        InconclusiveCause::Invalid
+    );
+}
+
+#[test]
+fn an_undecided_verdict_matters_only_if_it_was_asked_for() {
+    let scenario = store(&json!({ "mode": "raft" }));
+    for (want, outcome) in [(None, Holds::Yes), (Some("linearizable"), Holds::Undecided)] {
+        let mut search = begun(&scenario, 2, (0, 0), want);
+        let undecided = json!({ "violated": [], "inconclusive": [{ "cause": "undecided", "want": "linearizable", "says": "" }] });
+        while let Some((number, _)) = search.next_trial() {
+            search.record(number, serde_json::from_value(undecided.clone()).unwrap());
+        }
+        assert_eq!(
+            (search.outcome(), search.passed_for("linearizable")),
+            (outcome, 0)
+        );
+    }
+}
+
+#[test]
+fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
+    let scenario = design(
+        &json!([{ "call": "target" }]),
+        &service(&json!([{ "fail": { "500": "100%" } }])),
+    );
+    for (every, says) in [
+        (2, "100 % of the runs fail"),
+        (1, "There is no answer: 8 of 8"),
+    ] {
+        let want = Some("availability >= 99%".to_owned());
+        let extent = Extent {
+            moments: 2,
+            lucks: 4,
+            want,
+        };
+        let mut inquest = Inquest::new(&document(&scenario), 1, extent).unwrap();
+        while let Some((number, trial)) = inquest.next_trial() {
+            let trial = if number.place % every == 0 {
+                invalid(trial)
+            } else {
+                trial
+            };
+            inquest.record(number, trial.evaluate());
+        }
+        assert_eq!(inquest.inconclusive().runs, 8 / every);
+        assert!(inquest.says().contains(says), "{}", inquest.says());
+    }
+}

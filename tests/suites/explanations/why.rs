@@ -1,0 +1,220 @@
+//! Explanations of latency, failed requests and event delays.
+
+use netsplit_core::views::{EventDelays, EventStage, Explanation};
+use netsplit_core::{experiment, presets};
+use serde_json::{Value, json};
+
+use super::{database, design, document, one_design_per_step, service, with_events};
+
+fn explained(scenario: &Value) -> Explanation {
+    experiment::explain(&experiment::run(&document(scenario), 1).unwrap(), 1)
+}
+
+fn assert_near(found: f64, expected: f64, tolerance: f64) {
+    assert!(
+        (found - expected).abs() <= tolerance,
+        "found {found}, expected {expected}"
+    );
+}
+
+#[test]
+fn the_waterfall_shows_the_node_behind_every_kind_of_step() {
+    for (step, scenario) in one_design_per_step() {
+        let rows = &explained(&scenario).latency.shown[0].rows;
+        assert!(
+            rows.iter().any(|row| row.says == "target"),
+            "{step}: {rows:?}"
+        );
+    }
+}
+
+#[test]
+fn a_failure_is_found_behind_every_kind_of_step_that_passes_it_on() {
+    for (step, mut scenario) in one_design_per_step() {
+        scenario["faults"] = json!([{ "fault": "crash", "at": "0s", "target": "target" }]);
+        let causes = explained(&scenario).failures.causes;
+        let causes: Vec<_> = causes
+            .iter()
+            .map(|cause| (cause.says.as_str(), cause.share))
+            .collect();
+        if ["async", "try", "cached"].contains(&step) {
+            assert_eq!(causes, [], "{step}");
+        } else {
+            assert_eq!(causes, [("refused at target", 1.0)], "{step}");
+        }
+    }
+}
+
+#[test]
+fn failures_are_split_by_where_they_began() {
+    let steps = json!([{ "call": "target" }, { "fail": { "404": "25%" } }]);
+    let mut scenario = design(&steps, &service(&json!([{ "fail": { "503": "20%" } }])));
+    scenario["workload"]["users"]["rate"] = json!("500/s");
+    let failures = explained(&scenario).failures;
+    assert!(failures.followed < failures.failed, "it is a sample");
+    assert_near(
+        f64::from(failures.failed) / f64::from(failures.requests),
+        0.4,
+        0.03,
+    );
+    let mut places: Vec<_> = failures
+        .causes
+        .iter()
+        .map(|cause| (&*cause.at, &*cause.outcome))
+        .collect();
+    places.sort_unstable();
+    assert_eq!(
+        places,
+        [("app", "not found"), ("target", "service unavailable")]
+    );
+    assert_near(failures.causes[0].share, 0.5, 0.06);
+}
+
+#[test]
+fn a_timeout_names_the_call_and_what_took_the_time() {
+    let host_down = json!([{ "fault": "crash", "at": "0s", "target": "target", "scope": "host" }]);
+    let partition = json!([{ "fault": "cut", "at": "0s", "from": ["target"] }]);
+    for (call, faults, ending) in [
+        ("app->target", json!([]), "mostly work at target"),
+        ("users->app", json!([]), "mostly work at target"),
+        (
+            "app->target",
+            host_down,
+            "mostly target standing still or down",
+        ),
+        (
+            "app->target",
+            partition,
+            "without a useful response from target",
+        ),
+    ] {
+        let mut scenario = design(
+            &json!([{ "call": "target" }]),
+            &service(&json!([{ "work": "300ms" }])),
+        );
+        scenario["calls"] = json!({ call: { "timeout": "100ms" } });
+        scenario["faults"] = faults;
+        let cause = &explained(&scenario).failures.causes[0];
+        assert_eq!(
+            (&*cause.at, &*cause.outcome, cause.share),
+            (call, "timeout", 1.0)
+        );
+        assert!(cause.says.ends_with(ending), "{}", cause.says);
+    }
+}
+
+#[test]
+fn an_open_breaker_is_a_cause_of_its_own() {
+    let mut scenario = design(
+        &json!([{ "call": "target" }]),
+        &service(&json!([{ "fail": { "500": "100%" } }])),
+    );
+    scenario["calls"] = json!({ "app->target": { "breaker": {} } });
+    let causes = explained(&scenario).failures.causes;
+    let mut causes: Vec<_> = causes
+        .iter()
+        .map(|cause| (&*cause.at, &*cause.outcome))
+        .collect();
+    causes.sort_unstable();
+    assert_eq!(
+        causes,
+        [("app->target", "breaker open"), ("target", "error")]
+    );
+}
+
+/// The time that slow events spend in a stage.
+fn stage(events: &EventDelays, stage: EventStage) -> f64 {
+    let parts = events.parts.iter().filter(|part| part.stage == stage);
+    parts.map(|part| part.slow).sum()
+}
+
+#[test]
+fn an_undisturbed_event_takes_the_time_of_the_broker_and_the_handler() {
+    let events = explained(&with_events(json!({}), &json!([{ "work": "10ms" }])))
+        .events
+        .unwrap();
+    // One hop, work and fsync; then one hop and the work of the handler.
+    assert_near(stage(&events, EventStage::Broker), 0.005, 1e-6);
+    assert_near(stage(&events, EventStage::Handler), 0.011, 1e-6);
+    assert_near(events.usual, 0.016, 1e-6);
+}
+
+#[test]
+fn each_cause_of_event_delay_lands_in_its_stage() {
+    let work = json!([{ "work": "10ms" }]);
+    let mut paused = with_events(json!({ "parallel": 100, "delivery": "queue" }), &work);
+    paused["faults"] = json!([{ "fault": "pause", "at": "3s", "lasts": "2s", "target": "target" }]);
+    let flaky = json!([{ "fail": { "500": "20%" } }]);
+    for (scenario, expected) in [
+        (paused, EventStage::Broker),
+        (
+            with_events(json!({ "parallel": 1 }), &json!([{ "work": "100ms" }])),
+            EventStage::Backlog,
+        ),
+        (
+            with_events(json!({ "parallel": 100, "delivery": "queue" }), &flaky),
+            EventStage::Redelivery,
+        ),
+        (
+            with_events(
+                json!({ "parallel": 100, "delivery": "queue" }),
+                &json!([{ "work": "500ms" }]),
+            ),
+            EventStage::Handler,
+        ),
+    ] {
+        let events = explained(&scenario).events.unwrap();
+        assert!(
+            stage(&events, expected) > 0.9 * events.slow,
+            "{expected:?}: {events:?}"
+        );
+    }
+}
+
+#[test]
+fn dead_letters_have_no_delay() {
+    let scenario = with_events(
+        json!({ "deliveries": 1 }),
+        &json!([{ "fail": { "500": "100%" } }]),
+    );
+    let events = explained(&scenario).events.unwrap();
+    assert!(events.dropped > 150, "{events:?}");
+    assert_eq!(
+        (events.handled, events.pending, events.parts.len()),
+        (0, 0, 0)
+    );
+}
+
+#[test]
+fn explanations_agree_with_the_metrics_of_labs_with_events() {
+    let labs = presets::all()
+        .iter()
+        .filter(|lab| lab.document().text().contains("\"broker\""));
+    let mut compared = 0;
+    for lab in labs {
+        let run = experiment::run(&lab.document(), 1).unwrap();
+        let metric = |id: &str| {
+            run.summary
+                .metrics
+                .iter()
+                .find(|metric| metric.id == id)?
+                .value
+        };
+        let Explanation {
+            failures, events, ..
+        } = experiment::explain(&run, 1);
+        let failed = f64::from(failures.failed) / f64::from(failures.requests);
+        assert_near(1.0 - failed, metric("availability").unwrap(), 1e-9);
+        assert_eq!(
+            events.is_some(),
+            metric("event_p99").is_some(),
+            "{}",
+            lab.id
+        );
+        if let Some((events, p99)) = events.zip(metric("event_p99")) {
+            assert!(events.slow >= p99, "{}: {p99} {events:?}", lab.id);
+            compared += 1;
+        }
+    }
+    assert!(compared >= 3, "{compared}");
+}
