@@ -61,35 +61,62 @@ class Guidance extends HTMLElement {
 class Advice extends Guidance {
   async show() {
     const scenario = this.getAttribute("scenario");
-    const advice = await ask("advise", scenario);
-    const found = advice.map((one) => this.#finding(scenario, one));
-    const says = found.length
-      ? "Nothing of this is wrong by itself, and a lab may show it on purpose. Choose a change: the run before it is pinned, and every figure shows the difference."
-      : "Nothing is found that usually hurts sooner or later.";
-    this.replaceChildren(element("p", { className: "hint", textContent: says }), element("ol", { className: "advice" }, ...found));
-    for (const [place, item] of found.entries()) {
+    const { seeds, failures, advice } = await ask("advise", scenario);
+    const hint = (textContent) => element("p", { className: "hint", textContent });
+    const list = element("ol", { className: "advice" }, ...advice.map((one) => this.#finding(one)));
+    const failed = element("ol", { className: "advice failures" }, ...failures.map((one) => this.#failure(scenario, one)));
+    const unchecked = "This scenario takes too long to run here, so its SLOs are not checked and no change is measured. Use netsplit lint.";
+    const checked = failures.length
+      ? [element("h3", { textContent: "Checks that did not pass" }), failed]
+      : [hint(seeds ? `No SLO or verdict failed on ${seeds === 1 ? "1 seed" : `${seeds} seeds`}.` : unchecked)];
+    const says = advice.length
+      ? "These are risks, and a lab may show one on purpose. Choose a change: the run before it is pinned, and every figure shows the difference."
+      : "No classic mistake was found.";
+    this.replaceChildren(...checked, element("h3", { textContent: "Advice, by measured benefit" }), hint(says), list);
+    const measured = [];
+    for (const [place, item] of [...list.children].entries()) {
       if (!this.isConnected) return;
-      await this.#measure(item.querySelector(".worth"), scenario, place);
+      const change = await ask("worth", scenario, place);
+      item.querySelector(".worth").replaceWith(...this.#change(scenario, change));
+      const next = measured.findIndex((other) => (change.rank - other.change.rank || other.change.benefit - change.benefit) < 0);
+      // Only the new item moves, so an item that has the focus keeps it.
+      if (next >= 0) measured[next].item.before(item);
+      measured.splice(next < 0 ? measured.length : next, 0, { item, change });
     }
   }
 
-  #finding(scenario, { path, problem, remedy, mended, lab: id, source }) {
+  #failure(scenario, { path, problem, causes, noCure, change }) {
     return element(
       "li",
       {},
       element("p", {}, element("code", { textContent: path }), ` ${problem}.`),
-      element("p", {}, this.offer(remedy, scenario, mended)),
-      element("ul", { className: "remarks worth" }, element("li", { textContent: "What it is worth is being measured." })),
+      element("ul", { className: "remarks" }, ...causes.map((cause) => element("li", { textContent: `Cause: ${cause}.` }))),
+      ...(noCure ? [element("p", { textContent: `${noCure}.${change ? " This came closest:" : ""}` })] : []),
+      ...(change ? this.#change(scenario, change) : []),
+      ...(change?.lab ? [element("p", { className: "source" }, lab(change.lab))] : []),
+    );
+  }
+
+  /** A change is not offered before it is measured. */
+  #finding({ path, problem, lab: id, source }) {
+    return element(
+      "li",
+      {},
+      element("p", {}, element("code", { textContent: path }), ` ${problem}.`),
+      element("ul", { className: "remarks worth" }, element("li", { textContent: "Measuring the fix." })),
       element("p", { className: "source" }, lab(id), `. ${source}`),
     );
   }
 
-  /** A difference that only trouble brings out is shown with that trouble. */
-  async #measure(list, scenario, place) {
-    const worth = await ask("worth", scenario, place);
-    const said = ({ says, condition, before, after }) => element("li", {}, condition ? this.offer(says, before, after) : says);
-    const none = "Runs of this scenario are too long to measure it here: choose it, and look.";
-    list.replaceChildren(...(worth.length ? worth.map(said) : [element("li", { textContent: none })]));
+  /** A measured change. A harmful one cannot be chosen, and a difference that needs a fault is shown with that fault. */
+  #change(scenario, { remedy, mended, warning, trials }) {
+    const said = ({ says, condition, before, after }) => element("li", {}, condition && mended ? this.offer(says, before, after) : says);
+    const caution = element("p", { className: "caution" }, element("b", { textContent: mended ? "Caution: " : "Not recommended: " }), `${warning}.`);
+    return [
+      element("p", {}, mended ? this.offer(remedy, scenario, mended) : `${remedy}.`),
+      ...(warning ? [caution] : []),
+      ...(trials.length ? [element("ul", { className: "remarks worth" }, ...trials.map(said))] : []),
+    ];
   }
 }
 

@@ -1,1 +1,33 @@
-//! Placeholder.
+//! Lint: advice follows every kind of step, starts from what failed, and is applied only if it does no harm.
+
+mod failures;
+mod fixes;
+mod steps;
+
+use netsplit_core::guidance::{Job, Simulator};
+use netsplit_core::scenario::Document;
+use netsplit_core::summary::Summary;
+use serde_json::Value;
+
+const SEEDS: u32 = 4;
+
+fn run(jobs: &[Job]) -> Vec<Summary> {
+    jobs.iter().map(Job::run).collect()
+}
+
+fn simulator() -> Simulator<'static> {
+    Simulator::new(SEEDS, 4e7, &run)
+}
+
+fn cases() -> Value {
+    serde_json::from_str(include_str!("advice/failing.json")).expect("it is JSON")
+}
+
+/// A healthy design, `users -> api -> search`, with values set by path.
+fn design(changes: &Value) -> Document {
+    let mut document = Document::from_value(cases()["base"].clone()).expect("it is a scenario");
+    for (path, value) in changes.as_object().expect("an object") {
+        document.set(path, value.clone()).expect("the path exists");
+    }
+    document
+}

@@ -3,9 +3,11 @@
 //! Scenarios and answers are JSON, and so is what comes back.
 
 use netsplit_core::experiment;
-use netsplit_core::guidance::advisor::{self, Advice};
+use netsplit_core::guidance::advisor;
 use netsplit_core::guidance::guide::{self, Answers};
-use netsplit_core::guidance::{self, Difference, Trial};
+use netsplit_core::guidance::{
+    self, Assessment, Difference, Failure, Job, Rating, Simulator, Trial,
+};
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -14,43 +16,79 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// Events for a piece of advice: a few seconds in a browser.
 const EVENTS: f64 = 5e6;
 
-/// What will hurt in a scenario; `mended` is the scenario with the change.
+/// Events for the search for one cure.
+const SEARCH_EVENTS: f64 = 1e7;
+
+/// Calls `measure` with a simulator for as many seeds as a user will wait for, which may be none.
+fn simulate(
+    scenario: &str,
+    measure: impl FnOnce(&Document, &Simulator<'_>) -> Result<Value, Issues>,
+) -> Result<String, String> {
+    let measured = || {
+        let document = Document::parse(scenario)?;
+        let seeds = guidance::affordable(&experiment::plan(&document)?, EVENTS);
+        let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+        measure(&document, &Simulator::new(seeds, SEARCH_EVENTS, &run))
+    };
+    told(measured())
+}
+
+/// The checks that a scenario does not pass, with causes and cures, and the advice on it, not yet measured.
 ///
 /// # Errors
 /// What is wrong with the scenario.
 #[wasm_bindgen(skip_typescript)]
 pub fn advise(scenario: &str) -> Result<String, String> {
-    let advice = || {
-        let document = Document::parse(scenario)?;
-        let listed = |advice: &Advice| {
-            let mut listed = json!(advice);
-            listed["mended"] = advice.mend(&document)?.text().into();
-            Ok(listed)
-        };
-        advisor::advise(&document)?.iter().map(listed).collect()
-    };
-    told(advice())
+    simulate(scenario, |document, simulator| {
+        let failures = guidance::diagnose(document, simulator)?.into_iter();
+        let failures: Value = failures.map(|one| failure(document, one)).collect();
+        let advice = advisor::advise(document)?;
+        Ok(json!({ "seeds": simulator.seeds(), "failures": failures, "advice": advice }))
+    })
 }
 
-/// What the change is worth that advice of this place proposes: differences, each with the scenarios that show it. None if runs are so
-/// long that one would wait.
+/// The measured effect of the advice at this index; `null` if there is no such advice.
 ///
 /// # Errors
 /// What is wrong with the scenario.
 #[wasm_bindgen(skip_typescript)]
 pub fn worth(scenario: &str, place: usize) -> Result<String, String> {
-    let found = || {
-        let document = Document::parse(scenario)?;
-        let seeds = guidance::affordable(&experiment::plan(&document)?, EVENTS);
-        let advice = advisor::advise(&document)?;
-        let run = |trial: &Trial| (1..=seeds).map(|seed| trial.run(seed)).collect();
-        let Some(advice) = advice.get(place).filter(|_| seeds > 1) else {
-            return Ok(Value::Array(Vec::new()));
-        };
-        let found = guidance::worth(&document, advice, run)?.into_iter();
-        Ok(found.map(shown).collect())
-    };
-    told(found())
+    simulate(scenario, |document, simulator| {
+        let advice = advisor::advise(document)?;
+        let assessed = advice
+            .get(place)
+            .map(|one| guidance::assess(document, one, simulator));
+        Ok(assessed.map_or(Value::Null, |one| assessment(document, one)))
+    })
+}
+
+fn failure(document: &Document, failure: Failure) -> Value {
+    let change = failure.cure.or(failure.mitigation);
+    json!({
+        "path": failure.path,
+        "problem": failure.problem,
+        "causes": failure.causes,
+        "noCure": failure.no_cure,
+        "change": change.map(|change| assessment(document, change)),
+    })
+}
+
+/// `mended` is the scenario with the change. A harmful change has none, so the page cannot offer it.
+fn assessment(document: &Document, assessment: Assessment) -> Value {
+    let advice = &assessment.advice;
+    let mended = advice
+        .mend(document)
+        .ok()
+        .filter(|_| assessment.rating != Rating::Harmful);
+    json!({
+        "remedy": advice.remedy,
+        "lab": advice.lab,
+        "mended": mended.map(|mended| mended.text()),
+        "rank": assessment.rating as u8,
+        "benefit": assessment.benefit,
+        "warning": assessment.warning,
+        "trials": assessment.trials.into_iter().map(shown).collect::<Value>(),
+    })
 }
 
 fn shown((trial, difference): (Trial, Difference)) -> Value {

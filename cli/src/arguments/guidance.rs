@@ -11,24 +11,29 @@ Examples:
   netsplit lint mine.json
   jq '.nodes.app.replicas = 5' mine.json | netsplit lint -
   netsplit lint mine.json --json | jq '.[].path'
-  netsplit lint mine.json --fix > mended.json    all changes that it proposes
+  netsplit lint mine.json --fix > mended.json    with the fixes that measure no worse
 
-It knows what hurts sooner or later: calls without a timeout or a bulkhead, timeouts that outlive the caller, retries in every layer, in
-waves, without a limit or of what is not idempotent, queues without an end, an even number of replicas that vote, stale reads where
-fresh ones are wanted, money on eventual consistency, a database for all, and chains of calls. For each it runs both designs on the same
-seeds, and says what the change is worth.
+Lint runs the scenario. For each SLO or verdict that fails or is inconclusive, it names the causes and searches for a cure that passes
+on every seed.
 
-Exit codes: 0 if every part has an effect, 1 if one has none, 2 if the scenario is refused.")]
+It also finds classic mistakes: calls without a timeout or a bulkhead, timeouts that outlive the caller, retries in every layer, without
+jitter, without a budget or of writes that are not idempotent, unbounded queues, an even number of voting replicas, stale reads where
+fresh ones are wanted, money on eventual consistency, a shared database, and call chains. It measures each fix on the same seeds as the
+original, and lists the advice by benefit.
+
+Exit codes: 0 if every part has an effect, 1 if one has none, 2 if the scenario is refused. A failed SLO does not change the exit code:
+use `netsplit run` to gate a build on SLOs.")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]
     pub(crate) source: String,
     /// Exits with 1 for a classic mistake too.
     #[arg(long)]
     pub(crate) strict: bool,
-    /// Prints the scenario with all proposed changes.
+    /// Prints the scenario with the fixes that measure no worse, and lists applied and omitted fixes on standard error.
+    /// With `--seeds 0` nothing is measured, so nothing is applied.
     #[arg(long)]
     pub(crate) fix: bool,
-    /// Seeds on which each change is measured, 0 for none; without it 10, or fewer where runs are long.
+    /// Seeds on which the scenario and each change are measured, 0 for none; without it 10, or fewer where runs are long.
     #[arg(long, value_name = "N", value_parser = measured, allow_negative_numbers = true)]
     pub(crate) seeds: Option<u32>,
     /// Prints JSON.

@@ -1,107 +1,229 @@
-//! `lint`: checks a scenario, lists its parts that have no effect, and says what will hurt, and what a change is worth.
+//! `lint`: checks a scenario, explains its failed SLOs and verdicts, and lists advice by measured benefit.
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::{self, Advice};
-use netsplit_core::guidance::{self, Difference, Trial};
+use netsplit_core::guidance::{self, Assessment, Failure, Fixed, Job, Rating, Simulator};
 use netsplit_core::params::Issues;
 use netsplit_core::plan::{Notice, Plan};
-use netsplit_core::scenario::Document;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use crate::arguments::Lint;
 use crate::{output, source};
 
-/// Events for a piece of advice: nobody has to wait long for them.
+/// Events for measuring one piece of advice.
 const EVENTS: f64 = 2e7;
 
-/// Confirms a scenario, or lists its parts that have no effect, or not the intended one, and what will hurt.
+/// Events for the search for one cure.
+const SEARCH_EVENTS: f64 = 4e7;
+
+/// Reports on a scenario, or prints it with safe fixes. The result does not depend on what was measured.
 ///
 /// # Errors
 /// The problems of the scenario.
 pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
-    let link = source::open(&lint.source)?;
-    let (plan, notices) = experiment::lint(&link.document)?;
-    let advice = advisor::advise(&link.document)?;
-    if lint.fix {
-        output::print_json(advisor::mend(&link.document)?.value())?;
-        return Ok(is_fine(lint, &notices, &advice));
-    }
+    let document = source::open(&lint.source)?.document;
+    let (plan, notices) = experiment::lint(&document)?;
+    let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
     let seeds = lint
         .seeds
         .unwrap_or_else(|| guidance::affordable(&plan, EVENTS));
-    let measured: Result<Vec<_>, _> = advice
-        .iter()
-        .map(|one| measure(&link.document, one, seeds))
-        .collect();
-    let measured = measured?;
-    let advised = advice.iter().zip(&measured);
+    let run = |jobs: &[Job]| jobs.par_iter().map(Job::run).collect();
+    let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
+    let not_run = (seeds == 0).then(|| match lint.seeds {
+        Some(_) => "It was not run (--seeds 0)",
+        None => "It was not run, because a run takes long (--seeds N runs it)",
+    });
+    if lint.fix {
+        let fixed = guidance::fix(&document, &simulator)?;
+        output::print_json(fixed.document.value())?;
+        if let Some(not_run) = not_run {
+            output::note(&format!(
+                "The scenario is unchanged. {not_run}, so no fix is known to be safe."
+            ));
+        }
+        fix_notes(&fixed).for_each(|note| output::note(&note));
+        return Ok(is_clean);
+    }
+    let failures = guidance::diagnose(&document, &simulator)?;
+    let advice = guidance::ranked(&document, &simulator)?;
     if lint.json {
         let notices = notices.iter().map(|notice| json!(notice));
-        let all: Vec<Value> = notices.chain(advised.map(listed)).collect();
-        output::print_json(&all)?;
-    } else {
-        let mut said = said(&plan, &notices);
-        if !advice.is_empty() {
-            said += "\nWorth a thought:\n";
-            said.extend(advised.map(told));
-        }
-        output::print(&output::harmless(&said))?;
+        let all = notices.chain(failures.iter().map(failure_json));
+        output::print_json(&all.chain(advice.iter().map(advice_json)).collect::<Value>())?;
+        return Ok(is_clean);
     }
-    Ok(is_fine(lint, &notices, &advice))
-}
-
-fn is_fine(lint: &Lint, notices: &[Notice], advice: &[Advice]) -> bool {
-    notices.is_empty() && (advice.is_empty() || !lint.strict)
-}
-
-/// Runs the trials of a piece of advice.
-fn measure(document: &Document, advice: &Advice, seeds: u32) -> Result<Vec<Difference>, Issues> {
-    if seeds == 0 {
-        return Ok(Vec::new());
+    let mut text = headline(&plan, &notices, &failures, not_run);
+    text.extend(failures.iter().map(failure_text));
+    if !advice.is_empty() {
+        text += if seeds == 0 {
+            "\nAdvice, not measured:\n"
+        } else {
+            "\nAdvice, by measured benefit:\n"
+        };
+        text.extend(advice.iter().map(advice_text));
     }
-    let run = |trial: &Trial| {
-        let seeds = (1..=seeds).into_par_iter();
-        seeds.map(|seed| trial.run(seed)).collect()
-    };
-    let found = guidance::worth(document, advice, run)?.into_iter();
-    Ok(found.map(|(_, difference)| difference).collect())
+    output::print(&output::harmless(&text))?;
+    Ok(is_clean)
 }
 
-fn said(plan: &Plan, notices: &[Notice]) -> String {
+/// The notices, or one line on the scenario. It is called fine only if it ran and passed every check.
+fn headline(
+    plan: &Plan,
+    notices: &[Notice],
+    failures: &[Failure],
+    not_run: Option<&str>,
+) -> String {
     if !notices.is_empty() {
         let line = |notice: &Notice| format!("{notice}; {}\n", notice.advice);
         return notices.iter().map(line).collect();
     }
     let topology = &plan.shape.topology;
-    format!(
-        "This scenario is fine: {}, {}, {}.\n",
+    let size = format!(
+        "{}, {}, {}",
         counted(topology.nodes.len(), "node"),
         counted(topology.routes.len(), "call"),
         counted(plan.faults.len(), "fault"),
-    )
+    );
+    match (not_run, failures.len()) {
+        (Some(why), _) => format!(
+            "This scenario is valid: {size}. {why}, so its SLOs and verdicts are not checked.\n"
+        ),
+        (None, 0) => format!("This scenario is fine: {size}.\n"),
+        (None, count) => format!(
+            "This scenario does not pass {}: {size}.\n",
+            counted(count, "check")
+        ),
+    }
 }
 
-fn listed((advice, differences): (&Advice, &Vec<Difference>)) -> Value {
-    let mut value = json!(advice);
-    value["differences"] = json!(differences);
-    value
+fn failure_text(failure: &Failure) -> String {
+    let Failure {
+        rule,
+        path,
+        problem,
+        ..
+    } = failure;
+    let mut lines = Vec::from_iter(
+        failure
+            .causes
+            .iter()
+            .map(|cause| format!("Cause: {cause}.")),
+    );
+    lines.extend(
+        failure
+            .no_cure
+            .iter()
+            .map(|sentence| format!("{sentence}.")),
+    );
+    lines.extend(
+        failure
+            .cure
+            .iter()
+            .flat_map(|cure| change_lines("Cure: ", cure)),
+    );
+    lines.extend(
+        failure
+            .mitigation
+            .iter()
+            .flat_map(|closest| change_lines("Closest: ", closest)),
+    );
+    format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
 }
 
-fn told((advice, differences): (&Advice, &Vec<Difference>)) -> String {
+fn advice_text(assessment: &Assessment) -> String {
     let Advice {
         rule,
         path,
         problem,
-        remedy,
-        lab,
         ..
-    } = advice;
-    let differences = differences.iter().map(|one| format!("  {one}.\n"));
-    let differences: String = differences.collect();
-    format!(
-        "\n{path} [{rule}]: {problem}.\n  {remedy}.\n{differences}  The lab that shows it: {lab}\n"
-    )
+    } = &assessment.advice;
+    let lines = change_lines("", assessment).join("\n  ");
+    format!("\n{path} [{rule}]: {problem}.\n  {lines}\n")
+}
+
+fn change_lines(label: &str, assessment: &Assessment) -> Vec<String> {
+    let Advice { remedy, lab, .. } = &assessment.advice;
+    let mut lines = vec![format!("{label}{remedy}.")];
+    match (assessment.rating, &assessment.warning) {
+        (Rating::Unmeasured, _) | (_, None) => {}
+        (Rating::Harmful, Some(why)) => lines.push(format!("Not recommended: {why}.")),
+        (_, Some(why)) => lines.push(format!("Caution: {why}.")),
+    }
+    lines.extend(
+        assessment
+            .trials
+            .iter()
+            .map(|(_, difference)| format!("{difference}.")),
+    );
+    lines.extend((!lab.is_empty()).then(|| format!("The lab that shows it: {lab}")));
+    lines
+}
+
+fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
+    let named = |Advice {
+                     path, rule, remedy, ..
+                 }: &Advice| format!("{path} [{rule}]: {remedy}.");
+    let applied = fixed.applied.iter().map(move |one| {
+        let trials = one
+            .trials
+            .iter()
+            .map(|(_, difference)| format!("\n  {difference}."));
+        format!(
+            "Applied {}{}",
+            named(&one.advice),
+            String::from_iter(trials)
+        )
+    });
+    let skipped = fixed.skipped.iter().map(move |one| {
+        let why = one.warning.as_deref().unwrap_or_default();
+        format!("Left out {}\n  Reason: {why}.", named(&one.advice))
+    });
+    let failures = fixed.failures.iter().map(|one| {
+        let no_cure = one
+            .no_cure
+            .iter()
+            .map(|sentence| format!("\n  {sentence}."));
+        format!(
+            "Not passed: {} \"{}\".{}",
+            one.path,
+            one.check,
+            String::from_iter(no_cure)
+        )
+    });
+    applied.chain(skipped).chain(failures)
+}
+
+fn advice_json(assessment: &Assessment) -> Value {
+    let mut value = json!(assessment.advice);
+    let trials = assessment.trials.iter();
+    value["differences"] = trials.map(|(_, difference)| json!(difference)).collect();
+    value["rating"] = json!(assessment.rating);
+    value["benefit"] = json!(assessment.benefit);
+    value["warning"] = json!(assessment.warning);
+    value
+}
+
+/// A failure has every field of advice, so programs that read advice can read it. Without a cure its `fix` is empty.
+fn failure_json(failure: &Failure) -> Value {
+    let Failure {
+        rule,
+        path,
+        problem,
+        ..
+    } = failure;
+    let without_cure = || {
+        json!({
+            "rule": rule, "path": path, "problem": problem, "remedy": failure.no_cure, "fix": [],
+            "lab": "", "source": "", "differences": [], "rating": null, "benefit": 0.0, "warning": null,
+        })
+    };
+    let mut value = failure.cure.as_ref().map_or_else(without_cure, advice_json);
+    value["check"] = json!(failure.check);
+    value["holds"] = json!(failure.holds);
+    value["causes"] = json!(failure.causes);
+    value["mitigation"] = json!(failure.mitigation.as_ref().map(advice_json));
+    value
 }
 
 fn counted(count: usize, what: &str) -> String {

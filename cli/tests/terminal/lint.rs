@@ -170,6 +170,76 @@ fn a_key_that_stands_twice_is_refused() {
     assert!(netsplit(&["lint", &path]).err.starts_with("v: this key"));
 }
 
+#[test]
+fn a_failed_slo_comes_first_with_its_cause_and_cure() {
+    let said = netsplit(&["lint", "start", "--seeds", "2"]);
+    assert_eq!(said.code, 0, "{}", said.err);
+    assert!(
+        said.out.starts_with("This scenario does not pass 1 check"),
+        "{}",
+        said.out
+    );
+    for part in [
+        "objectives.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
+        "Cause: the fault faults.crash (App 2 crashes",
+        "on lb->app ended as \"refused\", and the call has no retries",
+        "Cure: Retry lb->app",
+        "passes on 2 of 2 seeds instead of 0",
+    ] {
+        assert!(said.out.contains(part), "{part}: {}", said.out);
+    }
+    let json = netsplit(&["lint", "start", "--seeds", "2", "--json"]).json();
+    assert_eq!(
+        (&json[0]["rule"], &json[0]["holds"]),
+        (&json!("slo-failed"), &json!("no"))
+    );
+    for entry in json.as_array().expect("a list") {
+        for field in [
+            "rule",
+            "path",
+            "problem",
+            "remedy",
+            "fix",
+            "lab",
+            "source",
+            "differences",
+        ] {
+            assert!(!entry[field].is_null(), "{field}: {entry}");
+        }
+    }
+}
+
+#[test]
+fn without_seeds_nothing_is_called_fine_or_fixed() {
+    let text = scenario().to_string();
+    let said = with_input(&["lint", "-", "--seeds", "0"], text.as_bytes());
+    assert!(
+        said.out.starts_with("This scenario is valid") && said.out.contains("not checked"),
+        "{}",
+        said.out
+    );
+    let fixed = with_input(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
+    assert_eq!((fixed.code, fixed.json()), (0, scenario()));
+    assert!(
+        fixed.err.contains("Left out calls.users->app [no-timeout]"),
+        "{}",
+        fixed.err
+    );
+    assert!(
+        fixed.err.contains("Reason: it was not measured."),
+        "{}",
+        fixed.err
+    );
+}
+
+#[test]
+fn durations_in_advice_are_rounded() {
+    let mut odd = scenario();
+    odd["duration"] = json!("7666666667ns");
+    let said = lint(&odd.to_string()).out;
+    assert!(said.contains(" for 1.67 s: "), "{said}");
+}
+
 /// Inputs from the field, if they are beside the checkout.
 #[test]
 fn scenarios_of_the_field_are_read_right() {

@@ -1,17 +1,16 @@
 //! Effect of a change: both designs run on the same seeds, first the scenario as it is, then with a fault that brings the mistake out.
 //!
-//! A difference is told only if it is beyond chance ([`crate::experiment::seeds`]) and large enough to matter. Where there is none, that is
-//! said.
+//! [`super::effect`] decides which differences count.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::advisor::Advice;
-use crate::experiment::seeds::{Answers, Compared, Design, compare, count, judged};
+use super::effect::Effect;
+use crate::experiment::seeds::{Answers, Design};
 use crate::params::Issues;
 use crate::plan::Plan;
 use crate::scenario::Document;
-use crate::summary::{Better, Holds};
 use crate::time::Span;
 use crate::unit::Unit;
 
@@ -22,8 +21,6 @@ pub struct Trial {
     /// The scenarios, before and after.
     pub scenarios: [Document; 2],
     designs: [Design; 2],
-    /// Metrics to tell of first.
-    tells: &'static [&'static str],
 }
 
 /// The answers of both designs on some seeds.
@@ -42,30 +39,6 @@ pub struct Difference {
     pub worse: Vec<String>,
 }
 
-/// Metrics that people care about, the first ones first, and how a sentence calls them.
-const TOLD: [(&str, &str); 17] = [
-    ("availability", "availability"),
-    ("stale_reads", "stale reads"),
-    ("stale_cost", "cost of stale answers"),
-    ("writes_lost", "writes lost"),
-    ("events_lost", "events lost"),
-    ("duplicates", "duplicates"),
-    ("goodput", "goodput"),
-    ("p50", "median latency"),
-    ("p99", "p99 latency"),
-    ("wasted", "work for nobody"),
-    ("amplification", "attempts for each call"),
-    ("peak", "peak of attempts"),
-    ("fallbacks", "answers that are not whole"),
-    ("recovery", "time to recover"),
-    ("leaderless", "time without a leader"),
-    ("backlog", "backlog of events"),
-    ("cost", "price a month"),
-];
-
-/// The most metrics in a sentence.
-const MOST: usize = 3;
-
 /// The difference that a change makes: in the scenario as it is, and, unless it gets better there already, with trouble that the mistake
 /// makes worse. `run` runs a trial on all seeds.
 ///
@@ -76,16 +49,15 @@ pub fn worth(
     advice: &Advice,
     run: impl Fn(&Trial) -> Runs,
 ) -> Result<Vec<(Trial, Difference)>, Issues> {
-    let mended = advice.mend(document)?;
     let measured = |trial: Trial| {
-        let difference = trial.difference(&run(&trial));
+        let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
+        let goals = &trial.designs[0].plan().goals;
+        let effect = Effect::between(&before, &after, goals, advice.tells);
+        let difference = trial.difference(&effect, after.len() as u32);
         (trial, difference)
     };
-    let calm = Trial::new([document.clone(), mended], advice)?;
-    let fault = calm.trouble(advice);
-    let calm = measured(calm);
-    let troubled = fault.filter(|_| calm.1.better.is_empty());
-    let troubled = troubled.and_then(|fault| calm.0.with(&fault, advice));
+    let calm = measured(Trial::of(document, advice)?);
+    let troubled = calm.0.troubled(advice).filter(|_| calm.1.better.is_empty());
     Ok([calm].into_iter().chain(troubled.map(measured)).collect())
 }
 
@@ -96,35 +68,33 @@ pub fn affordable(plan: &Plan, events: f64) -> u32 {
 }
 
 impl Trial {
-    fn new(scenarios: [Document; 2], advice: &Advice) -> Result<Self, Issues> {
+    fn new(scenarios: [Document; 2]) -> Result<Self, Issues> {
         Ok(Self {
             condition: None,
             designs: [Design::new(&scenarios[0])?, Design::new(&scenarios[1])?],
             scenarios,
-            tells: advice.tells,
         })
     }
 
-    /// The trouble that brings the mistake out, for a quarter of the measured time.
-    fn trouble(&self, advice: &Advice) -> Option<Value> {
-        let (from, to) = self.designs[0].plan().window;
-        let lasts = to.since(from).scaled(0.25);
-        let mut fault = advice.trouble.clone();
-        let fields = fault.as_object_mut()?;
-        fields.insert("at".to_owned(), json!(Span((from + lasts).0).to_string()));
-        fields.insert("lasts".to_owned(), json!(lasts.to_string()));
-        Some(fault)
+    /// The scenario as written, without and with the change.
+    pub(super) fn of(document: &Document, advice: &Advice) -> Result<Self, Issues> {
+        Self::new([document.clone(), advice.mend(document)?])
     }
 
-    /// The same with a fault; `None` where there can be none.
-    fn with(&self, fault: &Value, advice: &Advice) -> Option<Self> {
-        let lasts = fault["lasts"].as_str()?.to_owned();
+    /// The same with the fault that exposes the mistake, for a quarter of the measured time; `None` if there is no such fault.
+    pub(super) fn troubled(&self, advice: &Advice) -> Option<Self> {
+        let (from, to) = self.designs[0].plan().window;
+        let lasts = to.since(from).scaled(0.25);
+        let mut fault = advice.trouble.as_object()?.clone();
+        fault.insert("at".to_owned(), json!(Span((from + lasts).0).to_string()));
+        fault.insert("lasts".to_owned(), json!(lasts.to_string()));
         let mut scenarios = self.scenarios.clone();
         for scenario in &mut scenarios {
-            scenario.intervene(fault.clone());
+            scenario.intervene(Value::Object(fault.clone()));
         }
-        let mut trial = Self::new(scenarios, advice).ok()?;
+        let mut trial = Self::new(scenarios).ok()?;
         let fault = trial.designs[0].plan().faults.last()?;
+        let lasts = Unit::Seconds.print(lasts.as_secs());
         trial.condition = Some(format!("{} for {lasts}", fault.label));
         Some(trial)
     }
@@ -135,71 +105,15 @@ impl Trial {
         (before.run(seed), after.run(seed))
     }
 
-    /// The difference, from the runs on some seeds.
-    fn difference(&self, runs: &[(Answers, Answers)]) -> Difference {
-        let (before, after): (Vec<_>, Vec<_>) = runs.iter().cloned().unzip();
-        let compared = compare(&before, &after);
-        let (mut better, mut worse) = kept(&before, &after);
-        let first = self.tells.iter().copied();
-        let rest = TOLD.iter().map(|(id, _)| *id);
-        let mut told: Vec<&str> = Vec::new();
-        for id in first.chain(rest) {
-            let row = compared.iter().find(|row| row.id == id && matters(row));
-            let Some(row) = row.filter(|_| !told.contains(&id)) else {
-                continue;
-            };
-            told.push(id);
-            let is_better = (row.better == Better::Higher) == (row.difference.mean > 0.0);
-            (if is_better { &mut better } else { &mut worse }).push(says(row));
-        }
-        better.truncate(MOST);
-        worse.truncate(MOST);
+    /// An effect that was measured in this trial, in words.
+    pub(super) fn difference(&self, effect: &Effect, seeds: u32) -> Difference {
         Difference {
             condition: self.condition.clone(),
-            seeds: runs.len() as u32,
-            better,
-            worse,
+            seeds,
+            better: effect.better.clone(),
+            worse: effect.worse.clone(),
         }
     }
-}
-
-/// True if a difference is beyond chance, and large enough that anybody would care.
-fn matters(row: &Compared) -> bool {
-    let size = row.difference.mean.abs();
-    let enough = match row.unit {
-        Unit::Share => 0.001,
-        _ => 0.05 * row.a.mean.abs().max(row.b.mean.abs()),
-    };
-    row.difference.is_clear()
-        && size >= enough
-        && row.unit.print(row.a.mean) != row.unit.print(row.b.mean)
-}
-
-fn says(row: &Compared) -> String {
-    let name = TOLD.iter().find(|(id, _)| *id == row.id);
-    let name = name.map_or(row.name.as_str(), |(_, name)| name);
-    let (before, after) = (row.unit.print(row.a.mean), row.unit.print(row.b.mean));
-    format!("{name} {after} instead of {before}")
-}
-
-/// Verdicts that hold on more seeds than before, and on fewer.
-fn kept(before: &[Answers], after: &[Answers]) -> (Vec<String>, Vec<String>) {
-    let (mut better, mut worse) = (Vec::new(), Vec::new());
-    let holds = |answers: &[Answers], name: &str| count(answers, name, Holds::Yes);
-    // Objectives on metrics are told by those.
-    for name in judged(before)
-        .into_iter()
-        .filter(|name| !name.contains(' '))
-    {
-        let (old, new) = (holds(before, name), holds(after, name));
-        let text = format!("{name} on {new} of {} seeds instead of {old}", after.len());
-        match new.cmp(&old) {
-            std::cmp::Ordering::Greater => better.push(text),
-            std::cmp::Ordering::Less => worse.push(text),
-            std::cmp::Ordering::Equal => {}
-        }
-    }
-    (better, worse)
 }
 
 impl std::fmt::Display for Difference {
@@ -210,11 +124,10 @@ impl std::fmt::Display for Difference {
         }
         let (better, worse) = (self.better.join(", "), self.worse.join(", "));
         match (better.as_str(), worse.as_str()) {
-            ("", "") => write!(
-                formatter,
-                "no difference found on these {} seeds",
-                self.seeds
-            ),
+            ("", "") => match self.seeds {
+                1 => write!(formatter, "no difference found on this seed"),
+                seeds => write!(formatter, "no difference found on these {seeds} seeds"),
+            },
             (better, "") => write!(formatter, "{better}"),
             ("", worse) => write!(formatter, "nothing gets better, and it costs: {worse}"),
             (better, worse) => write!(formatter, "{better}; it costs: {worse}"),

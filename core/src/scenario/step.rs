@@ -186,7 +186,16 @@ impl Step {
             Self::Try(guarded) => [&guarded.r#try.0[..], &guarded.r#else.0],
             Self::Cached(cached) => [&cached.load.0[..], &[]],
             Self::Locked(locked) => [&locked.r#do.0[..], &[]],
-            _ => [&[][..]; 2],
+            Self::Work(_)
+            | Self::Call(_)
+            | Self::Parallel(_)
+            | Self::Async(_)
+            | Self::Read(_)
+            | Self::CompareAndSet(_)
+            | Self::FanOut(_)
+            | Self::Transaction(_)
+            | Self::Fail(_)
+            | Self::Publish(_) => [&[][..]; 2],
         };
         parts.into_iter().flatten()
     }

@@ -10,11 +10,22 @@ export const tests = {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, "Advice").click();
     await dialog(page).locator(".worth li", { hasText: /^(As it is|If )/ }).first().waitFor();
+    await dialog(page).getByText("Measuring the fix.").last().waitFor({ state: "detached" });
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => dialog(page).locator("button.do").first().click());
     await page.locator(".between b").first().waitFor();
     assert.equal(await dialog(page).count(), 0, "the figures are to be seen");
     await afterRun(page, () => button(page, /^undo$/i).click());
+  },
+
+  "advice starts from a failed SLO, with its cause and cure": async (world) => {
+    const page = await world.open("?lab=start");
+    await button(page, "Advice").click();
+    const failure = dialog(page).locator(".failures > li").first();
+    await failure.getByText(/"availability >= 95%" failed/).waitFor();
+    await failure.getByText(/^Cause: the fault faults\.crash/).waitFor();
+    await afterRun(page, () => failure.getByRole("button", { name: /^Retry lb->app/ }).click());
+    await page.locator(".between b").first().waitFor();
   },
 
   "a place to begin becomes a scenario, on a phone too": async (world) => {

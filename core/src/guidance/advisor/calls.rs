@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::Finding;
-use super::system::{Call, System, silence, trouble};
+use super::system::{Call, System, path, readable, silence, trouble};
+use super::{Change, Finding};
 use crate::resilience::{Growth, Jitter};
 use crate::time::Span;
 
@@ -21,6 +21,7 @@ fn finding(
         problem: problem.into(),
         remedy: remedy.into(),
         fix: fix.iter().map(path).collect(),
+        milder: Vec::new(),
         trouble,
     }
 }
@@ -39,15 +40,26 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
             let below = system.below(call).filter_map(|below| below.longest());
             let timeout = below.fold(Span::from_millis(1000), |most, below| most.max(below * 2));
             let problem = if system.traits(call.from).sends {
-                format!("there is no timeout: whoever {callee} does not answer waits for ever")
+                format!("there is no timeout: a request that {callee} does not answer waits forever")
             } else {
                 format!(
-                    "there is no timeout: where {callee} does not answer, the slot of the caller is gone for ever"
+                    "there is no timeout: a request that {callee} does not answer blocks a worker of the caller forever"
                 )
             };
-            let remedy = format!("Give up after {timeout}");
-            let fix = [("timeout", json!(timeout.to_string()))];
-            finding(call, problem, remedy, &fix, silence(callee))
+            let change = |factor: u64| {
+                let timeout = (timeout * factor).min(Span::from_millis(3_600_000));
+                let fix = vec![(call.path("timeout"), json!(timeout.to_string()))];
+                Change::new(format!("Set a timeout of {}", readable(timeout)), fix)
+            };
+            let Change { remedy, fix } = change(1);
+            Finding {
+                path: call.path(""),
+                problem,
+                remedy,
+                fix,
+                milder: [5, 30, 300].map(change).into(),
+                trouble: silence(callee),
+            }
         })
     })
 }
@@ -64,7 +76,9 @@ pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
         };
         let (name, to, all) = system.below(call).find_map(outlives)?;
         let problem = format!(
-            "it gives up after {own}, but {name} may go on for {all}: that work is for nobody"
+            "the call times out after {}, but {name} may continue for {}: that work is wasted",
+            readable(own),
+            readable(all)
         );
         let remedy = "Tell the callee how long the caller waits";
         let trouble = trouble("slow", &system.node(to).name);
@@ -130,12 +144,34 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
         let settings = call.settings;
         let careless = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
         (settings.retry.attempts > 1 && careless && system.writes(call)).then(|| {
-            let problem = "writes are retried whatever has become of the first: what was done, but answered too late, is done twice";
-            let remedy = "Repeat only what may be done twice";
+            let problem = "a write that is not idempotent is retried: if the first attempt took effect but its response came too late, it takes effect twice";
+            let callee = &system.node(call.to).name;
+            let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];
-            finding(call, problem, remedy, &fix, trouble("slow", &system.node(call.to).name))
+            let mut found = finding(call, problem, remedy, &fix, trouble("slow", callee));
+            found.milder.extend(deduplication(system, call.to));
+            found
         })
     })
+}
+
+/// The change that makes a node recognise a repeated write, if it can.
+pub(super) fn deduplication(system: &System<'_>, node: u16) -> Option<Change> {
+    let (name, parameters) = (&system.node(node).name, system.parameters(node));
+    let mut replication = parameters["replication"].clone();
+    let (field, value) = if parameters["idempotent"] == false {
+        ("idempotent", json!(true))
+    } else if replication["mode"] == "single" && replication["idempotency"].is_null() {
+        replication["idempotency"] = json!({});
+        ("replication", replication)
+    } else {
+        return None;
+    };
+    let remedy = format!("Deduplicate writes at {name} with idempotency keys");
+    Some(Change::new(
+        remedy,
+        vec![(path("nodes", name, field), value)],
+    ))
 }
 
 pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
@@ -162,7 +198,7 @@ pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
             let permits = (slots / f64::from(system.node(call.from).members()) / 2.0).max(1.0);
             let problem = format!(
                 "where {callee} stands still, calls to it take all {slots} slots of {caller} within {}, and requests that do not need it wait too",
-                Span::from_secs(slots / calling)
+                readable(Span::from_secs(slots / calling))
             );
             let remedy = format!("Let it have half of the slots, {permits:.0} in each process");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];

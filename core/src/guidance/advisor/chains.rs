@@ -1,11 +1,10 @@
 //! Chains of calls: those that could be events, those that could be made at once, and those that are too long.
 
-use std::collections::BTreeMap;
-
 use serde_json::{Value, json};
 
 use super::Finding;
-use super::system::{DEPTH, Flow, System, path, trouble};
+use super::steps::{self, Block};
+use super::system::{DEPTH, System, path, trouble};
 use super::words;
 use crate::kinds;
 use crate::params::Field;
@@ -21,25 +20,24 @@ const ROW: usize = 5;
 /// Services in a chain, from which on it is too long.
 const LONG: usize = 5;
 
-/// A handler of a node.
+/// A handler of a node, or a step list nested in one.
 struct Handler<'a> {
     node: &'a NodeShape,
-    name: &'a str,
-    steps: &'a [Step],
+    block: Block<'a>,
     /// Requests a second that come to it and write, and others.
     rates: (f64, f64),
 }
 
 impl Handler<'_> {
     fn path(&self) -> String {
-        path("nodes", &self.node.name, &format!("handlers.{}", self.name))
+        self.block.path.clone()
     }
 
     /// The change that puts a step in place of some of the others.
     fn with(&self, step: Value, instead: impl Fn(&Step) -> bool) -> Value {
         let mut steps = Vec::new();
         let mut step = Some(step);
-        for old in self.steps {
+        for old in self.block.steps {
             if instead(old) {
                 steps.extend(step.take());
             } else {
@@ -61,7 +59,7 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
             let mut rates = (0.0, 0.0);
             let own = system
                 .arrivals(index)
-                .filter(|(flow, _)| serves(system, *flow, handlers) == Some(name));
+                .filter(|(flow, _)| system.handler_for(*flow) == Some(name));
             for ((_, _, verb), rate) in own {
                 *(if verb.mutates() {
                     &mut rates.0
@@ -70,33 +68,13 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
                 }) += rate;
             }
             if rates != (0.0, 0.0) {
-                all.push(Handler {
-                    node,
-                    name,
-                    steps,
-                    rates,
-                });
+                let path = path("nodes", &node.name, &format!("handlers.{name}"));
+                let blocks = steps::blocks(path, steps).into_iter();
+                all.extend(blocks.map(|block| Handler { node, block, rates }));
             }
         }
     }
     all
-}
-
-/// The handler for such a request: of its type, else of what it does, else for any.
-fn serves<'a>(
-    system: &System<'_>,
-    flow: Flow,
-    names: &'a BTreeMap<String, Vec<Step>>,
-) -> Option<&'a String> {
-    let (_, kind, verb) = flow;
-    let own = (kind.0 as usize)
-        .checked_sub(1)
-        .and_then(|kind| system.plan.request_types.get(kind));
-    let deed = if verb.mutates() { "write" } else { "read" };
-    let wanted = [own.map_or("", String::as_str), deed, "any"];
-    wanted
-        .iter()
-        .find_map(|wanted| names.keys().find(|name| name == wanted))
 }
 
 /// A service that is called, and nothing else.
@@ -113,9 +91,10 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for handler in handlers(system)
         .iter()
-        .filter(|handler| handler.rates.1 == 0.0)
+        .filter(|handler| handler.rates.1 == 0.0 && !handler.block.is_guarded)
     {
         let called: Vec<_> = handler
+            .block
             .steps
             .iter()
             .filter_map(|step| service(system, step))
@@ -138,6 +117,7 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Publish an event, and let {all} hear of it"),
             fix: publish(system, handler, &told),
+            milder: Vec::new(),
             trouble: trouble("crash", last),
         });
     }
@@ -187,16 +167,13 @@ fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(St
     fix.push((handler.path(), handler.with(event, is_told)));
     // Policies of calls that nobody makes any more are refused.
     let kind = kinds::of(&system.scenario.nodes[caller]);
-    let rest = kind
-        .handlers()
-        .into_iter()
-        .flatten()
-        .filter(|(name, _)| *name != handler.name);
-    let rest: Vec<_> = rest
-        .flat_map(|(_, steps)| steps)
-        .flat_map(Step::callees)
-        .collect();
-    let unused = told.iter().filter(|name| !rest.contains(name));
+    let handlers = kind.handlers().into_iter().flatten();
+    let calls: Vec<_> = handlers.flat_map(|(_, own)| steps::calls(own)).collect();
+    let unused = told.iter().filter(|name| {
+        let replaced = handler.block.steps.iter();
+        let replaced = replaced.filter(|step| service(system, step) == Some(**name));
+        replaced.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
+    });
     fix.extend(unused.map(|name| (path("calls", &format!("{caller}->{name}"), ""), Value::Null)));
     fix
 }
@@ -206,7 +183,12 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for handler in handlers(system) {
         let is_call = |step: &Step| matches!(step, Step::Call(_) | Step::FanOut(_));
-        let row: Vec<_> = handler.steps.iter().filter(|step| is_call(step)).collect();
+        let row: Vec<_> = handler
+            .block
+            .steps
+            .iter()
+            .filter(|step| is_call(step))
+            .collect();
         let callees: Vec<_> = row.iter().flat_map(|step| step.callees()).collect();
         if row.len() < ROW {
             continue;
@@ -242,6 +224,7 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Make them at once{near} (a backend for frontend)"),
             fix,
+            milder: Vec::new(),
             trouble: trouble("slow", callee),
         });
     }
@@ -273,6 +256,7 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Let {before} answer without {after} where that fails"),
             fix: vec![(format!("{call}.fallback"), json!("static"))],
+            milder: Vec::new(),
             trouble: trouble("crash", names[names.len() - 1]),
             path: call,
         });

@@ -1,14 +1,16 @@
 //! The advisor: it reads a scenario and names what will hurt, each with why, a change that mends it, and the lab that shows it.
 //!
 //! Nothing of this is wrong by itself, and a lab may show it on purpose; so it is asked for, and never refused. What a change is worth
-//! in this very scenario is measured: see [`super::worth`].
+//! in this very scenario is measured: see [`super::assess`].
 //!
 //! A rule is a function from the system to findings, a line in `RULES`, and a case in `mistakes.json`.
 
 mod calls;
 mod chains;
+pub(super) mod diagnosis;
 mod leftovers;
 mod nodes;
+mod steps;
 mod system;
 #[cfg(test)]
 mod tests;
@@ -38,12 +40,30 @@ pub struct Advice {
     pub lab: &'static str,
     /// Source of the rule.
     pub source: &'static str,
+    /// Less restrictive changes, to try in order if the first one does harm.
+    #[serde(skip)]
+    milder: Vec<Change>,
     /// A fault that shows the problem where nothing goes wrong by itself, without its time.
     #[serde(skip)]
     pub(super) trouble: Value,
     /// The metrics that tell of it first.
     #[serde(skip)]
     pub(super) tells: &'static [&'static str],
+}
+
+/// A change to a scenario.
+#[derive(Clone, PartialEq, Debug)]
+struct Change {
+    /// The change as a command.
+    remedy: String,
+    /// Values by their paths.
+    fix: Vec<(String, Value)>,
+}
+
+impl Change {
+    fn new(remedy: String, fix: Vec<(String, Value)>) -> Self {
+        Self { remedy, fix }
+    }
 }
 
 /// A mistake that the advisor knows.
@@ -61,6 +81,7 @@ struct Finding {
     problem: String,
     remedy: String,
     fix: Vec<(String, Value)>,
+    milder: Vec<Change>,
     trouble: Value,
 }
 
@@ -192,9 +213,12 @@ const RULES: [Rule; 17] = [
 /// # Errors
 /// Everything that is wrong with the scenario: then it cannot be judged.
 pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
-    let system = System::new(document)?;
+    Ok(apply_rules(&System::new(document)?))
+}
+
+fn apply_rules(system: &System<'_>) -> Vec<Advice> {
     let of_rule = |rule: &Rule| {
-        let found = (rule.find)(&system).into_iter();
+        let found = (rule.find)(system).into_iter();
         let advice = |found: Finding| Advice {
             rule: rule.name,
             path: found.path,
@@ -203,12 +227,13 @@ pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
             fix: found.fix,
             lab: rule.lab,
             source: rule.source,
+            milder: found.milder,
             trouble: found.trouble,
             tells: rule.tells,
         };
         found.map(advice).collect::<Vec<_>>()
     };
-    Ok(RULES.iter().flat_map(of_rule).collect())
+    RULES.iter().flat_map(of_rule).collect()
 }
 
 impl Advice {
@@ -224,12 +249,22 @@ impl Advice {
         leftovers::drop_leftovers(&mut mended);
         Ok(mended)
     }
+
+    /// The same advice with each of its less restrictive changes.
+    pub(super) fn milder(&self) -> impl Iterator<Item = Self> {
+        self.milder.iter().map(|change| Self {
+            remedy: change.remedy.clone(),
+            fix: change.fix.clone(),
+            ..self.clone()
+        })
+    }
 }
 
 /// The most changes that are made one after the other: each may bring out what it hid.
 const CHANGES: usize = 200;
 
-/// The scenario with every change that is proposed, one after the other until nothing is left to propose.
+/// The scenario with every change that is proposed, one after the other until nothing is left to propose. Nothing is measured, so the
+/// result may be worse than the original: [`super::fix`] applies only changes that do no harm.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario.

@@ -2,9 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::Finding;
 use super::system::{System, path, trouble};
-use super::words;
+use super::{Change, Finding, words};
 use crate::plan::{Comparison, Goal, Load, Promise, Weakness};
 use crate::topology::NodeShape;
 
@@ -25,6 +24,7 @@ fn weak(
                 problem: format!("{}{expected}", weakness.why),
                 remedy: remedy(&weakness.fix),
                 fix: below(node, &weakness.fix),
+                milder: Vec::new(),
                 trouble: trouble_at(node),
             });
         }
@@ -33,14 +33,14 @@ fn weak(
 }
 
 /// Values by their paths, for values by their paths below a node.
-fn below(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
+pub(super) fn below(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
     let absolute =
         |(field, value): &(String, Value)| (path("nodes", &node.name, field), value.clone());
     fix.iter().map(absolute).collect()
 }
 
 /// A change in words, by the names of the parameters.
-fn remedy(fix: &[(String, Value)]) -> String {
+pub(super) fn remedy(fix: &[(String, Value)]) -> String {
     let change = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         let value = value.get("mode").unwrap_or(value);
@@ -162,6 +162,7 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Let {replicas} replicas agree on every write (Raft)"),
             fix: vec![(path("nodes", &node.name, "replication"), strong)],
+            milder: Vec::new(),
             trouble: first_crashes(node),
         });
     }
@@ -176,15 +177,21 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
         let slots = pool.slots?;
         let is_endless = pool.queue.is_none() && pool.codel.is_none() && crowds[index as usize];
         is_endless.then(|| {
-            let places = slots.saturating_mul(5);
+            let change = |per_slot: u32| {
+                let places = slots.saturating_mul(per_slot).min(10_000_000);
+                let remedy = format!("Queue at most {places} requests per process, and reject the rest");
+                Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(places))])
+            };
+            let Change { remedy, fix } = change(5);
             Finding {
                 path: path("nodes", &node.name, ""),
                 problem: format!(
                     "the queue of {} has no end: under overload everybody waits until nobody wants the answer any more",
                     node.name
                 ),
-                remedy: format!("Let {places} wait at each process, and refuse the rest at once"),
-                fix: vec![(path("nodes", &node.name, "queue"), json!(places))],
+                remedy,
+                fix,
+                milder: [50, 500].map(change).into(),
                 trouble: trouble("slow", &node.name),
             }
         })
@@ -214,8 +221,9 @@ fn crowds(system: &System<'_>) -> Vec<bool> {
 /// Several services of their own that all need one database.
 pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (index, node, _) in system.nodes() {
+    for (index, node, kind) in system.nodes() {
         let keeps = system.traits(index).is_store
+            || !kind.transactions().is_empty()
             || words::is_database(&node.name)
             || words::is_database(&node.label);
         let leads_on = system
@@ -258,6 +266,7 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Give {caller} a database of its own"),
             fix: split(system, caller, &node.name),
+            milder: Vec::new(),
             trouble: trouble("pause", &node.name),
         });
     }

@@ -4,14 +4,16 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use super::steps::{self, Operation};
 use crate::driver::Reach;
 use crate::experiment;
 use crate::kinds;
-use crate::params::{Issues, Path};
+use crate::params::{Field, Issues, Path};
 use crate::plan::{Load, MixSettings, NodeKind, Op, Plan, Program, RouteSettings, Site, Traits};
-use crate::scenario::{Document, Scenario};
+use crate::scenario::{Deed, Document, Scenario, Step};
 use crate::time::Span;
 use crate::topology::NodeShape;
+use crate::unit::Unit;
 use crate::vocabulary::{RequestKind, Verb};
 
 /// A scenario with its plan.
@@ -19,6 +21,10 @@ pub(super) struct System<'a> {
     pub(super) document: &'a Document,
     pub(super) scenario: std::sync::Arc<Scenario>,
     pub(super) plan: Plan,
+    /// The scenario as JSON, with all defaults filled in.
+    pub(super) expanded: Value,
+    /// The routes that follow call policies.
+    routes: Vec<u16>,
     /// Requests a second that each node gets while nothing fails, by their type and what they do.
     flows: BTreeMap<Flow, f64>,
     /// For each node the most attempts that one request at it may become at the end of any chain of calls, and the node there.
@@ -45,14 +51,19 @@ pub(super) const DEPTH: usize = 16;
 impl<'a> System<'a> {
     pub(super) fn new(document: &'a Document) -> Result<Self, Issues> {
         let plan = experiment::plan(document)?;
+        let scenario = document.scenario()?;
         let mut system = Self {
             document,
-            scenario: document.scenario()?,
+            expanded: scenario.write(),
+            scenario,
             plan,
+            routes: Vec::new(),
             flows: BTreeMap::new(),
             attempts: Vec::new(),
             bounded: Vec::new(),
         };
+        let routes = 0..system.plan.shape.routes.len() as u16;
+        system.routes = routes.filter(|route| system.has_policies(*route)).collect();
         system.flows = system.flow();
         system.bounded = system.bound();
         system.attempts = system.multiply();
@@ -61,14 +72,51 @@ impl<'a> System<'a> {
 
     /// Every call that has policies, in the order of their names.
     pub(super) fn calls(&self) -> impl Iterator<Item = Call<'_>> {
-        let routes = 0..self.plan.shape.routes.len() as u16;
-        let calls = routes.map(|route| self.call(route));
-        // Orders of sagas and the like are no calls, and have no policies.
-        calls.filter(|call| {
-            call.from != call.to
-                && !self.traits(call.from).has_protocol
-                && self.traits(call.to).refuses_calls.is_none()
-        })
+        self.routes.iter().map(|route| self.call(*route))
+    }
+
+    /// False for protocol messages, such as saga commands. Databases, brokers and lock services refuse the `call` step, but the steps that
+    /// reach them do follow call policies.
+    fn has_policies(&self, route: u16) -> bool {
+        let call = self.call(route);
+        let is_reached_by_step = || {
+            let callee = &self.node(call.to).name;
+            let handlers = self.handlers(call.from).into_iter().flatten();
+            let mut calls = handlers.flat_map(|(_, steps)| steps::calls(steps));
+            calls.any(|(name, _)| name == callee)
+        };
+        call.from != call.to
+            && !self.traits(call.from).has_protocol
+            && (self.traits(call.to).refuses_calls.is_none() || is_reached_by_step())
+    }
+
+    fn kind(&self, node: u16) -> &dyn NodeKind {
+        kinds::of(&self.scenario.nodes[&self.node(node).name])
+    }
+
+    /// The handlers of a node, if the scenario describes them as steps.
+    pub(super) fn handlers(&self, node: u16) -> Option<&BTreeMap<String, Vec<Step>>> {
+        self.kind(node).handlers()
+    }
+
+    /// The parameters of a node, with all defaults filled in.
+    pub(super) fn parameters(&self, node: u16) -> &Value {
+        &self.expanded["nodes"][&self.node(node).name]
+    }
+
+    /// The name of the handler for a flow: that of its request type or topic, else that of its operation, else `any`.
+    pub(super) fn handler_for(&self, (node, kind, verb): Flow) -> Option<&String> {
+        let own = if verb == Verb::Event {
+            self.plan.shape.topic_name(kind)
+        } else {
+            let place = (kind.0 as usize).checked_sub(1);
+            let name = place.and_then(|place| self.plan.request_types.get(place));
+            name.map_or("", String::as_str)
+        };
+        let operation = if verb.mutates() { "write" } else { "read" };
+        let handlers = self.handlers(node)?;
+        let mut names = [own, operation, "any"].into_iter();
+        names.find_map(|name| Some(handlers.get_key_value(name)?.0))
     }
 
     pub(super) fn call(&self, route: u16) -> Call<'_> {
@@ -105,26 +153,60 @@ impl<'a> System<'a> {
         Some(f64::from(slots) * f64::from(self.node(node).members()))
     }
 
-    /// The calls that the callee of a call makes in turn.
+    /// The calls that the callee makes while its caller waits. A broker delivers later, so it has none.
     pub(super) fn below(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
-        let callee = call.to;
-        self.calls().filter(move |below| below.from == callee)
+        let callee = Some(call.to).filter(|to| !self.traits(*to).calls_later);
+        self.calls().filter(move |below| Some(below.from) == callee)
     }
 
-    /// True if a call may change what its callee keeps or does.
+    /// True if repeating a call may repeat its effect.
     pub(super) fn writes(&self, call: &Call<'_>) -> bool {
-        let (from, to) = (&self.node(call.from).name, &self.node(call.to).name);
-        let site = Site::new(&self.scenario, from, kinds::of);
-        let caller = self.scenario.nodes.get(from);
-        let may_write = caller.is_some_and(|node| kinds::of(node).writes_to(site, to));
-        // What comes by events is not known: there it counts what may be.
-        let mut sent = self.arrivals(call.to).peekable();
-        may_write && (sent.peek().is_none() || sent.any(|((.., verb), _)| verb.mutates()))
+        let callee = &self.node(call.to).name;
+        let Some(handlers) = self.handlers(call.from) else {
+            let site = Site::new(&self.scenario, &self.node(call.from).name, kinds::of);
+            let mut sent = self.arrivals(call.to).peekable();
+            let may_write = sent.peek().is_none() || sent.any(|((.., verb), _)| verb.mutates());
+            return may_write && self.kind(call.from).writes_to(site, callee);
+        };
+        let parameters = self.parameters(call.to);
+        handlers.iter().any(|(handler, steps)| {
+            let mut calls = steps::calls(steps).into_iter();
+            calls.any(|(name, operation)| {
+                name == callee
+                    && match operation {
+                        Operation::Forward => self.handles_writes(call.from, handler),
+                        Operation::Idempotent => false,
+                        Operation::Write => true,
+                        Operation::Publish => parameters["idempotent"] != true,
+                        Operation::Transaction(name) => {
+                            let statements = parameters["transactions"][name].as_array();
+                            let mut statements = statements.into_iter().flatten();
+                            statements.any(|statement| statement.get("write").is_some())
+                        }
+                    }
+            })
+        })
+    }
+
+    /// True if a handler may get writes. Some traffic is not estimated, such as that of an `else` branch or an outbox.
+    fn handles_writes(&self, node: u16, handler: &str) -> bool {
+        let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();
+        if flows.peek().is_none() {
+            let request = self.scenario.requests.get(handler);
+            return request.map_or(handler != "read", |own| own.does == Deed::Write);
+        }
+        let is_topic = self.plan.shape.topics.iter().any(|topic| topic == handler);
+        let is_handled = |flow| self.handler_for(flow).is_some_and(|name| name == handler);
+        is_topic || flows.any(|flow| flow.2.mutates() && is_handled(flow))
     }
 
     /// The most attempts that one request at a node may become at the end of any chain of calls, and the node there.
     pub(super) fn attempts_below(&self, node: u16) -> (u32, u16) {
-        self.attempts[node as usize]
+        if self.traits(node).calls_later {
+            (1, node)
+        } else {
+            self.attempts[node as usize]
+        }
     }
 
     fn multiply(&self) -> Vec<(u32, u16)> {
@@ -134,7 +216,11 @@ impl<'a> System<'a> {
         for _ in 0..DEPTH {
             let before = most.clone();
             for call in self.calls() {
-                let (below, end) = before[call.to as usize];
+                let (below, end) = if self.traits(call.to).calls_later {
+                    (1, call.to)
+                } else {
+                    before[call.to as usize]
+                };
                 let all = call.settings.retry.attempts.saturating_mul(below);
                 let known = &mut most[call.from as usize];
                 *known = (*known).max((all, end));
@@ -159,7 +245,7 @@ impl<'a> System<'a> {
                     let ends = call.longest_attempt().is_some() || before[call.from as usize];
                     call.settings.propagate && ends
                 };
-                *bounded = to.peek().is_some() && to.all(ends);
+                *bounded = !self.traits(node).calls_later && to.peek().is_some() && to.all(ends);
             }
         }
         bounded
@@ -205,11 +291,8 @@ impl<'a> System<'a> {
         // Jumps lead forwards, so there are no more steps than instructions.
         for _ in 0..program.ops().len() {
             let Some(op) = program.op(place) else { break };
-            let may_miss = match op {
-                Op::Read(route) => self.traits(self.call(*route).to).is_aside,
-                Op::Consult(_) => true,
-                _ => false,
-            };
+            let may_miss = matches!(op, Op::Consult(_))
+                || matches!(op, Op::Read(route) if self.traits(self.call(*route).to).is_aside);
             let missed = program.on_failure(place).filter(|_| may_miss);
             place = match (op, missed) {
                 (Op::Jump(next), _) => *next,
@@ -241,32 +324,54 @@ impl<'a> System<'a> {
     /// The requests that follow from one, each with how many of them there are.
     fn onwards(&self, flow: Flow) -> Vec<(Flow, f64)> {
         let (_, kind, verb) = flow;
+        // A subscriber handles an event as a write.
+        let (kind, verb) = if verb == Verb::Event {
+            (RequestKind::default(), Verb::Write)
+        } else {
+            (kind, verb)
+        };
         let mut onwards = Vec::new();
         for op in self.course(self.program(flow)) {
-            let verb = match op {
-                Op::Read(_) => Verb::Read,
-                Op::CompareAndSet(_) => Verb::CompareAndSet,
-                _ => verb,
-            };
             let routes = op.routes();
-            let times = match op {
-                Op::Pass {
-                    reach: Reach::One, ..
-                } => 1.0 / routes.len().max(1) as f64,
-                Op::Pass {
-                    reach: Reach::Two, ..
-                } => {
-                    // Both keys are read before they are written.
-                    let calls = if verb.mutates() { 4.0 } else { 2.0 };
-                    calls / routes.len().max(1) as f64
+            let each = 1.0 / routes.len().max(1) as f64;
+            let (kind, verb, times) = match op {
+                Op::Calls(_) | Op::Async(_) | Op::Gather { .. } => (kind, verb, 1.0),
+                Op::Read(_) => (kind, Verb::Read, 1.0),
+                Op::CompareAndSet(_) => (kind, Verb::CompareAndSet, 1.0),
+                Op::Transaction { .. } | Op::Lock(_) | Op::Put { .. } => (kind, Verb::Write, 1.0),
+                Op::Publish { topic, .. } | Op::Enclose(topic) => {
+                    onwards.extend(self.subscribers(*topic).map(|flow| (flow, 1.0)));
+                    (*topic, Verb::Event, 1.0)
                 }
-                Op::Publish { .. } | Op::Unlock(_) | Op::HandOn(_) => 0.0,
-                _ => 1.0,
+                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, each),
+                // Both keys are read before they are written.
+                Op::Pass { reach, .. } if *reach == Reach::Two => {
+                    (kind, verb, each * if verb.mutates() { 4.0 } else { 2.0 })
+                }
+                Op::Pass { .. } => (kind, verb, 1.0),
+                Op::Unlock(_)
+                | Op::HandOn(_)
+                | Op::Work(_)
+                | Op::Fail(_)
+                | Op::Raise
+                | Op::Act
+                | Op::Consult(_)
+                | Op::Jump(_) => continue,
             };
             let to = |route: &u16| ((self.call(*route).to, kind, verb), times);
-            onwards.extend(routes.iter().map(to).filter(|_| times > 0.0));
+            onwards.extend(routes.iter().map(to));
         }
         onwards
+    }
+
+    /// The deliveries of an event: one flow for each subscriber to its topic.
+    fn subscribers(&self, topic: RequestKind) -> impl Iterator<Item = Flow> {
+        let shape = &self.plan.shape;
+        let name = shape.topic_name(topic);
+        let names = self
+            .nodes()
+            .flat_map(move |(.., kind)| kind.subscribers(name));
+        names.filter_map(move |name| Some((shape.node(name)?, topic, Verb::Event)))
     }
 
     /// The traffic that clients send.
@@ -360,6 +465,11 @@ pub(super) fn path(place: &str, name: &str, field: &str) -> String {
         "" => part.as_str().to_owned(),
         field => format!("{}.{field}", part.as_str()),
     }
+}
+
+/// A duration for a sentence, to three significant digits: `1.67 s`.
+pub(super) fn readable(span: Span) -> String {
+    Unit::Seconds.print(span.as_secs())
 }
 
 /// The host of a node falls silent: nobody hears that it is gone.

@@ -1,0 +1,104 @@
+//! A failed check is named with its causes, and its cure makes it pass.
+
+use netsplit_core::experiment::summarise;
+use netsplit_core::guidance::{Failure, diagnose};
+use netsplit_core::presets;
+use netsplit_core::scenario::Document;
+use netsplit_core::summary::Holds;
+use serde_json::json;
+
+use super::{SEEDS, cases, design, simulator};
+
+fn first_failure(document: &Document) -> Failure {
+    let failures = diagnose(document, &simulator()).unwrap_or_else(|issues| panic!("{issues}"));
+    failures.into_iter().next().expect("a check does not pass")
+}
+
+/// Runs the cured scenario, independently of lint's own measurement.
+fn assert_cured(document: &Document, failure: &Failure, remedy: &str) {
+    let Some(cure) = &failure.cure else {
+        panic!("no cure for {:?}: {:?}", failure.causes, failure.no_cure);
+    };
+    assert!(
+        cure.advice.remedy.contains(remedy),
+        "{}",
+        cure.advice.remedy
+    );
+    assert!(cure.advice.lab.is_empty() || presets::find(cure.advice.lab).is_some());
+    let cured = cure.advice.mend(document).expect("the cure applies");
+    for seed in 1..=SEEDS {
+        let objectives = summarise(&cured, seed).expect("it runs").objectives;
+        assert!(
+            objectives.iter().all(|one| one.holds == Holds::Yes),
+            "{objectives:?}"
+        );
+    }
+}
+
+#[test]
+fn a_healthy_design_has_no_failures() {
+    let failures = diagnose(&design(&json!({})), &simulator()).expect("it runs");
+    assert!(failures.is_empty(), "{failures:?}");
+}
+
+#[test]
+fn common_failures_get_their_cause_and_a_cure() {
+    for case in cases()["cases"].as_array().expect("a list") {
+        let document = design(&case["set"]);
+        let failure = first_failure(&document);
+        assert_eq!(
+            (failure.rule, failure.path.as_str()),
+            ("slo-failed", "objectives.0"),
+            "{}",
+            case["name"]
+        );
+        let causes = failure.causes.join("\n");
+        for cause in case["causes"].as_array().expect("a list") {
+            assert!(
+                causes.contains(cause.as_str().expect("text")),
+                "{}: {causes}",
+                case["name"]
+            );
+        }
+        if let Some(remedy) = case["cure"].as_str() {
+            assert_cured(&document, &failure, remedy);
+        } else {
+            assert!(failure.cure.is_none(), "{}", case["name"]);
+            assert!(
+                failure
+                    .no_cure
+                    .is_some_and(|text| text.starts_with("No cure was found"))
+            );
+        }
+    }
+}
+
+#[test]
+fn a_fault_that_does_not_matter_is_not_blamed() {
+    let failure = first_failure(&design(&json!({ "faults": [
+        { "name": "hiccup", "fault": "slow", "at": "2s", "lasts": "1s", "target": "api/1", "factor": 2 },
+        { "name": "outage", "fault": "crash", "at": "4s", "target": "search/1" },
+    ] })));
+    let causes = failure.causes.join("\n");
+    assert!(
+        causes.contains("faults.outage") && !causes.contains("hiccup"),
+        "{causes}"
+    );
+}
+
+#[test]
+fn an_objective_with_nothing_to_measure_is_inconclusive() {
+    let failure = first_failure(&design(&json!({
+        "nodes.search.handlers.any": [{ "fail": { "400": "100%" } }],
+        "objectives": [{ "want": "p99_success <= 1s" }],
+    })));
+    assert_eq!(
+        (failure.rule, failure.holds),
+        ("inconclusive", Holds::Undecided)
+    );
+    assert!(
+        failure.causes.join("\n").contains("bad request"),
+        "{:?}",
+        failure.causes
+    );
+}

@@ -1,0 +1,155 @@
+//! `fix` applies only what measures no worse, and advice is ordered by benefit.
+
+use netsplit_core::experiment::summarise;
+use netsplit_core::guidance::{Fixed, Job, Rating, Simulator, diagnose, fix, ranked};
+use netsplit_core::scenario::Document;
+use netsplit_core::summary::Summary;
+use serde_json::json;
+
+use super::{SEEDS, design, run, simulator};
+
+fn availability(document: &Document) -> Vec<f64> {
+    let of_seed = |seed| {
+        summarise(document, seed)
+            .ok()?
+            .metric("availability")?
+            .value
+    };
+    (1..=SEEDS)
+        .map(|seed| of_seed(seed).expect("it is measured"))
+        .collect()
+}
+
+fn ratings(fixed: &Fixed) -> Vec<Rating> {
+    fixed.skipped.iter().map(|one| one.rating).collect()
+}
+
+fn without_timeouts(work: &str) -> Document {
+    design(&json!({
+        "duration": "900s", "cool_down": "500s", "workload.users.rate": "0.1/s",
+        "calls": {}, "nodes.search.concurrency": 100, "nodes.search.handlers.any": [{ "work": work }],
+    }))
+}
+
+#[test]
+fn a_timeout_is_made_long_enough_for_slow_work() {
+    let fixed = fix(&without_timeouts("2500ms"), &simulator()).expect("it runs");
+    assert_eq!(availability(&fixed.document), [1.0; SEEDS as usize]);
+    assert_eq!(
+        fixed.document.get("calls.api->search.timeout"),
+        Some(&json!("5s"))
+    );
+}
+
+#[test]
+fn a_harmful_fix_is_left_out_with_its_reason() {
+    let document = without_timeouts("400s");
+    let fixed = fix(&document, &simulator()).expect("it runs");
+    assert_eq!(fixed.document, document);
+    assert_eq!(ratings(&fixed), [Rating::Harmful; 2]);
+    let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
+    assert!(
+        warning.contains("availability 0.0 % instead of 100 %"),
+        "{warning}"
+    );
+}
+
+#[test]
+fn harm_is_found_without_an_objective() {
+    let mut document = without_timeouts("400s");
+    document
+        .set("objectives", json!([]))
+        .expect("the path exists");
+    let fixed = fix(&document, &simulator()).expect("it runs");
+    assert_eq!(
+        (ratings(&fixed), fixed.document),
+        (vec![Rating::Harmful; 2], document)
+    );
+}
+
+/// A simulator whose summaries are edited after the run.
+fn fix_with(document: &Document, edit: impl Fn(&mut Summary)) -> Fixed {
+    let edited = |jobs: &[Job]| {
+        let mut summaries = run(jobs);
+        summaries.iter_mut().for_each(&edit);
+        summaries
+    };
+    fix(document, &Simulator::new(SEEDS, 4e7, &edited)).expect("it runs")
+}
+
+#[test]
+fn nothing_is_applied_without_evidence() {
+    let document = design(&json!({ "calls": {} }));
+    assert_eq!(
+        fix(&document, &simulator()).expect("it runs").applied.len(),
+        2
+    );
+    let unmeasured = fix(&document, &Simulator::new(0, 4e7, &run)).expect("it is valid");
+    assert_eq!(
+        (ratings(&unmeasured), &unmeasured.document),
+        (vec![Rating::Unmeasured; 2], &document)
+    );
+    let truncated = fix_with(&document, |summary| {
+        summary.truncated = Some("Truncated.".to_owned())
+    });
+    assert_eq!(
+        (ratings(&truncated), &truncated.document),
+        (vec![Rating::Inconclusive; 2], &document)
+    );
+    assert_eq!(truncated.failures[0].rule, "inconclusive");
+}
+
+#[test]
+fn regressions_within_the_tolerance_do_not_add_up() {
+    // Each of the two timeouts costs 4 % of p99 latency, and the tolerance is 5 %.
+    let document = design(&json!({ "calls": {} }));
+    let edited = |jobs: &[Job]| {
+        let slowed = |job: &Job| {
+            let routes = job.plan().settings[0].routes.iter();
+            let timeouts = routes.filter(|route| route.timeout.is_some()).count();
+            let mut summary = job.run();
+            let p99 = summary.metrics.iter_mut().find(|metric| metric.id == "p99");
+            p99.expect("it is measured").value = Some(1.0 + 0.04 * timeouts as f64);
+            summary
+        };
+        jobs.iter().map(slowed).collect()
+    };
+    let fixed = fix(&document, &Simulator::new(SEEDS, 4e7, &edited)).expect("it runs");
+    assert_eq!((fixed.applied.len(), fixed.skipped.len()), (1, 1));
+    let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
+    assert!(
+        warning.starts_with("together with the applied fixes"),
+        "{warning}"
+    );
+}
+
+#[test]
+fn a_cure_is_applied() {
+    let document =
+        design(&json!({ "faults": [{ "fault": "crash", "at": "3s", "target": "search/1" }] }));
+    let fixed = fix(&document, &simulator()).expect("it runs");
+    assert_eq!(fixed.applied[0].advice.rule, "slo-failed");
+    assert!(
+        availability(&fixed.document)
+            .iter()
+            .all(|value| *value >= 0.99)
+    );
+    assert!(
+        diagnose(&fixed.document, &simulator())
+            .expect("it runs")
+            .is_empty()
+    );
+}
+
+#[test]
+fn advice_is_ordered_by_benefit_not_by_rule() {
+    let document = design(&json!({
+        "calls.users->api": null,
+        "nodes.search.concurrency": 50,
+        "nodes.api.handlers.any": vec![json!({ "call": "search" }); 5],
+    }));
+    let advice = ranked(&document, &simulator()).expect("it runs");
+    let rules: Vec<_> = advice.iter().map(|one| one.advice.rule).collect();
+    assert_eq!(rules, ["calls-in-a-row", "no-timeout"]);
+    assert_eq!(advice[0].rating, Rating::Improves);
+}

@@ -1,0 +1,166 @@
+//! The rules see the calls of every kind of step, at any depth.
+
+use netsplit_core::guidance::advisor::advise;
+use netsplit_core::params::Field;
+use netsplit_core::scenario::{Document, Step};
+use serde_json::{Value, json};
+
+use super::design;
+
+/// For each kind of step: a handler that ends with it, its callee, and whether a retry may repeat its effect.
+fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
+    let write = json!([{ "call": "search" }]);
+    vec![
+        (json!([{ "work": "1ms" }]), None, false),
+        (json!([{ "fail": { "500": "1%" } }]), None, false),
+        (write.clone(), Some("search"), true),
+        (json!([{ "parallel": ["search"] }]), Some("search"), true),
+        (json!([{ "async": ["search"] }]), Some("search"), true),
+        (json!([{ "fan_out": "search" }]), Some("search"), true),
+        (json!([{ "read": "kv" }]), Some("kv"), false),
+        (
+            json!([{ "read": "kv" }, { "compare_and_set": "kv" }]),
+            Some("kv"),
+            true,
+        ),
+        (
+            json!([{ "transaction": "add", "at": "sql" }]),
+            Some("sql"),
+            true,
+        ),
+        (
+            json!([{ "transaction": "get", "at": "sql" }]),
+            Some("sql"),
+            false,
+        ),
+        (
+            json!([{ "publish": "jobs", "to": "bus" }]),
+            Some("bus"),
+            true,
+        ),
+        (json!([{ "try": write }]), Some("search"), true),
+        (
+            json!([{ "try": [{ "work": "1ms" }], "else": write }]),
+            Some("search"),
+            true,
+        ),
+        (
+            json!([{ "cached": "cache", "load": write }]),
+            Some("search"),
+            true,
+        ),
+        (
+            json!([{ "cached": "cache", "load": write }]),
+            Some("cache"),
+            false,
+        ),
+        (
+            json!([{ "locked": "locks", "do": write }]),
+            Some("search"),
+            true,
+        ),
+        (
+            json!([{ "locked": "locks", "do": write }]),
+            Some("locks"),
+            false,
+        ),
+    ]
+}
+
+/// A design with a node for every kind of step, in which `api` has these handlers.
+fn with_handlers(handlers: &Value) -> Document {
+    design(&json!({
+        "calls": {},
+        "requests": { "order": { "does": "write" } },
+        "workload.users.mix": { "requests": ["order"] },
+        "nodes.api.handlers": handlers,
+        "nodes.kv": { "kind": "store" },
+        "nodes.cache": { "kind": "cache" },
+        "nodes.locks": { "kind": "locks" },
+        "nodes.worker": { "kind": "service" },
+        "nodes.bus": { "kind": "broker", "topics": { "jobs": { "to": ["worker"] } } },
+        "nodes.sql": {
+            "kind": "database", "values": { "n": 0 },
+            "transactions": { "add": [{ "write": { "n": "n + 1" } }], "get": [{ "read": ["n"] }] }
+        },
+    }))
+}
+
+fn rules_at(document: &Document, path: &str) -> Vec<&'static str> {
+    let advice = advise(document).unwrap_or_else(|issues| panic!("{issues}"));
+    let advice = advice.iter().filter(|one| one.path == path);
+    advice.map(|one| one.rule).collect()
+}
+
+fn retry(document: &mut Document, call: &str) {
+    let path = format!("calls.{call}.retry.attempts");
+    document.set(&path, json!(3)).expect("the path exists");
+}
+
+#[test]
+fn every_kind_of_step_has_an_example() {
+    let schema = Step::schema();
+    let kinds = schema["oneOf"].as_array().expect("a list of kinds");
+    assert!(kinds.len() >= 13, "{schema}");
+    for kind in kinds {
+        let required = kind["required"].as_array().expect("required fields");
+        let is_covered = examples().iter().any(|(steps, ..)| {
+            let step = steps
+                .as_array()
+                .and_then(|steps| steps.last())
+                .expect("a step");
+            required
+                .iter()
+                .filter_map(Value::as_str)
+                .all(|field| step.get(field).is_some())
+        });
+        assert!(is_covered, "no example has {required:?}");
+    }
+}
+
+#[test]
+fn the_call_of_every_kind_of_step_is_checked() {
+    for (steps, callee, has_effect) in examples() {
+        let Some(callee) = callee else { continue };
+        let (call, is_awaited) = (format!("api->{callee}"), steps[0].get("async").is_none());
+        for handlers in [
+            json!({ "any": steps }),
+            json!({ "order": [{ "try": steps }] }),
+        ] {
+            let mut document = with_handlers(&handlers);
+            retry(&mut document, &call);
+            let rules = rules_at(&document, &format!("calls.{call}"));
+            let found =
+                ["no-timeout", "retry-unlimited", "retry-twice"].map(|rule| rules.contains(&rule));
+            assert_eq!(
+                found,
+                [is_awaited, true, has_effect],
+                "{call} in {handlers}"
+            );
+        }
+    }
+}
+
+#[test]
+fn events_are_followed_to_their_subscribers() {
+    let mut document = with_handlers(&json!({ "any": [{ "publish": "jobs", "to": "bus" }] }));
+    let row = json!({ "jobs": [{ "try": vec![json!({ "call": "kv" }); 5] }] });
+    document
+        .set("nodes.worker.handlers", row)
+        .expect("the path exists");
+    assert_eq!(
+        rules_at(&document, "nodes.worker.handlers.jobs.0.try"),
+        ["calls-in-a-row"]
+    );
+    // A broker decouples its publisher from the retries of a subscriber, and an idempotent one takes a repeated event once.
+    retry(&mut document, "api->bus");
+    retry(&mut document, "worker->kv");
+    document
+        .set("nodes.bus.idempotent", json!(true))
+        .expect("the path exists");
+    assert_eq!(
+        rules_at(&document, "calls.api->bus"),
+        ["no-timeout", "retry-waves", "retry-unlimited"]
+    );
+    assert!(rules_at(&document, "calls.worker->kv").contains(&"retry-twice"));
+}
