@@ -218,6 +218,23 @@ fn an_event_that_is_being_handled_at_the_end_is_not_lost() {
 }
 
 #[test]
+fn session_guarantees_need_reads_that_return_values() {
+    let mut value = service(&json!([]));
+    value["workload"]["users"] =
+        json!({ "loop": "closed", "to": "api", "users": 3, "think": "50ms", "mix": { "keys": 2 } });
+    let found = summary(&wanting_all(labs::document(value)));
+    for id in [
+        "read-your-writes",
+        "monotonic-reads",
+        "causal-reads",
+        "sequential",
+    ] {
+        let verdict = found.verdict(id).expect("it is wanted");
+        assert_eq!(verdict.holds, Holds::Undecided, "{verdict:?}");
+    }
+}
+
+#[test]
 fn a_count_of_zero_shows_nothing_if_no_request_succeeded() {
     for (at, expected) in [("0s", Holds::Undecided), ("10s", Holds::Yes)] {
         let mut value = service(&json!([{ "fault": "crash", "at": at, "target": "api" }]));

@@ -26,7 +26,7 @@ fn a_claim_that_fails_exits_with_1() {
     assert_eq!(
         said.json()[1],
         json!({
-            "lab": "-", "says": "False.", "holds": false, "share": 0.0, "needed": 1.0,
+            "lab": "-", "says": "False.", "holds": false, "outcome": "no", "share": 0.0, "needed": 1.0,
             "seeds": 2, "undecided": 0, "default_seed_agrees": false
         })
     );

@@ -1,6 +1,7 @@
 //! Evaluates selected objectives and verdicts on a run, without computing a whole summary.
 
-use super::{Inconclusive, RequestGoal, TrialResult, catalogue, objective};
+use super::judge::objective_of;
+use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
 use crate::observer::Facts;
 use crate::observers;
 use crate::params::{Issue, listed};
@@ -71,7 +72,7 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> 
                 "The run has no such request.".to_owned(),
             ),
             (None, Ok(goal)) => {
-                let result = objective(want, &goal, &metrics, &verdicts);
+                let result = objective_of(&facts, want, &goal, &metrics, &verdicts);
                 (result.holds, result.says)
             }
             (Some(Err(problem)), _) | (None, Err(problem)) => (Holds::Undecided, problem),

@@ -104,7 +104,7 @@ fn drowned(facts: &Facts<'_>, node: u16, from: Instant) -> Option<usize> {
     let slots = f64::from(shape.concurrency?) * shape.endpoints().len() as f64;
     let full = |bin: usize| {
         let processes = &recording.processes[shape.first as usize..][..shape.endpoints().len()];
-        let busy: u64 = processes.iter().map(|own| own.bins[bin].busy_area).sum();
+        let busy: u64 = processes.iter().map(|own| own.bins[bin].slot_area).sum();
         busy as f64 >= FULL * slots * recording.bin.0 as f64
     };
     let bin_of = |at: Instant| (at.0 / recording.bin.0.max(1)) as usize;

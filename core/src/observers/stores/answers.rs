@@ -3,10 +3,10 @@
 //! A read is compared with the writes to its key that share a backend or a cache with it. A backend without values, such as a
 //! database, always answers fresh; a cache entry from it carries the number of the read that loaded it, and is as old as that read.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::staleness::{Read, dated_reads, is_read, share};
-use crate::observer::{Derived, Facts};
+use crate::observer::{Derived, Facts, Judgement};
 use crate::plan::DataPath;
 use crate::recording::{ClientRequest, Recording, StoreCall};
 use crate::time::Instant;
@@ -33,6 +33,26 @@ fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
     let verb = if writes { Verb::Write } else { Verb::Read };
     let route = shape.client_routes[client as usize];
     DataPath::new(shape, settings, route, verb, kind)
+}
+
+/// Runs a check of the values that clients read. It is inconclusive if a backend without values, such as a database, answered reads.
+pub(super) fn if_reads_have_values(
+    facts: &Facts<'_>,
+    check: fn(&Facts<'_>) -> Judgement,
+) -> Judgement {
+    let requests = (0..).zip(&facts.recording.operations);
+    let reads = requests.filter(|(_, own)| own.is_full() && !own.kind.mutates());
+    let sources: BTreeSet<_> = reads
+        .map(|(request, _)| source(facts.recording, request))
+        .collect();
+    if sources
+        .into_iter()
+        .all(|source| path(facts, source).has_values())
+    {
+        return check(facts);
+    }
+    let says = "Some reads reach no store, so they return no value that a session guarantee could be checked on.";
+    Judgement::inconclusive(says.to_owned())
 }
 
 /// The requests of clients as calls to stores: one store for each distinct read path, which gets every write that concerns it.

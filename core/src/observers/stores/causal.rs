@@ -14,6 +14,7 @@
 
 use std::collections::BTreeMap;
 
+use super::answers::if_reads_have_values;
 use super::has_promise;
 use super::sessions::{Turn, Turns};
 use crate::driver::ReadPromise;
@@ -33,7 +34,7 @@ pub(super) const CAUSAL_READS: VerdictDefinition = VerdictDefinition {
             &[ReadPromise::Dependencies, ReadPromise::Causal],
         )
     },
-    check: |facts| facts.get::<Judged>().0.clone(),
+    check: |facts| if_reads_have_values(facts, |facts| facts.get::<Judged>().0.clone()),
 };
 
 /// The verdict on the users of a run.

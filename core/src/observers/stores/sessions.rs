@@ -12,6 +12,7 @@
 
 use std::collections::BTreeMap;
 
+use super::answers::if_reads_have_values;
 use super::{SESSIONS, has_promise};
 use crate::driver::ReadPromise;
 use crate::observer::{Derived, Facts, Judgement, VerdictDefinition};
@@ -33,7 +34,7 @@ pub(super) const READ_YOUR_WRITES: VerdictDefinition = VerdictDefinition {
         ];
         has_promise(plan, "read-your-writes", &kept)
     },
-    check: |facts| facts.get::<Sessions>().judge(Verb::Write),
+    check: |facts| if_reads_have_values(facts, |facts| facts.get::<Sessions>().judge(Verb::Write)),
 };
 
 /// The same.
@@ -41,7 +42,7 @@ pub(super) const MONOTONIC_READS: VerdictDefinition = VerdictDefinition {
     id: "monotonic-reads",
     name: "Nobody reads backwards",
     applies: |plan| has_promise(plan, "monotonic-reads", &SESSIONS),
-    check: |facts| facts.get::<Sessions>().judge(Verb::Read),
+    check: |facts| if_reads_have_values(facts, |facts| facts.get::<Sessions>().judge(Verb::Read)),
 };
 
 /// A read that shows less than its user had seen, or written.

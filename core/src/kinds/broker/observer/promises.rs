@@ -37,7 +37,10 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 fn check_losses(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Journeys>();
     let count = |fate: Fate| all.0.iter().filter(|own| own.fate() == fate).count();
-    let (handled, dead, wait) = (count(Fate::Handled), count(Fate::Dead), count(Fate::Waits));
+    let dead = all.0.iter().filter(|own| own.is_dead_letter()).count();
+    // A dead letter may have been handled too late; it counts once.
+    let handled = count(Fate::Handled) + count(Fate::Dead) - dead;
+    let wait = count(Fate::Waits);
     let lost = all.0.iter().filter_map(|own| match own.fate() {
         Fate::Lost(at) => Some((own, at)),
         Fate::Handled | Fate::Dead | Fate::Waits => None,
