@@ -23,7 +23,7 @@ pub(super) const EFFECTS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: Some(("availability", "availability")),
-            text: "Time from the end of the last fault, or from the start of a permanent one, until availability is back for good: at least 95 % of its level before the first fault, in every later second. No value if the run shows no recovery.",
+            text: "Time from the end of the last fault, or from the start of a permanent one, until availability is back for good: at least 95 % of its level before the first fault, in every later second, allowing for sampling error. No value if the run shows no recovery.",
             applies: |plan| recovery::faults_end_in_time(plan) || plan.wants("recovery"),
             measure: recovery::time,
             note: no_note,

@@ -86,7 +86,7 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
         );
     }
     let is_observed = faults.last_change + MIN_OBSERVED <= facts.window().1;
-    match recovered_at(&after, faults.last_change, RECOVERED * baseline) {
+    match recovered_at(&after, faults.last_change, baseline) {
         _ if !is_observed => Recovery::Unknown(
             "The measured window ends less than 2 s after the last fault. Raise `duration`.",
         ),
@@ -98,19 +98,33 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     }
 }
 
-/// The moment from which every second of `requests` has the `needed` availability.
-fn recovered_at(mut requests: &[ClientRequest], from: Instant, needed: f64) -> Option<Instant> {
-    let mut recovered = (!requests.is_empty()).then_some(from);
-    while let Some(next) = requests.first() {
+/// The moment from which `requests` are as available as the `baseline`, second by second and as a whole.
+fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: f64) -> Option<Instant> {
+    let (mut healthy, mut rest) = (requests, requests);
+    while let Some(next) = rest.first() {
         let second = next.arrived + Span::from_millis(1_000);
-        let count = requests.partition_point(|one| one.arrived < second);
-        let (sample, later) = requests.split_at(count.max(MIN_REQUESTS).min(requests.len()));
-        if availability(sample).is_some_and(|share| share < needed) {
-            recovered = later.first().map(|one| one.arrived);
+        let count = rest.partition_point(|one| one.arrived < second);
+        let (sample, later) = rest.split_at(count.max(MIN_REQUESTS).min(rest.len()));
+        if is_degraded(sample, baseline) {
+            healthy = later;
         }
-        requests = later;
+        rest = later;
     }
-    recovered
+    let first = healthy
+        .first()
+        .filter(|_| !is_degraded(healthy, baseline))?;
+    Some(if healthy.len() == requests.len() {
+        from
+    } else {
+        first.arrived
+    })
+}
+
+/// True if a sample is below the level that counts as recovered, by more than three standard errors of the `baseline`.
+fn is_degraded(sample: &[ClientRequest], baseline: f64) -> bool {
+    let error = (baseline * (1.0 - baseline) / sample.len() as f64).sqrt();
+    availability(sample)
+        .is_some_and(|share| share == 0.0 || share < RECOVERED * baseline - 3.0 * error)
 }
 
 fn availability(requests: &[ClientRequest]) -> Option<f64> {

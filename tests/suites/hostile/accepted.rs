@@ -22,7 +22,14 @@ fn settle(name: &str, document: Document) {
         experiment::judge(&plan, &recording)
     });
     for verdict in &summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{name}: {}", verdict.says);
+        let is_excused =
+            summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
+        let expected = if is_excused {
+            Holds::Undecided
+        } else {
+            Holds::Yes
+        };
+        assert_eq!(verdict.holds, expected, "{name}: {}", verdict.says);
         assert!(
             !verdict.says.contains("NaN") && !verdict.says.contains("inf"),
             "{name}: {}",
@@ -195,7 +202,7 @@ fn a_circle_in_no_time_is_cut_by_the_budget() {
         run.summary
             .verdicts
             .iter()
-            .all(|verdict| verdict.holds == Holds::Yes)
+            .all(|verdict| verdict.holds == Holds::Undecided)
     );
 }
 

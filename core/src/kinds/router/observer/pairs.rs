@@ -191,7 +191,6 @@ fn check(facts: &Facts<'_>) -> Judgement {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::summary::Holds;
 
     fn faults(observed: &[Observed], repeated: &[u32]) -> Vec<Vec<u32>> {
         let (mut history, repeated) = (History::default(), repeated.iter().copied().collect());
