@@ -1,1 +1,17 @@
-//! Placeholder.
+//! Stored data of every release still opens: scenarios, links, lab ids, control names and control values.
+//!
+//! `compatibility/releases/` holds the frozen data, which is never edited. To add a release, check out its commit and run
+//!
+//! ```text
+//! RELEASE=<tag or commit> cargo test --package netsplit-tests --test suites freeze -- --ignored
+//! ```
+//!
+//! `cli/tests/terminal/released_flags.rs` guards the command line; `tests/e2e/suites/{embed,open}.mjs` guard embed snippets and
+//! browser storage.
+
+mod engine;
+mod freeze;
+mod labs;
+mod links;
+mod release;
+mod revisions;

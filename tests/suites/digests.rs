@@ -1,7 +1,8 @@
 //! Labs and random architectures give their frozen recordings, to the bit, natively and in the browser.
 //!
 //! `digests.txt` holds the digests, one line for each lab and seed, and one for each architecture. After an intended change of recordings,
-//! `UPDATE_DIGESTS=1 cargo test --package netsplit-tests digests` writes it anew.
+//! `UPDATE_DIGESTS=1 cargo test --package netsplit-tests digests` writes it anew. If a released digest changes, the suite
+//! `compatibility` fails until `ENGINE` is higher than that of the release.
 
 use netsplit_core::presets::{self, Preset};
 use netsplit_tests::architecture::architecture;

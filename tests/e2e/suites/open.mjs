@@ -27,6 +27,14 @@ export const tests = {
     assert.equal(await alert(page).isVisible(), false, "no error is shown");
   },
 
+  // The theme is all that the releases keep in browser storage.
+  "a theme that a release has stored is used": async (world) => {
+    const page = await world.open("", { colorScheme: "light" });
+    await page.evaluate(() => localStorage.setItem("netsplit.theme", "dark"));
+    await page.reload();
+    await page.locator('html[data-state="ready"][data-theme="dark"]').waitFor();
+  },
+
   "the same link gives the same numbers": async (world) => {
     const [one, other] = [await world.open(`?lab=${LAB}&seed=7`), await world.open(`?lab=${LAB}&seed=7`)];
     const numbers = await metrics(one);

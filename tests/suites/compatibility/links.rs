@@ -1,0 +1,161 @@
+//! Released link formats and parameters, and links from other engines.
+//!
+//! Each line of `links.jsonl` has a link, and the seed, moment, view settings and scenario values that it must open with. Add a
+//! line for each new link parameter; never change a line.
+
+use netsplit_core::link::{Link, RESERVED_NAMES, VIEW_NAMES};
+use netsplit_core::session::Opened;
+use netsplit_core::{ENGINE, experiment};
+use serde_json::{Map, Value, json};
+
+use super::release;
+
+fn rows() -> Vec<Value> {
+    let lines = include_str!("links.jsonl").lines();
+    lines
+        .map(|line| serde_json::from_str(line).expect("a line is JSON"))
+        .collect()
+}
+
+fn address(row: &Value) -> &str {
+    row["link"].as_str().expect("a link")
+}
+
+/// The frozen link with this name.
+pub(super) fn frozen(name: &str) -> String {
+    let row = rows().into_iter().find(|row| row["name"] == name);
+    address(&row.expect("a link of this name")).to_owned()
+}
+
+#[test]
+fn released_links_open_with_all_that_they_say() {
+    for row in rows() {
+        let name = &row["name"];
+        let link = Link::follow(address(&row)).unwrap_or_else(|issues| panic!("{name}: {issues}"));
+        experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
+        let view = link
+            .view
+            .iter()
+            .map(|(name, value)| (name.clone(), json!(value)));
+        assert_eq!(
+            Value::from(view.collect::<Map<_, _>>()),
+            row["view"],
+            "{name}"
+        );
+        assert_eq!(
+            json!([link.lab, link.seed, link.at]),
+            json!([row["lab"], row["seed"], row["at"]]),
+            "{name}"
+        );
+        for (path, value) in row["values"].as_object().expect("values by path") {
+            assert_eq!(link.document.get(path), Some(value), "{name}: {path}");
+        }
+        let shared = Link::follow(&link.address()).expect("its own address opens");
+        assert_eq!(
+            shared.document.scenario(),
+            link.document.scenario(),
+            "{name}"
+        );
+        assert_eq!(shared.baseline(), link.baseline(), "{name}");
+    }
+}
+
+#[test]
+fn every_link_parameter_is_in_a_frozen_link() {
+    let rows = rows();
+    for name in RESERVED_NAMES.iter().chain(&VIEW_NAMES) {
+        let has = |row: &Value| {
+            let (query, _) = Link::parts(address(row));
+            query
+                .split('&')
+                .any(|pair| pair.starts_with(&format!("{name}=")))
+        };
+        assert!(
+            rows.iter().any(has),
+            "add a link with {name}= to links.jsonl"
+        );
+    }
+}
+
+#[test]
+fn a_released_baseline_opens() {
+    let link = Link::follow(&frozen("comparison of 9019ed6")).expect("it opens");
+    let (document, seed) = link.baseline().expect("it has a baseline");
+    assert_eq!(
+        (document.get("workload.users.rate"), seed),
+        (Some(&json!("50/s")), 9)
+    );
+}
+
+/// The first release allowed these control names; later ones use them for view settings too.
+#[test]
+fn a_control_may_have_the_name_of_a_later_view_setting() {
+    for name in [
+        "stretch", "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
+    ] {
+        let mut document = super::revisions::released_start();
+        document
+            .set("controls.0.name", json!(name))
+            .expect("it has a control");
+        experiment::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
+        let packed = Link::to(document).address();
+        let link =
+            Link::follow(&packed.replacen('?', &format!("?{name}=50/s&"), 1)).expect("it opens");
+        assert_eq!(
+            link.document.get("workload.users.rate"),
+            Some(&json!("50/s")),
+            "{name}"
+        );
+        assert_eq!(link.view, [], "{name}");
+    }
+}
+
+#[test]
+fn a_link_from_an_older_engine_opens_with_a_notice() {
+    for text in [
+        "?lab=quorum&seed=7&e=1".to_owned(),
+        frozen("packed start of 9019ed6"),
+    ] {
+        let link = Link::follow(&text).expect("it opens");
+        assert_eq!(
+            (link.older_engine(), &link.problems[..]),
+            (Some(1), &[][..])
+        );
+        let notices = link.notices();
+        assert!(notices[0].contains(&format!("made with engine 1 and runs on engine {ENGINE}")));
+        assert_eq!(
+            Opened::of(&link).expect("the page opens it").problems,
+            notices
+        );
+    }
+}
+
+#[test]
+fn a_link_from_this_engine_or_without_one_has_no_notice() {
+    for text in [format!("?lab=quorum&e={ENGINE}"), "?lab=quorum".to_owned()] {
+        assert_eq!(
+            Link::follow(&text).expect("it opens").notices(),
+            [""; 0],
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_link_from_a_newer_or_unreadable_engine_is_shown_but_not_followed() {
+    let newer = (release::current_engine() + 1).to_string();
+    for (engine, words) in [
+        (newer.as_str(), "a newer Netsplit"),
+        ("two", "an engine version"),
+        ("", "an engine version"),
+    ] {
+        let query = format!("?lab=quorum&seed=7&e={engine}");
+        let refusal = Link::follow(&query).expect_err("it is refused");
+        assert!(refusal.to_string().contains(words), "{refusal}");
+        let shown = Link::open(&query, "");
+        assert_eq!(
+            (shown.lab.as_deref(), shown.seed, shown.problems),
+            (Some("quorum"), 7, refusal.0)
+        );
+    }
+}

@@ -1,0 +1,101 @@
+//! The frozen data of the releases.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use netsplit_core::scenario::Document;
+use serde_json::Value;
+
+/// A release, as `releases/index.txt` lists it.
+pub(super) struct Release {
+    /// Its git tag or commit.
+    pub(super) name: String,
+    pub(super) engine: u32,
+}
+
+/// A released lab: one line of `labs.jsonl`.
+pub(super) struct FrozenLab {
+    pub(super) id: String,
+    /// Its path in the release's commit.
+    pub(super) file: String,
+    /// Its scenario. Most labs are frozen without controls, claims and story.
+    pub(super) document: Document,
+    /// Each control name, with every option or both ends of its range.
+    pub(super) controls: Vec<(String, Vec<String>)>,
+    /// Number of tries in its story, which `step=` refers to.
+    pub(super) tries: u64,
+}
+
+pub(super) fn repository() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+pub(super) fn folder() -> PathBuf {
+    repository().join("tests/suites/compatibility/releases")
+}
+
+pub(super) fn read(file: &Path) -> String {
+    fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+pub(super) fn current_engine() -> u32 {
+    netsplit_core::ENGINE.parse().expect("ENGINE is a number")
+}
+
+/// Every release, oldest first.
+pub(super) fn all() -> Vec<Release> {
+    let release = |line: &str| {
+        let (name, engine) = line.split_once(' ').expect("a name and an engine");
+        Release {
+            name: name.to_owned(),
+            engine: engine.parse().expect("an engine is a number"),
+        }
+    };
+    let index = read(&folder().join("index.txt"));
+    index.lines().map(release).collect()
+}
+
+impl Release {
+    pub(super) fn digests(&self) -> String {
+        read(&folder().join(&self.name).join("digests.txt"))
+    }
+
+    pub(super) fn labs(&self) -> Vec<FrozenLab> {
+        let lines = read(&folder().join(&self.name).join("labs.jsonl"));
+        lines.lines().map(FrozenLab::parse).collect()
+    }
+}
+
+impl FrozenLab {
+    fn parse(line: &str) -> Self {
+        let row: Value = serde_json::from_str(line).expect("a line is JSON");
+        let text = |value: &Value| value.as_str().expect("a string").to_owned();
+        let control = |(name, values): (&String, &Value)| {
+            let values = values.as_array().expect("a list of values");
+            (name.clone(), values.iter().map(text).collect())
+        };
+        let id = text(&row["scenario"]["id"]);
+        let document = Document::from_value(row["scenario"].clone());
+        let controls = row["controls"].as_object().expect("controls by name");
+        Self {
+            file: format!(
+                "core/presets/{}/{id}.json",
+                text(&row["scenario"]["family"])
+            ),
+            document: document.unwrap_or_else(|issues| panic!("{id}: {issues}")),
+            controls: controls.iter().map(control).collect(),
+            tries: row["tries"].as_u64().expect("a number of tries"),
+            id,
+        }
+    }
+}
+
+#[test]
+fn the_first_two_releases_are_frozen_whole() {
+    let counts = |release: &Release| (release.labs().len(), release.digests().lines().count());
+    let releases = all();
+    let names: Vec<_> = releases.iter().map(|one| one.name.as_str()).collect();
+    assert_eq!(names[..2], ["4c37c88", "9019ed6"]);
+    assert_eq!(counts(&releases[0]), (8, 160));
+    assert_eq!(counts(&releases[1]), (67, 435));
+}
