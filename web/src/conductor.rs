@@ -163,6 +163,7 @@ fn without_finding(search: &Search) -> String {
         ));
     }
     sentences.push(match search.bound() {
+        Some(bound) if search.outcome() == Holds::No => format!("Other violations in {bound}"),
         Some(bound) => format!("Violations in {bound}"),
         None if search.is_over() => "No run passed, so there is no confidence bound".to_owned(),
         None => "No run has passed yet".to_owned(),

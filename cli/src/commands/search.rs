@@ -89,6 +89,7 @@ fn nothing(search: &Search) -> String {
         ),
     };
     let bound = match search.bound() {
+        Some(bound) if search.outcome() == Holds::No => format!("Other violations in {bound}\n"),
         Some(bound) => format!("Violations in {bound}\n"),
         None => "No run passed, so there is no confidence bound.\n".to_owned(),
     };

@@ -4,7 +4,7 @@ use netsplit_core::views::{EventDelays, EventStage, Explanation};
 use netsplit_core::{experiment, presets};
 use serde_json::{Value, json};
 
-use super::{database, design, document, one_design_per_step, service, with_events};
+use super::{design, document, one_design_per_step, service, with_events};
 
 fn explained(scenario: &Value) -> Explanation {
     experiment::explain(&experiment::run(&document(scenario), 1).unwrap(), 1)
