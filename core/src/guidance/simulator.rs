@@ -14,6 +14,9 @@ use crate::summary::{Holds, Summary};
 /// Cached summaries beyond which the cache is emptied.
 const MAX_CACHED: usize = 4000;
 
+/// A scenario as text, and a seed.
+type RunKey = (String, u32);
+
 /// One run of one design.
 #[derive(Clone, Debug)]
 pub struct Job {
@@ -38,7 +41,7 @@ pub struct Simulator<'a> {
     seeds: u32,
     budget: f64,
     run: &'a dyn Fn(&[Job]) -> Vec<Summary>,
-    cache: RefCell<BTreeMap<(Rc<str>, u32), Rc<Summary>>>,
+    cache: RefCell<BTreeMap<RunKey, Rc<Summary>>>,
     events: Cell<u64>,
 }
 
@@ -103,7 +106,7 @@ impl<'a> Simulator<'a> {
         if cache.len() > MAX_CACHED {
             cache.clear();
         }
-        let key = |(sample, seed): &(&Sample, u32)| (Rc::from(sample.document.text()), *seed);
+        let key = |(sample, seed): &(&Sample, u32)| (sample.document.text(), *seed);
         let keys: Vec<_> = wanted.iter().map(key).collect();
         let missing = keys.iter().zip(wanted);
         let missing = missing.filter(|(key, _)| !cache.contains_key(*key));

@@ -90,7 +90,7 @@ fn nothing_is_applied_without_evidence() {
         (vec![Rating::Unmeasured; 2], &document)
     );
     let truncated = fix_with(&document, |summary| {
-        summary.truncated = Some("Truncated.".to_owned())
+        summary.truncated = Some("Truncated.".to_owned());
     });
     assert_eq!(
         (ratings(&truncated), &truncated.document),

@@ -165,6 +165,10 @@ fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(St
     let is_told = |step: &Step| service(system, step).is_some_and(|name| told.contains(&name));
     let event = json!({ "publish": topic, "to": broker });
     fix.push((handler.path(), handler.with(event, is_told)));
+    let timeout = path("calls", &format!("{caller}->{broker}"), "timeout");
+    if document.get(&timeout).is_none() {
+        fix.push((timeout, json!("1s")));
+    }
     // Policies of calls that nobody makes any more are refused.
     let kind = kinds::of(&system.scenario.nodes[caller]);
     let handlers = kind.handlers().into_iter().flatten();

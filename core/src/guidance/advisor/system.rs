@@ -335,7 +335,6 @@ impl<'a> System<'a> {
             let routes = op.routes();
             let each = 1.0 / routes.len().max(1) as f64;
             let (kind, verb, times) = match op {
-                Op::Calls(_) | Op::Async(_) | Op::Gather { .. } => (kind, verb, 1.0),
                 Op::Read(_) => (kind, Verb::Read, 1.0),
                 Op::CompareAndSet(_) => (kind, Verb::CompareAndSet, 1.0),
                 Op::Transaction { .. } | Op::Lock(_) | Op::Put { .. } => (kind, Verb::Write, 1.0),
@@ -348,7 +347,9 @@ impl<'a> System<'a> {
                 Op::Pass { reach, .. } if *reach == Reach::Two => {
                     (kind, verb, each * if verb.mutates() { 4.0 } else { 2.0 })
                 }
-                Op::Pass { .. } => (kind, verb, 1.0),
+                Op::Calls(_) | Op::Async(_) | Op::Gather { .. } | Op::Pass { .. } => {
+                    (kind, verb, 1.0)
+                }
                 Op::Unlock(_)
                 | Op::HandOn(_)
                 | Op::Work(_)

@@ -43,6 +43,10 @@ pub(super) fn causes(
     if causes.is_empty() {
         causes = load(system, check, run);
     }
+    if causes.is_empty() {
+        causes
+            .push("not identified; no fault, failed call or saturated node explains it".to_owned());
+    }
     causes
 }
 
@@ -146,7 +150,7 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
             .weaknesses()
             .into_iter()
             .filter(|one| match one.promise {
-                Promise::Kept => is_about_loss || id == "linearizable",
+                Promise::Kept => is_about_loss || id == "linearizable" && !run.faults.is_empty(),
                 Promise::Fresh | Promise::InOrder => is_about_reads,
                 Promise::Spare => false,
             });
@@ -182,7 +186,7 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     let evidence = verdict.and_then(|own| {
         own.evidence
             .as_ref()
-            .filter(|evidence| evidence.says != own.says)
+            .filter(|evidence| !own.says.contains(&evidence.says))
     });
     causes.extend(evidence.map(|evidence| {
         let at = Unit::Seconds.print(evidence.at);
@@ -208,13 +212,24 @@ fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
     let roots = symptoms.failed.iter().filter(|one| !one.is_propagated);
     let roots: Vec<_> = roots.take(MAX_PER_KIND).collect();
-    let times_out = roots
-        .iter()
-        .any(|one| matches!(one.outcome, None | Some(Outcome::Timeout)));
-    let is_slow = times_out || check.time_limit(run).is_some() || !symptoms.saturated.is_empty();
+    let has = |outcome| roots.iter().any(|one| one.outcome == outcome);
+    let is_about_time = has(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
+    // The wait for a request that is never answered would count against its caller.
+    let is_slow =
+        !has(None) && (is_about_time || roots.is_empty() || !symptoms.saturated.is_empty());
     let saturated = symptoms.saturated.iter().take(MAX_PER_KIND);
     let mut causes: Vec<_> = saturated.map(|node| saturation(run, *node)).collect();
     causes.extend(roots.iter().map(|one| attempts(system, run, one)));
+    let backlog = run.metric("backlog").and_then(|metric| metric.value);
+    let is_about_events = ["event_", "chain_", "backlog", "drained"]
+        .iter()
+        .any(|prefix| check.id().starts_with(prefix));
+    causes.extend(backlog.filter(|_| is_about_events).map(|events| {
+        format!(
+            "consumer lag: up to {} events wait for their subscribers",
+            Unit::Count.print(events)
+        )
+    }));
     causes.extend(symptoms.slowest.filter(|_| is_slow).map(|(node, time)| {
         let (name, time) = (&system.node(node).name, Unit::Seconds.print(time));
         if system.traits(node).sends {

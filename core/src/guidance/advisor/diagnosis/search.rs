@@ -24,6 +24,10 @@ const BATCH: usize = 4;
 /// The part of the gap that may remain after a step.
 const PROGRESS: f64 = 0.9;
 
+/// The part of its availability that a design must keep. Correctness may cost more, for example in aborted transactions.
+const MIN_KEPT: f64 = 0.9;
+const MIN_KEPT_FOR_DATA: f64 = 0.5;
+
 /// The search for one check.
 pub(super) struct Search<'a> {
     check: &'a Check,
@@ -164,7 +168,9 @@ impl<'a> Search<'a> {
                     self.check.gap(&probe.runs[0]),
                     Effect::of(&before, &probe, &[]).harm,
                 );
-                let is_progress = score.0 < PROGRESS * gap && score.1 <= tolerated;
+                let is_progress = score.0 < PROGRESS * gap
+                    && score.1 <= tolerated
+                    && !self.passes_by_refusing(&before, &probe);
                 // A later candidate is a larger change, so it has to be clearly better.
                 let beats = |(other, ..): &((f64, Harm), _, _)| {
                     score.0 < PROGRESS * other.0 || score.0 <= other.0 && score.1 < other.1
@@ -178,6 +184,20 @@ impl<'a> Search<'a> {
             }
         }
         best.map(|(_, path, probe)| (path.clone(), probe))
+    }
+
+    /// A design that fails its requests has low latency and no anomalies. That is no cure.
+    fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
+        let availability = |sample: &Sample| {
+            let metric = sample.runs[0].metric("availability");
+            metric.and_then(|metric| metric.value).unwrap_or(0.0)
+        };
+        let kept = if self.check.is_about_data() {
+            MIN_KEPT_FOR_DATA
+        } else {
+            MIN_KEPT
+        };
+        availability(after) < kept * availability(before)
     }
 
     /// Drops the steps that later ones made unnecessary.

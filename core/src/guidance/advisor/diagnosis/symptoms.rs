@@ -68,6 +68,10 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
         all.filter(move |(outcome, count)| is_failure(*outcome) && *count > 0)
     };
     let availability = run.metric("availability").and_then(|metric| metric.value);
+    // Some attempts are in flight at the end of any run.
+    let is_stuck = |call: &Call<'_>| {
+        100 * unanswered(run, call) > run.routes[call.route as usize].attempts && !system.ends(call)
+    };
     let mut failed = Vec::new();
     for call in system.calls() {
         let below = system.below(&call).flat_map(|below| failures(below.route));
@@ -79,17 +83,13 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
             is_propagated: (outcome == Outcome::Error || outcome.is_of_asker())
                 && 2 * below >= count,
         }));
-        // Some attempts are in flight at the end of any run.
         let count = unanswered(run, &call);
-        let is_stuck = 100 * count > run.routes[call.route as usize].attempts;
-        if is_stuck && !system.ends(&call) && availability.is_some_and(|value| value < 1.0) {
+        if is_stuck(&call) && availability.is_some_and(|value| value < 1.0) {
             failed.push(FailedAttempts {
                 route: call.route,
                 outcome: None,
                 count,
-                is_propagated: system
-                    .below(&call)
-                    .any(|below| 2 * unanswered(run, &below) >= count),
+                is_propagated: system.below(&call).any(|below| is_stuck(&below)),
             });
         }
     }
@@ -116,6 +116,10 @@ pub(super) fn queueing_time(load: &NodeSummary) -> f64 {
 /// An estimate from means: parallel calls count as if they were made in sequence.
 fn own_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
     let load = &run.nodes[node as usize];
+    // The time in a broker includes its deliveries, which no request waits for.
+    if system.traits(node).calls_later {
+        return None;
+    }
     let is_client = system.traits(node).sends;
     let total = if is_client {
         run.metric("mean")?.value?
@@ -136,5 +140,6 @@ fn own_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
         };
         per_request * run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
     });
-    Some(total - in_callees.sum::<f64>()).filter(|time| *time > 0.0)
+    let min = if is_client { total / 2.0 } else { 0.0 };
+    Some(total - in_callees.sum::<f64>()).filter(|time| *time > min)
 }

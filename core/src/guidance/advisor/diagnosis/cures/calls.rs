@@ -59,10 +59,10 @@ pub(super) fn for_failures(
             cures.extend(shorter.map(|timeout| timeout_with_retries(call, timeout)));
         }
         Some(Outcome::BulkheadFull) => {
-            cures = larger(system, call, ["bulkhead", "permits"], "bulkhead")
+            cures = larger(system, call, ["bulkhead", "permits"], "bulkhead");
         }
         Some(Outcome::NoConnection) => {
-            cures = larger(system, call, ["connections", "size"], "connection-stampede")
+            cures = larger(system, call, ["connections", "size"], "connection-stampede");
         }
         Some(Outcome::BreakerOpen) => {
             let remedy = format!(

@@ -5,8 +5,9 @@ use serde_json::{Value, json};
 use super::Cure;
 use crate::guidance::advisor::calls::deduplication;
 use crate::guidance::advisor::nodes::{below, remedy};
-use crate::guidance::advisor::system::{System, path};
-use crate::params::{Field, Kind};
+use crate::guidance::advisor::system::{System, path, readable};
+use crate::params::{Field, Issues, Kind, Path};
+use crate::time::Span;
 use crate::topology::NodeShape;
 
 /// The most single-parameter changes that are tried without a symptom to suggest them.
@@ -185,6 +186,29 @@ pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
         }));
     }
     cures
+}
+
+/// Longer leases for lock services, to outlast a paused holder.
+pub(super) fn leases(system: &System<'_>) -> Vec<Cure> {
+    let longer = |index: u16, node: &NodeShape| {
+        let lease = system
+            .parameters(index)
+            .get("lease")
+            .filter(|_| system.traits(index).grants_locks)?;
+        let lease = Span::read(lease, &Path::root(), &mut Issues::default())? * 5;
+        let remedy = format!("Raise the lease of {} to {}", node.name, readable(lease));
+        Some(set(
+            node,
+            "double-spend",
+            remedy,
+            "lease",
+            json!(lease.to_string()),
+        ))
+    };
+    system
+        .nodes()
+        .filter_map(|(index, node, _)| longer(index, node))
+        .collect()
 }
 
 /// Each flag of a node that is off, such as fencing, and optionally each other value of a choice, such as an isolation level. Choices
