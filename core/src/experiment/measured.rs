@@ -20,9 +20,20 @@ pub(crate) fn holds(run: &Run, id: &str) -> bool {
     verdict(run, id).holds == Holds::Yes
 }
 
-/// Fails unless every verdict holds; `case` says which run it is.
+/// True if a verdict passed, or the run has none of the cases that it examines.
+pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
+    let had_no_case = verdict.says.starts_with("Nothing to check");
+    verdict.holds
+        == if had_no_case {
+            Holds::Undecided
+        } else {
+            Holds::Yes
+        }
+}
+
+/// Fails unless every verdict with something to check passes; `case` says which run it is.
 pub(crate) fn check(run: &Run, case: &str) {
     for verdict in &run.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{case}: {}", verdict.says);
+        assert!(passed_or_had_no_case(verdict), "{case}: {}", verdict.says);
     }
 }

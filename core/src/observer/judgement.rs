@@ -2,6 +2,10 @@
 
 use super::Facts;
 use crate::summary::{Evidence, Holds};
+use crate::time::Span;
+
+/// Time for which a message without an answer counts as in transit when a run ends.
+pub(crate) const IN_TRANSIT: Span = Span::from_millis(1_000);
 
 /// Result of a check.
 #[derive(Clone, PartialEq, Debug)]

@@ -11,6 +11,7 @@ mod quantile;
 
 pub use course::{Course, levels, ratio};
 pub use facts::{Derived, Facts, share};
+pub(crate) use judgement::IN_TRANSIT;
 pub use judgement::Judgement;
 pub use moment::{FlightState, Moment, NodeTable, ProcessState, State};
 pub use quantile::{histogram, mean, quantiles};

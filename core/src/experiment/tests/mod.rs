@@ -46,7 +46,20 @@ fn every_preset_runs_and_keeps_its_verdicts() {
             let is_shown = claims.iter().any(|claim| {
                 claim.set.is_empty() && claim.violates.as_deref() == Some(verdict.id.as_str())
             });
-            let expected = if is_shown { Holds::No } else { Holds::Yes };
+            // These labs read no store, or publish no event, as they open.
+            let is_empty = [
+                ("paxos", "linearizable"),
+                ("idempotency-keys", "linearizable"),
+                ("cqrs", "linearizable"),
+                ("sync-or-events", "no-event-lost"),
+            ];
+            let expected = if is_shown {
+                Holds::No
+            } else if is_empty.contains(&(preset.id, verdict.id.as_str())) {
+                Holds::Undecided
+            } else {
+                Holds::Yes
+            };
             assert_eq!(verdict.holds, expected, "{}: {}", preset.id, verdict.says);
         }
         assert!(

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::measured::{holds, value};
+use crate::experiment::measured::{self, holds, value};
 use crate::experiment::{self, Run};
 use crate::scenario::Document;
 
@@ -27,7 +27,11 @@ fn accounts(settings: &Value, faults: &Value) -> Run {
 fn run(value: Value) -> Run {
     let run = experiment::run(&Document::from_value(value).unwrap(), 1).unwrap();
     assert!(holds(&run, "littles-law"));
-    assert!(holds(&run, "linearizable"));
+    // Where a projection answers all reads, the event store has none to check.
+    assert!(measured::passed_or_had_no_case(measured::verdict(
+        &run,
+        "linearizable"
+    )));
     run
 }
 

@@ -68,8 +68,10 @@ fn without_a_lock_both_pay() {
     let run = run(&document, 1).unwrap();
     assert_eq!(
         VERDICTS.map(|id| holds(&run, id)),
-        [true, false, true, true]
+        [false, false, true, true]
     );
+    let says = &run.summary.verdict("mutual-exclusion").unwrap().says;
+    assert!(says.starts_with("Nothing to check"), "{says}");
 }
 
 #[test]

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::events::EventChange;
 use crate::kinds::broker::plan::Settings;
-use crate::observer::{Derived, Facts};
+use crate::observer::{Derived, Facts, IN_TRANSIT};
 use crate::plan::{Plan, Shape};
 use crate::recording::Observation;
-use crate::time::{Instant, Span};
+use crate::time::Instant;
 use crate::vocabulary::{EventId, Observed, RequestKind};
 
 /// The way of an event to one subscriber.
@@ -90,9 +90,6 @@ impl Derived for Journeys {
         Self(fold.journeys)
     }
 }
-
-/// Time for which a delivery without an answer counts as in transit.
-const IN_TRANSIT: Span = Span::from_millis(1_000);
 
 /// True if the broker has let go of an event (at-most-once) that is in transit or queued at the subscriber when the run ends.
 fn is_being_delivered(facts: &Facts<'_>, own: &Journey) -> bool {

@@ -72,7 +72,10 @@ fn the_search_agrees_with_trying_every_order() {
     let mut kept = 0;
     for seed in 0..1000 {
         let all = random(seed);
-        let expected = if has_order(&all, &[]) {
+        let has_read = all.iter().any(|own| own.is_full() && !own.kind.mutates());
+        let expected = if !has_read {
+            Holds::Undecided
+        } else if has_order(&all, &[]) {
             Holds::Yes
         } else {
             Holds::No

@@ -1,7 +1,7 @@
 //! Do the replicas come to the same, and does each show causes before their effects?
 
 use super::writes::{AllWrites, Disorder, Made, Writes};
-use crate::observer::{Facts, Judgement};
+use crate::observer::{Facts, IN_TRANSIT, Judgement};
 use crate::replication::multi_leader::MultiLeaderSettings;
 use crate::summary::Evidence;
 use crate::time::Instant;
@@ -20,8 +20,9 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let healed = last_repair(facts);
     let settings = facts.plan.nodes_with::<MultiLeaderSettings>();
     for (store, (_, settings)) in writes.0.iter().zip(settings) {
-        // The replication lag, and two rounds of anti-entropy.
-        let allowed = settings.lag + settings.exchange + settings.exchange;
+        // The replication lag, and two rounds of anti-entropy. A period beyond the run means that there is none.
+        let has_rounds = settings.exchange < facts.plan.duration;
+        let allowed = settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_rounds));
         for (write, own) in store.durable().take_while(|(_, own)| own.at < to) {
             match store.lacking(write) {
                 None => count += 1,

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::stores;
-use crate::observer::{Course, Derived, Facts, Judgement};
+use crate::observer::{Course, Derived, Facts, IN_TRANSIT, Judgement};
 use crate::recording::Observation;
 use crate::summary::{Evidence, Line};
-use crate::time::{Instant, Span};
+use crate::time::Instant;
 use crate::topology::NodeShape;
 use crate::vocabulary::{Observed, written_by};
 
@@ -156,9 +156,6 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     });
     lines.collect()
 }
-
-/// Time for which a write that a replica lacks may still be on its way there.
-const IN_TRANSIT: Span = Span::from_millis(1_000);
 
 /// Every replica has every write of the measured window when the run ends, or a newer one of the key.
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
