@@ -13,6 +13,9 @@ use crate::vocabulary::Outcome;
 /// The most layers of callers whose timeouts are raised with that of a call.
 const MAX_LAYERS: u32 = 4;
 
+/// The most attempts that a cure proposes.
+const MAX_ATTEMPTS: u32 = 10;
+
 fn cure(call: &Call<'_>, lab: &'static str, remedy: String, fields: &[(&str, Value)]) -> Cure {
     let fix = fields
         .iter()
@@ -167,7 +170,8 @@ fn raise(
 
 /// More attempts, with exponential backoff from `base`.
 fn backoff(call: &Call<'_>, more: u32, base: &str) -> (u32, Vec<(&'static str, Value)>) {
-    let attempts = (call.settings.retry.attempts + more).min(100);
+    let old = call.settings.retry.attempts;
+    let attempts = (old + more).min(MAX_ATTEMPTS).max(old);
     let fields = vec![
         ("retry.attempts", json!(attempts)),
         ("retry.backoff", json!("exponential")),

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::check::Check;
 use super::symptoms::Symptoms;
-use crate::guidance::advisor::system::{System, path};
+use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
 use crate::summary::Summary;
 
@@ -53,12 +53,6 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
     let advice = apply_rules(system);
     let as_cure = |one: &Advice| Cure::new(one.lab, one.remedy.clone(), one.fix.clone());
     let rules = || advice.iter().map(as_cure);
-    let is_at_failure = |one: &&Advice| {
-        let mut calls = failed().map(|failed| system.call(failed.route));
-        calls.any(|call| {
-            [call.path(""), path("nodes", &system.node(call.to).name, "")].contains(&one.path)
-        })
-    };
     let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
     let slowest = symptoms.slowest.map(|(node, _)| node);
     let mut all = Vec::new();
@@ -73,7 +67,7 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
         all.extend(nodes::scale_in(system));
     }
     all.extend(nodes::redundancy(system));
-    all.extend(advice.iter().filter(is_at_failure).map(as_cure));
+    all.extend(rules());
     // Capacity makes up for many mistakes, so it comes first only for a node that is saturated throughout.
     let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
     all.extend(
@@ -94,7 +88,6 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
     all.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
     all.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
     all.extend(nodes::partitions(system));
-    all.extend(rules());
     all.extend(nodes::switches(system, false));
     // These give up requests, or parts of responses.
     all.extend(saturated().filter_map(|node| nodes::load_shedding(system, node)));
