@@ -8,6 +8,7 @@ use crate::letters::{Letter, Letters};
 use crate::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
 use crate::packet::{Body, Packet, Request};
 use crate::plan::{Plan, ProcessPlan};
+use crate::recording::Stepped;
 use crate::time::{Instant, Span};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 
@@ -366,6 +367,12 @@ impl Runtime for Context<'_> {
 
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span {
         self.run.work_of(self.process, key, sampler)
+    }
+
+    fn note_work(&mut self, task: TaskId, request: u32, duration: Span) {
+        let (now, until) = (self.run.now, self.run.now + duration);
+        let works = Stepped::Works { task, until };
+        self.run.recorder.step(now, request, works);
     }
 
     fn errs(&self, key: DrawKey) -> bool {

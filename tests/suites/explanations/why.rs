@@ -218,3 +218,28 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
     }
     assert!(compared >= 3, "{compared}");
 }
+
+#[test]
+fn statements_of_a_transaction_are_work_and_lock_waits_are_waits() {
+    use super::database;
+    use netsplit_core::views::Spent;
+    let times = |work: &str| {
+        let why = explained(&design(
+            &json!([{ "transaction": "pay", "at": "target" }]),
+            &database(work),
+        ))
+        .latency;
+        [Spent::Work, Spent::Inside].map(|spent| {
+            let parts = why.parts.iter().filter(|part| part.spent == spent);
+            parts.map(|part| part.usual).sum::<f64>()
+        })
+    };
+    // Requests are 50 ms apart, so that only the fsync is a wait.
+    let [work, wait] = times("30ms");
+    assert_near(work, 0.031, 1e-6);
+    assert_near(wait, 0.002, 1e-6);
+    // Transactions queue for the lock of the row.
+    let [work, wait] = times("55ms");
+    assert_near(work, 0.056, 1e-6);
+    assert!(wait > 0.2, "{wait}");
+}

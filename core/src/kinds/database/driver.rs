@@ -99,6 +99,7 @@ impl DatabaseDriver {
             DrawKey::leg(fortune, attempt, running.place as u16),
             &next.time,
         );
+        run.note_work(running.task, running.request.request, time);
         let key = TimerKey {
             timer: 0,
             setting: transaction,
