@@ -184,6 +184,7 @@ pub(crate) struct Run {
 #[command(after_help = "\
 The mean latency of the slowest hundredth, and of the requests around the median, in parts that add up to it: queues, work, links,
 permits, waits before retries, attempts in vain. Where calls ran at once, the one that was waited for counts.
+Failed requests are grouped by where the failure began. Event delay is split into broker, backlog, redelivery and handler.
 
 Examples:
   netsplit why load-balancing
