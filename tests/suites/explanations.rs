@@ -7,7 +7,7 @@ use netsplit_core::scenario::{Document, Step};
 use serde_json::{Value, json};
 
 fn document(scenario: &Value) -> Document {
-    Document::from_value(scenario.clone()).unwrap()
+    Document::from_value(scenario.clone()).expect("the test sets it up")
 }
 
 /// Users call `app`, which runs these steps; `target` is another node.
@@ -82,8 +82,11 @@ fn one_design_per_step() -> Vec<(&'static str, Value)> {
     let named = |design: Value| {
         let steps = design["nodes"]["app"]["handlers"]["any"]
             .as_array()
-            .unwrap();
-        (step_name(steps.last().unwrap()), design)
+            .expect("the test sets it up");
+        (
+            step_name(steps.last().expect("the test sets it up")),
+            design,
+        )
     };
     designs.into_iter().map(named).collect()
 }
@@ -91,7 +94,7 @@ fn one_design_per_step() -> Vec<(&'static str, Value)> {
 /// The match is exhaustive, so that a new kind of step fails to compile until it has a design above.
 fn step_name(step: &Value) -> &'static str {
     use netsplit_core::params::{Field, Issues, Path};
-    match Step::read(step, &Path::root(), &mut Issues::default()).unwrap() {
+    match Step::read(step, &Path::root(), &mut Issues::default()).expect("the test sets it up") {
         Step::Work(_) | Step::Fail(_) => panic!("{step} calls no node"),
         Step::Call(_) => "call",
         Step::Parallel(_) => "parallel",

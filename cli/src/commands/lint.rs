@@ -30,7 +30,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         .unwrap_or_else(|| guidance::affordable(&plan, EVENTS));
     let run = |jobs: &[Job]| jobs.par_iter().map(Job::run).collect();
     let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
-    let not_run = (seeds == 0).then(|| match lint.seeds {
+    let not_run = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "It was not run (--seeds 0)",
         None => "It was not run, because a run takes long (--seeds N runs it)",
     });
@@ -104,12 +104,11 @@ fn failure_text(failure: &Failure) -> String {
         problem,
         ..
     } = failure;
-    let mut lines = Vec::from_iter(
-        failure
-            .causes
-            .iter()
-            .map(|cause| format!("Cause: {cause}.")),
-    );
+    let mut lines: Vec<_> = failure
+        .causes
+        .iter()
+        .map(|cause| format!("Cause: {cause}."))
+        .collect();
     lines.extend(
         failure
             .no_cure
@@ -172,7 +171,7 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
         format!(
             "Applied {}{}",
             named(&one.advice),
-            String::from_iter(trials)
+            trials.collect::<String>()
         )
     });
     let skipped = fixed.skipped.iter().map(move |one| {
@@ -188,7 +187,7 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
             "Not passed: {} \"{}\".{}",
             one.path,
             one.check,
-            String::from_iter(no_cure)
+            no_cure.collect::<String>()
         )
     });
     applied.chain(skipped).chain(failures)

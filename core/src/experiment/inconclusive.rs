@@ -100,12 +100,12 @@ impl InconclusiveRuns {
 
     /// One line for each reason, with its number of runs.
     pub fn lines(&self) -> Vec<String> {
-        let line = |InconclusiveCount { runs, first }: &InconclusiveCount| match runs {
-            1 => format!("1 run: {}", first.says),
-            _ => {
-                let runs = Unit::Count.print(f64::from(*runs));
-                format!("{runs} runs, for example: {}", first.says)
+        let line = |InconclusiveCount { runs, first }: &InconclusiveCount| {
+            if *runs == 1 {
+                return format!("1 run: {}", first.says);
             }
+            let runs = Unit::Count.print(f64::from(*runs));
+            format!("{runs} runs, for example: {}", first.says)
         };
         self.reasons.iter().map(line).collect()
     }

@@ -11,7 +11,8 @@ use super::{design, document, one_design_per_step, service};
 
 fn begun(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
     let want = want.map(str::to_owned);
-    Search::new(Link::to(document(scenario)), Bounds { runs, faults, want }).unwrap()
+    Search::new(Link::to(document(scenario)), Bounds { runs, faults, want })
+        .expect("the test sets it up")
 }
 
 fn searched(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {

@@ -7,7 +7,10 @@ use serde_json::{Value, json};
 use super::{design, document, one_design_per_step, service, with_events};
 
 fn explained(scenario: &Value) -> Explanation {
-    experiment::explain(&experiment::run(&document(scenario), 1).unwrap(), 1)
+    experiment::explain(
+        &experiment::run(&document(scenario), 1).expect("the test sets it up"),
+        1,
+    )
 }
 
 fn assert_near(found: f64, expected: f64, tolerance: f64) {

@@ -98,10 +98,10 @@ fn apply(
     };
     match change {
         EventChange::Delivered { .. } => {
-            own.sent = Some((own.sent.map_or(at, |(first, _)| first), at))
+            own.sent = Some((own.sent.map_or(at, |(first, _)| first), at));
         }
         EventChange::Handled => {
-            own.handled = (shape.processes[seen.process as usize].node == ends.to).then_some(at)
+            own.handled = (shape.processes[seen.process as usize].node == ends.to).then_some(at);
         }
         EventChange::Acknowledged { .. }
         | EventChange::Dead { .. }
