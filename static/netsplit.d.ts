@@ -430,13 +430,13 @@ export interface StateTimelineRow {
   spans: StateTimelineSpan[];
 }
 
-/** Outcome of a check or of an objective. */
+/** Outcome of every verdict, objective, claim and report: passed, failed or inconclusive. */
 export type Holds =
-  /** It holds. */
+  /** Passed: cases were examined, and none violates it. */
   | "yes"
-  /** It is violated. */
+  /** Failed: there is a violation. */
   | "no"
-  /** It could not be decided within the limit. */
+  /** Inconclusive: there was nothing to check, work was unfinished, or a limit was reached. */
   | "undecided";
 
 /** Evidence that something does not hold. */
@@ -1324,7 +1324,7 @@ export type Scenario = {
     };
     /** Time of work for a write, before it is made durable. Default: `"1ms"`. */
     write?: string;
-    /** Zones of the processes, in turn, each written `region/zone`. */
+    /** Zones of the processes, in turn, each written `region/zone`. A failover monitor spans the zones of the replicas and is lost only with a majority of them, unless an entry after those of the replicas places it. */
     zones?: string[];
   } | {
     /** Number of shards in use, the first ones. If left out, as many as there are ranges, or all. From 1 to 50. */
@@ -1473,7 +1473,7 @@ export type Scenario = {
       timeout?: string;
       /** Any replica may lead if none that is in sync is there. What it lacks is lost. Default: `false`. */
       unclean?: boolean;
-      /** Zones of the processes, in turn, each written `region/zone`; that of the broker if there are none. */
+      /** Zones of the processes, in turn, each written `region/zone`; that of the broker if there are none. The controller spans the zones of the replicas and is lost only with a majority of them, unless an entry after those of the replicas places it. */
       zones?: string[];
     } | null;
     /** The topics, by name. No other broker has one of the same name. */
