@@ -10,7 +10,8 @@ use serde_json::{Map, Value, json};
 
 use super::release;
 
-/// Parts of a lab that are mostly prose. They are kept only where they use a field that no earlier lab of the release uses.
+/// Parts of a lab that are mostly prose. They are kept only where they use a field that no earlier lab of the release uses,
+/// or where the lab needs them: a call may be made only under an option of a control.
 const PROSE: [&str; 3] = ["controls", "claims", "story"];
 
 #[test]
@@ -75,8 +76,11 @@ fn row(document: &Document, fields: &mut BTreeSet<String>) -> Value {
     for part in PROSE {
         collect_fields(part, scenario.get(part).unwrap_or(&Value::Null), fields);
     }
-    if fields.len() == known {
-        scenario.retain(|name, _| !PROSE.contains(&name.as_str()));
+    let mut short = scenario.clone();
+    short.retain(|name, _| !PROSE.contains(&name.as_str()));
+    let shortened = Document::from_value(Value::Object(short.clone())).expect("it has a version");
+    if fields.len() == known && experiment::plan(&shortened).is_ok() {
+        scenario = short;
     }
     json!({ "controls": values, "tries": tries.map_or(0, Vec::len), "scenario": scenario })
 }

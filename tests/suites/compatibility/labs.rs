@@ -187,11 +187,7 @@ fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
         ("controls.0.to", json!("500/s"), "rate=600/s: "),
         ("controls.0.name", json!("load"), "rate=10/s: "),
         ("nodes.app.replicas", json!(2), "process app/3 is gone"),
-        (
-            "nodes.app.handlers.any",
-            json!([{ "work": "exp(20ms)" }, { "work": "1ms" }, { "call": "db" }]),
-            "path nodes.app.handlers.any.1.call is gone",
-        ),
+        ("objectives", json!([]), "path objectives.0.want is gone"),
         ("faults.0", pause, "faults.0.fault is no longer \"crash\""),
         ("story.tries", json!(["One."]), "step=3: "),
     ] {
