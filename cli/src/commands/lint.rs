@@ -104,11 +104,8 @@ fn failure_text(failure: &Failure) -> String {
         problem,
         ..
     } = failure;
-    let mut lines: Vec<_> = failure
-        .causes
-        .iter()
-        .map(|cause| format!("Cause: {cause}."))
-        .collect();
+    let causes = failure.causes.iter();
+    let mut lines: Vec<_> = causes.map(|cause| format!("Cause: {cause}.")).collect();
     lines.extend(
         failure
             .no_cure

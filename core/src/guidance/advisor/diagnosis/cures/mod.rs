@@ -51,7 +51,10 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
     let symptoms = Symptoms::of(system, run);
     let failed = || symptoms.failed.iter().take(MAX_SYMPTOMS);
     let advice = apply_rules(system);
-    let as_cure = |one: &Advice| Cure::new(one.lab, one.remedy.clone(), one.fix.clone());
+    let as_cure = |one: &Advice| {
+        let remedy = format!("{} ({})", one.remedy, one.path);
+        Cure::new(one.lab, remedy, one.fix.clone())
+    };
     let rules = || advice.iter().map(as_cure);
     let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
     let slowest = symptoms.slowest.map(|(node, _)| node);
