@@ -104,8 +104,11 @@ fn failure_text(failure: &Failure) -> String {
         problem,
         ..
     } = failure;
-    let causes = failure.causes.iter();
-    let mut lines: Vec<_> = causes.map(|cause| format!("Cause: {cause}.")).collect();
+    let mut lines: Vec<_> = failure
+        .causes
+        .iter()
+        .map(|cause| format!("Cause: {cause}."))
+        .collect();
     lines.extend(
         failure
             .no_cure
