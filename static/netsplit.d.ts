@@ -90,6 +90,8 @@ export interface Parsed {
   at: number | null;
   /** How it is to be shown, as written: `{ embed: "1" }`. */
   view: Record<string, string>;
+  /** Present if the link was made with an older engine, so that its run may differ. */
+  notices?: string[];
 }
 
 /** What is thrown: its message has a line for each issue. */

@@ -26,10 +26,7 @@ const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
 pub fn run(scenario: JsValue, options: JsValue, home: String) -> Promise {
     future_to_promise(async move {
         let summary = summary(&scenario, &options, &home).await;
-        let (summary, notices) = summary.map_err(|issues| thrown(&issues))?;
-        let shown = shown(&summary);
-        set_notices(shown.unchecked_ref(), &notices);
-        Ok(shown)
+        Ok(shown(&summary.map_err(|issues| thrown(&issues))?))
     })
 }
 
@@ -58,7 +55,10 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
         set(&view, name, &value.into());
     }
     let parsed = Object::new();
-    set_notices(&parsed, &link.notices());
+    let notices: Array = link.notices().iter().map(JsValue::from).collect();
+    if notices.length() > 0 {
+        set(&parsed, "notices", &notices);
+    }
     set(
         &parsed,
         "lab",
@@ -71,20 +71,8 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
     Ok(parsed.into())
 }
 
-/// Adds the notices of a link to a result, if there are any.
-fn set_notices(result: &Object, notices: &[String]) {
-    if !notices.is_empty() {
-        let list: Array = notices.iter().map(JsValue::from).collect();
-        set(result, "notices", &list);
-    }
-}
-
-/// The summary of a run, and the notices of its link.
-async fn summary(
-    scenario: &JsValue,
-    options: &JsValue,
-    home: &str,
-) -> Result<(Summary, Vec<String>), Issues> {
+/// The summary of a run. Its notices begin with those of its link.
+async fn summary(scenario: &JsValue, options: &JsValue, home: &str) -> Result<Summary, Issues> {
     let mut link = open(scenario, home).await?;
     let mut sample = None;
     if let Some(options) = options_of(options)? {
@@ -97,11 +85,10 @@ async fn summary(
         scenario::change(&mut link.document, &settings(&options)?)?;
     }
     let run = experiment::run_sampled(&link.document, link.seed, sample)?;
-    let summary = Summary {
-        digest: Some(run.recording.digest().to_string()),
-        ..run.summary
-    };
-    Ok((summary, link.notices()))
+    let mut summary = run.summary;
+    summary.digest = Some(run.recording.digest().to_string());
+    summary.notices.splice(0..0, link.notices());
+    Ok(summary)
 }
 
 /// The scenario that is meant.

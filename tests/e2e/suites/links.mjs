@@ -91,7 +91,7 @@ export const tests = {
     assert.match(old.digest, /^[0-9a-f]{16}$/);
     assert.match(old.notices[0], /made with engine 1/);
     assert.deepEqual(parsed.notices, old.notices);
-    assert.equal(current.notices, undefined);
+    assert.deepEqual(current.notices, []);
     assert.match(refusal, /made by a newer Netsplit/);
   },
 
