@@ -55,7 +55,15 @@ fn run(scenario: &Scenario, plan: Plan) {
     let summary = experiment::judge(&plan, &recording);
     for verdict in &summary.verdicts {
         let always = ["conservation", "littles-law"].contains(&verdict.id.as_str());
-        assert!(!always || verdict.holds == Holds::Yes, "{}", verdict.says);
+        // They are inconclusive only in a run that is truncated or has no requests.
+        let is_excused =
+            summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
+        let expected = if is_excused {
+            Holds::Undecided
+        } else {
+            Holds::Yes
+        };
+        assert!(!always || verdict.holds == expected, "{}", verdict.says);
     }
     for metric in &summary.metrics {
         assert!(metric.value.is_none_or(f64::is_finite), "{metric:?}");

@@ -90,6 +90,9 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
         _ if !is_observed => Recovery::Unknown(
             "The measured window ends less than 2 s after the last fault. Raise `duration`.",
         ),
+        Some(at) if at + MIN_OBSERVED > facts.window().1 => Recovery::Unknown(
+            "Availability is back for less than 2 s when the measured window ends. Raise `duration`.",
+        ),
         Some(at) => Recovery::After(at - faults.last_change),
         None if faults.outlasts_run => Recovery::Unknown(
             "The system is down at the end of the run, and a fault is still active. Raise `duration`.",

@@ -154,10 +154,6 @@ fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(St
             path("nodes", &broker, ""),
             json!({ "kind": "broker", "queue": 1000, "topics": topics }),
         ));
-        fix.push((
-            path("calls", &format!("{caller}->{broker}"), ""),
-            json!({ "timeout": "500ms" }),
-        ));
         for name in told {
             fix.push((
                 path("calls", &format!("{broker}->{name}"), ""),

@@ -28,8 +28,8 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "an event is delivered once more than allowed",
         file: "events/subscription.rs",
-        from: "open.deliveries >= most",
-        to: "open.deliveries > most",
+        from: "open.deliveries >= limit",
+        to: "open.deliveries > limit",
         seen_by: Figures("events"),
     },
     Mutant {
