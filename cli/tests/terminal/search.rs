@@ -187,3 +187,16 @@ fn why_explains_failed_requests_and_late_events() {
     let text = netsplit(&["why", "exactly-once"]).out;
     assert!(text.contains("handler: work at Payment"), "{text}");
 }
+
+#[test]
+fn a_fault_that_a_control_names_can_be_shrunk_away() {
+    let mut design = crate::said::scenario();
+    design["faults"] = serde_json::json!([
+        { "name": "blip", "fault": "slow", "at": "1s", "lasts": "100ms", "target": "app/1", "factor": 2 }
+    ]);
+    design["controls"] = serde_json::json!([
+        { "name": "blip", "label": "Blip", "path": "faults.blip.lasts", "from": "100ms", "to": "1s" }
+    ]);
+    let said = crate::said::with_input(&["search", "-"], design.to_string().as_bytes());
+    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
+}

@@ -5,6 +5,7 @@ mod claims;
 mod inconclusive;
 pub mod inevitable;
 mod judge;
+mod leftovers;
 mod lint;
 #[cfg(test)]
 pub(crate) mod measured;
@@ -24,6 +25,7 @@ pub use chance::Chance;
 pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
 pub use judge::{judge, objective};
+pub(crate) use leftovers::drop_leftovers;
 pub use lint::lint;
 pub use mishaps::mishaps;
 pub use request_goal::RequestGoal;

@@ -100,6 +100,7 @@ impl Finding {
         faults.truncate(self.spared);
         let mut document = self.link.document.clone();
         document.set("faults", faults.into())?;
+        crate::experiment::drop_leftovers(&mut document);
         let summary = summarise(&document, self.link.seed)?;
         self.says(&summary).map(Some)
     }

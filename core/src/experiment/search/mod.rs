@@ -239,6 +239,10 @@ impl Search {
         };
         // A scenario is an object: there is room for its faults.
         let _ = document.set("faults", faults);
+        if !case.faults.starts_with(&self.own.0) {
+            // A control or a claim may name a fault that shrinking has removed.
+            super::drop_leftovers(&mut document);
+        }
         document
     }
 

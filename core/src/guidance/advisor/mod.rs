@@ -8,7 +8,6 @@
 mod calls;
 mod chains;
 pub(super) mod diagnosis;
-mod leftovers;
 mod nodes;
 mod steps;
 mod system;
@@ -246,7 +245,7 @@ impl Advice {
         for (path, value) in &self.fix {
             mended.set(path, value.clone())?;
         }
-        leftovers::drop_leftovers(&mut mended);
+        crate::experiment::drop_leftovers(&mut mended);
         Ok(mended)
     }
 

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms, queueing_time};
-use crate::guidance::advisor::leftovers::drop_leftovers;
+use crate::experiment::drop_leftovers;
 use crate::guidance::advisor::system::{System, readable};
 use crate::guidance::simulator::{Sample, Simulator};
 use crate::plan::Promise;

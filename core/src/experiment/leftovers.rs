@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::experiment;
+use super::lint;
 use crate::params::Issues;
 use crate::scenario::Document;
 
@@ -10,9 +10,9 @@ use crate::scenario::Document;
 const LISTS: [&str; 3] = ["controls", "claims", "story.tries"];
 
 /// Drops every item that has lost its meaning: the scenario would be refused for it.
-pub(super) fn drop_leftovers(document: &mut Document) {
+pub(crate) fn drop_leftovers(document: &mut Document) {
     // Controls are checked before what sets them, so there may be something to drop again.
-    while let Err(issues) = experiment::lint(document) {
+    while let Err(issues) = lint(document) {
         let dropped = LISTS.map(|list| drop_named(document, list, &issues));
         if dropped == [0; 3] {
             break;
