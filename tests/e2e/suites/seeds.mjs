@@ -57,6 +57,14 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
   },
 
+  "a study of truncated runs is inconclusive, and has no means": async (world) => {
+    const page = await world.open(`?lab=${LAB}&workload.users.rate=1000000/s`);
+    await button(page, "Check 30 seeds").click();
+    await card(page).getByRole("alert").getByText(/^Inconclusive where runs reached/).waitFor();
+    await card(page).locator("[data-judged] td", { hasText: "undecided" }).first().waitFor();
+    assert.equal(await compared(page, "availability").count(), 0);
+  },
+
   "a sweep shows where an objective tips, and sets its control": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, "Sweep a control").click();
