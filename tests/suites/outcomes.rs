@@ -6,7 +6,7 @@ use netsplit_core::experiment::judge;
 use netsplit_core::experiment::seeds::{self, Design, Estimate};
 use netsplit_core::experiment::sweep::Limit;
 use netsplit_core::formats::Format;
-use netsplit_core::scenario::{Document, RunLimits, changed};
+use netsplit_core::scenario::{self, Document, RunLimits, changed};
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::verdicts::judge::{self as checker, Question};
 use netsplit_core::{observers, presets};
@@ -88,6 +88,14 @@ fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
             }
         }
     }
+    // No claim passes `one-leader`.
+    let mut patient = presets::named("failure-detection")
+        .expect("a lab")
+        .document();
+    scenario::apply(&mut patient, "grace", "5s").expect("a control");
+    let (passed, found) = audit("failure-detection", &patient);
+    covered.extend(passed);
+    wrong.extend(found);
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert_eq!(
         covered, registry,
