@@ -63,11 +63,11 @@ export const tests = {
     await page.evaluate((lab) => history.pushState(null, "", `?lab=${lab}`) ?? dispatchEvent(new PopStateEvent("popstate")), LAB);
     await alert(page).getByText(`the lab "${LAB}" could not be fetched`).waitFor();
     assert.equal(await title(page).innerText(), before, "the lab that was open stays");
-    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
     await page.context().setOffline(false);
     await page.getByRole("button", { name: "Try again" }).click();
     await page.waitForFunction((before) => document.querySelector(".story h1").textContent !== before, before);
     assert.equal(await alert(page).isVisible(), false, "nothing is wrong any more");
+    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
   },
 
   "a part of the program that cannot be fetched is said, and comes when it can": async (world) => {
@@ -77,10 +77,10 @@ export const tests = {
     await settled(page);
     await button(page, BUTTON.labs).click();
     await alert(page).getByText("This part of the page could not be fetched").waitFor();
-    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
     await page.unroute("**/*_rest.wasm");
     await button(page, BUTTON.labs).click();
     await cards(page).first().waitFor();
+    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
   },
 
   "the gallery that cannot be fetched is said, and comes when it can": async (world) => {
@@ -89,10 +89,10 @@ export const tests = {
     await page.context().setOffline(true);
     await button(page, BUTTON.labs).click();
     await dialog(page).getByText("The list of labs could not be fetched").waitFor();
-    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
     await page.context().setOffline(false);
     await dialog(page).getByRole("button", { name: "Try again" }).click();
     await cards(page).first().waitFor();
+    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
   },
 
   "the gallery is searched by what labs say, control and measure": async (world) => {
