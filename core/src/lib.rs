@@ -19,55 +19,27 @@ mod deprecated;
 #[expect(deprecated, reason = "released paths")]
 pub use deprecated::{metrics, outcome};
 
-pub mod consensus;
-pub mod detection;
-pub mod driver;
-pub mod editor;
-pub mod events;
-pub mod experiment;
-pub mod exports;
-pub mod formats;
-pub mod frame;
-pub mod gate;
-pub mod guidance;
-pub mod history;
-pub mod imports;
-pub mod kernel;
-pub mod kinds;
-pub mod letters;
-pub mod link;
-pub mod luck;
-pub mod machine;
-pub mod measured;
-pub mod nodes;
-pub mod observer;
-pub mod observers;
-pub mod packet;
-pub mod panel;
-pub mod params;
-pub mod plan;
-pub mod planner;
-pub mod policies;
-pub mod presets;
-pub mod products;
-pub mod recording;
-pub mod replay;
-pub mod replication;
-pub mod resilience;
-pub mod scenario;
-pub mod session;
-pub mod sort;
-pub mod stores;
-pub mod summary;
-pub mod time;
-pub mod topology;
-pub mod traffic;
-pub mod transactions;
-pub mod unit;
-pub mod validation;
-pub mod verdicts;
-pub mod views;
-pub mod vocabulary;
+pub use deprecated::{plan, recording, verdicts};
 
-/// Version of the engine: it increases whenever the same scenario and seed may give another recording.
-pub const ENGINE: &str = "2";
+pub mod editor;
+pub mod session;
+
+pub use netsplit_analysis::{experiment, guidance, validation, views};
+pub use netsplit_base::{frame, luck, machine, panel, params, sort, summary, time, topology, unit};
+pub use netsplit_checker::history;
+pub use netsplit_engine::simulation as nodes;
+pub use netsplit_engine::{
+    ENGINE, driver, gate, kernel, letters, observer, packet, simulation, vocabulary,
+};
+pub use netsplit_interop::{config_export, config_import, latency_import, products, run_export};
+pub use netsplit_interop::{
+    config_export as exports, config_import as imports, latency_import as measured,
+    run_export as formats,
+};
+pub use netsplit_machines::{
+    consensus, detection, events, replication, resilience, traffic, transactions,
+};
+pub use netsplit_model::{
+    evaluation, link, node_kinds, planner, policies, presets, replay, scenario, stores,
+};
+pub use netsplit_model::{evaluation as observers, node_kinds as kinds};

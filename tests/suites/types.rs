@@ -15,11 +15,11 @@ const LINE: &str = "// Made from the core from here on.\n";
 
 /// Sources that define the contents of a summary.
 const SOURCES: [&str; 5] = [
-    include_str!("../../core/src/summary.rs"),
-    include_str!("../../core/src/unit.rs"),
-    include_str!("../../core/src/panel.rs"),
-    include_str!("../../core/src/topology.rs"),
-    include_str!("../../core/src/params/issue.rs"),
+    include_str!("../../core/base/src/summary.rs"),
+    include_str!("../../core/base/src/unit.rs"),
+    include_str!("../../core/base/src/panel.rs"),
+    include_str!("../../core/base/src/topology.rs"),
+    include_str!("../../core/base/src/params/issue.rs"),
 ];
 
 #[test]

@@ -1,13 +1,13 @@
 //! The released module `metrics`, on top of `observers`.
 #![deprecated = "use `observers` or `experiment::judge`"]
 
-use crate::observer::{self, Facts, MetricDefinition};
-use crate::observers::{self, requests::Latencies};
-use crate::plan::Plan;
-use crate::recording::Recording;
-use crate::summary::{Better, Chart, Curve, Histogram, Metric, NodeSummary, RouteSummary};
-use crate::time::Span;
-use crate::unit::Unit;
+use netsplit_base::summary::{Better, Chart, Curve, Histogram, Metric, NodeSummary, RouteSummary};
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{self, Facts, MetricDefinition};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_model::evaluation::{self, requests::Latencies};
 
 #[derive(Clone, Copy, Debug)]
 pub struct Definition {
@@ -49,7 +49,7 @@ pub const DEFINITIONS: [Definition; 24] = [
 
 /// Looks a metric up at compile time, so removing a released metric fails the build.
 const fn definition(id: &str) -> Definition {
-    let mut groups = observers::ALL.as_slice();
+    let mut groups = evaluation::ALL.as_slice();
     while let [group, later_groups @ ..] = groups {
         let mut group = *group;
         while let [observer, later_observers @ ..] = group {
@@ -90,19 +90,19 @@ pub struct Measured {
 pub fn measure(plan: &Plan, recording: &Recording) -> Measured {
     let facts = Facts::new(plan, recording);
     Measured {
-        metrics: observers::measure(&facts),
+        metrics: evaluation::measure(&facts),
         latencies: facts.get::<Latencies>().histogram.clone(),
-        charts: observers::charts(&facts),
-        curves: observers::curves(&facts),
+        charts: evaluation::charts(&facts),
+        curves: evaluation::curves(&facts),
     }
 }
 
 pub fn node_summaries(plan: &Plan, recording: &Recording) -> Vec<NodeSummary> {
-    observers::node_summaries(&Facts::new(plan, recording))
+    evaluation::node_summaries(&Facts::new(plan, recording))
 }
 
 pub fn route_summaries(plan: &Plan, recording: &Recording) -> Vec<RouteSummary> {
-    observers::route_summaries(&Facts::new(plan, recording))
+    evaluation::route_summaries(&Facts::new(plan, recording))
 }
 
 pub fn histogram(latencies: &[Span]) -> Histogram {

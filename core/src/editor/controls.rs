@@ -1,11 +1,11 @@
 //! Parameters in front: any of them can be a control of the lab, and leave again.
 
+use netsplit_base::params::{Issues, is_name, shorten};
+use netsplit_model::link::is_reserved;
+use netsplit_model::scenario::{Document, Editor, parameters};
 use serde_json::{Map, Value, json};
 
 use super::{Design, refused};
-use crate::link::is_reserved;
-use crate::params::{Issues, is_name, shorten};
-use crate::scenario::{Document, Editor, parameters};
 
 /// A slider reaches this far from the present value, as a factor, within the range of the parameter.
 const REACH: f64 = 10.0;

@@ -1,11 +1,11 @@
 //! Leftovers: parts of a scenario that are about others that are gone.
 
+use netsplit_analysis::experiment;
+use netsplit_base::params::{Issues, place};
+use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::Design;
-use crate::experiment;
-use crate::params::{Issues, place};
-use crate::scenario::Document;
 
 /// Lists whose items may go, each with the length of the path to an item, and the word for one.
 const LISTS: &[(&str, usize, &str)] = &[

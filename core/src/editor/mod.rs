@@ -17,13 +17,12 @@ pub use zones::Zones;
 
 use std::rc::Rc;
 
+use netsplit_base::params::{Field, Issue, Issues, shorten};
+use netsplit_model::node_kinds;
+use netsplit_model::node_kinds::contract::Site;
+use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-
-use crate::kinds;
-use crate::params::{Field, Issue, Issues, shorten};
-use crate::plan::Site;
-use crate::scenario::Document;
 
 /// A change of a diagram. Nodes have their names in the scenario, calls `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -107,7 +106,7 @@ impl Design {
         let mut value = document.value().clone();
         for (name, node) in &document.scenario()?.nodes {
             let own = &mut value["nodes"][name];
-            if kinds::of(node).handlers().is_some() && own.get("handlers").is_none() {
+            if node_kinds::of(node).handlers().is_some() && own.get("handlers").is_none() {
                 own["handlers"] = node.write()["handlers"].take();
             }
         }
@@ -137,7 +136,7 @@ impl Design {
         let document = Document::from_value(self.value.clone())?;
         let scenario = document.scenario()?;
         let calls = scenario.nodes.iter().flat_map(|(name, node)| {
-            let callees = kinds::of(node).callees(Site::new(&scenario, name, kinds::of));
+            let callees = node_kinds::of(node).callees(Site::new(&scenario, name, node_kinds::of));
             callees.into_iter().map(|callee| (name.clone(), callee))
         });
         Ok(calls.collect())

@@ -3,11 +3,11 @@
 //! Both are patches of a scenario, listed in `palette.json`. In a patch `$new`, `$from` and `$to` stand for names, and `$topics of $to` for the
 //! first name in the list `topics` of that node.
 
+use netsplit_base::params::{self, Issues, declare, listed, shorten};
+use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
 use super::refused;
-use crate::params::{self, Issues, declare, listed, shorten};
-use crate::scenario::read_json;
 
 declare! {
     /// Parts and wires.

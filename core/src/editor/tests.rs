@@ -1,11 +1,11 @@
 //! Whatever is changed, the outcome runs, or a sentence says why not.
 
+use netsplit_analysis::experiment;
+use netsplit_model::presets;
+use netsplit_model::scenario::Kind;
 use serde_json::json;
 
 use super::*;
-use crate::experiment;
-use crate::presets;
-use crate::scenario::Kind;
 
 fn blank() -> Document {
     Document::from_value(palette().blank).unwrap()
@@ -175,7 +175,7 @@ fn any_parameter_can_be_a_control() {
             .document
     };
     let with = toggle(&blank());
-    let listed = crate::scenario::controls(&with, &with);
+    let listed = netsplit_model::scenario::controls(&with, &with);
     assert_eq!(listed.len(), 1);
     assert_eq!(
         (listed[0].label.as_str(), listed[0].text.as_str()),
@@ -183,7 +183,7 @@ fn any_parameter_can_be_a_control() {
     );
     assert_eq!(with.get("controls.0.to"), Some(&160.into()));
     assert_eq!(with.get("controls.0.name"), Some(&"concurrency".into()));
-    assert!(crate::scenario::controls(&toggle(&with), &with).is_empty());
+    assert!(netsplit_model::scenario::controls(&toggle(&with), &with).is_empty());
     assert!(edit(&blank(), &Edit::Control("nodes.service.colour".into())).is_err());
 }
 

@@ -1,9 +1,9 @@
 //! Calls between nodes: made by the patches of the palette, turned to another callee, and cut.
 
+use netsplit_base::params::Issues;
 use serde_json::{Map, Value};
 
 use super::{Design, references, refused};
-use crate::params::Issues;
 
 /// Names that stand for others in a patch.
 type Names<'a> = [(&'a str, &'a str)];

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use netsplit_base::params::{Field, Issues};
+use netsplit_model::node_kinds;
+use netsplit_model::scenario::{Document, Node};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Design, refused};
-use crate::kinds;
-use crate::params::{Field, Issues};
-use crate::scenario::{Document, Node};
 
 /// Zones as a node sees them.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -39,7 +39,7 @@ impl Zones {
 }
 
 fn zones(node: &Node) -> &[String] {
-    kinds::of(node).hosting().zones
+    node_kinds::of(node).hosting().zones
 }
 
 impl Design {
@@ -52,7 +52,7 @@ impl Design {
         if own.iter().any(|one| one == zone) {
             own.retain(|one| one != zone);
         } else {
-            own.truncate(kinds::of(node).hosting().processes() as usize - 1);
+            own.truncate(node_kinds::of(node).hosting().processes() as usize - 1);
             own.push(zone.to_owned());
         }
         if own.is_empty() {

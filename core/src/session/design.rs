@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use netsplit_analysis::experiment;
+use netsplit_base::params::Issues;
+use netsplit_model::link::Link;
+use netsplit_model::scenario::{ControlState, Document, controls};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Documents, Outline};
-use crate::experiment;
-use crate::link::Link;
-use crate::params::Issues;
-use crate::scenario::{ControlState, Document, controls};
 
 /// A scenario with all that a page shows of it. The page keeps these, so a worker that dies takes nothing with it.
 #[derive(Clone, Debug, Serialize, Deserialize)]

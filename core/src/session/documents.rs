@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use crate::params::Issues;
-use crate::scenario::Document;
+use netsplit_base::params::Issues;
+use netsplit_model::scenario::Document;
 
 /// The original, A, and the scenario before and after a change.
 const KEPT: usize = 4;

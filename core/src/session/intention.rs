@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::time::Span;
+use netsplit_model::scenario::{Document, apply, change, changed, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::design::runnable;
 use super::{Design, Documents, Opened, Source};
 use crate::editor::{self, Edit};
-use crate::params::{Issue, Issues};
-use crate::scenario::{Document, apply, change, changed, read_json};
-use crate::time::Span;
 
 /// A change of the scenario that a person wants.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

@@ -18,15 +18,15 @@ pub use intention::{Amended, Intention};
 pub use outline::{Offer, Outline};
 pub use request::{Reading, Request, Response};
 
-use crate::experiment::{self, Inquiry, Run};
-use crate::luck::Seed;
-use crate::nodes::{Progress, Simulation};
-use crate::params::Issues;
-use crate::plan::Plan;
-use crate::recording::Recording;
-use crate::replay::Replay;
-use crate::time::Instant;
-use crate::views::{Explanation, Viewer, WantedRequests};
+use netsplit_analysis::experiment::{self, Inquiry, Run};
+use netsplit_analysis::views::{Explanation, Viewer, WantedRequests};
+use netsplit_base::luck::Seed;
+use netsplit_base::params::Issues;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_model::replay::Replay;
 
 #[doc(hidden)]
 pub use crate::deprecated::session::*;
@@ -36,7 +36,7 @@ pub use crate::deprecated::session::*;
 pub struct Reply {
     /// The answer.
     pub answer: Response,
-    /// Values of the charts, for [`crate::summary::Summary::attach`]; empty for most answers.
+    /// Values of the charts, for [`netsplit_base::summary::Summary::attach`]; empty for most answers.
     pub bulk: Vec<f64>,
 }
 

@@ -1,10 +1,9 @@
 //! The words of a scenario as plain data: a page shows them without reading the scenario.
 
+use netsplit_base::time::Span;
+use netsplit_model::presets::family_title;
+use netsplit_model::scenario::{Scenario, Shown, SourceTable, Try};
 use serde::{Deserialize, Serialize};
-
-use crate::presets::family_title;
-use crate::scenario::{Scenario, Shown, SourceTable, Try};
-use crate::time::Span;
 
 /// Title, length and story of a scenario.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

@@ -1,17 +1,17 @@
 //! Messages between the page and its worker.
 
+use netsplit_analysis::views::{
+    Explanation, Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why,
+};
+use netsplit_base::frame::Frame;
+use netsplit_base::panel::{LogLine, Sought, StateTable};
+use netsplit_base::params::Issues;
+use netsplit_base::summary::Summary;
+use netsplit_interop::run_export::Format;
+use netsplit_model::link::Stem;
 use serde::{Deserialize, Serialize};
 
 use super::{Amended, Documents, Intention, WantedLink};
-use crate::formats::Format;
-use crate::frame::Frame;
-use crate::link::Stem;
-use crate::panel::{LogLine, Sought, StateTable};
-use crate::params::Issues;
-use crate::summary::Summary;
-use crate::views::{
-    Explanation, Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why,
-};
 
 /// Request from the page to the worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

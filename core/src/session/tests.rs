@@ -14,7 +14,7 @@ fn the_frame_of_a_run_is_that_of_its_moment() {
     for at in [0.0, 12.5, 29.9, 1e9] {
         session.ask(Request::Run {
             run: 1,
-            scenario: crate::presets::first().document().text(),
+            scenario: netsplit_model::presets::first().document().text(),
             seed: 1,
             at,
         });
@@ -126,7 +126,7 @@ fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
 /// A session that has changed the rate of the first lab and has nothing more to do, and the new scenario.
 fn amended() -> (Session, String) {
     let mut session = Session::new();
-    let original = crate::presets::first().document().text();
+    let original = netsplit_model::presets::first().document().text();
     session.ask(Request::Read(Reading::Amend {
         intention: Intention::Set("rate".to_owned(), "20/s".to_owned()),
         scenario: original.clone(),
@@ -163,4 +163,36 @@ fn a_run_that_was_begun_early_changes_no_answer() {
             .map(|mut session| format!("{:?}", run(&mut session, scenario, seed)));
         assert_eq!(early, plain);
     }
+}
+
+#[test]
+fn a_session_answers_what_is_inside_a_node() {
+    let scenario = netsplit_model::presets::named("raft-partition")
+        .unwrap()
+        .document()
+        .text();
+    let mut session = Session::new();
+    session.ask(Request::Run {
+        run: 7,
+        scenario,
+        seed: 1,
+        at: 0.0,
+    });
+    while session.work(100_000).is_none() {}
+    session.ask(Request::Inspect {
+        run: 7,
+        at: 7.5,
+        node: 0,
+    });
+    let Some(Response::Inspected {
+        run,
+        node,
+        state_tables,
+        ..
+    }) = session.work(1).map(|reply| reply.answer)
+    else {
+        panic!("it was asked about the last run");
+    };
+    assert_eq!((run, node, state_tables.len()), (7, 0, 1));
+    assert_eq!(state_tables[0].rows.len(), 6, "indices and five replicas");
 }

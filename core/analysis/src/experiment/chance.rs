@@ -1,0 +1,131 @@
+//! The chance of what happened in some of many runs.
+
+use std::fmt;
+
+/// Share of the cases in which the true chance may be outside of its interval.
+const MISSES: f64 = 0.05;
+
+/// The chance of something that happened in some of many runs.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Chance {
+    /// Runs in which it happened.
+    pub times: u32,
+    /// All runs.
+    pub runs: u32,
+}
+
+impl Chance {
+    /// Share of the runs in which it happened; 0 if there are none.
+    pub fn share(self) -> f64 {
+        f64::from(self.times) / f64::from(self.runs.max(1))
+    }
+
+    /// The interval in which the true chance is with 95 % confidence (Clopper and Pearson 1934). Where it never happened, or always, only
+    /// the other end is open, and has all of the 5 %: of n runs about 3 / n, the rule of three.
+    pub fn interval(self) -> (f64, f64) {
+        let Self { times, runs } = self;
+        let one_sided = times == 0 || times == runs;
+        let misses = if one_sided { MISSES } else { MISSES / 2.0 };
+        // The more likely it is, the likelier are this many times or more.
+        let from = (times > 0).then(|| root(|chance| at_least(times, runs, chance) < misses));
+        let to =
+            (times < runs).then(|| root(|chance| 1.0 - at_least(times + 1, runs, chance) > misses));
+        (from.unwrap_or(0.0), to.unwrap_or(1.0))
+    }
+}
+
+/// `0 of 2,000 runs: below 0.15 % with 95 % confidence`, or the share with its interval.
+impl fmt::Display for Chance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let count = |number: u32| netsplit_base::unit::Unit::Count.print(f64::from(number));
+        let (from, to) = self.interval();
+        write!(f, "{} of {} runs: ", count(self.times), count(self.runs))?;
+        match (from > 0.0, to < 1.0) {
+            (false, _) => write!(f, "below {}", percent(to))?,
+            (true, false) => write!(f, "above {}", percent(from))?,
+            (true, true) => write!(f, "{} to {}", percent(from), percent(to))?,
+        }
+        f.write_str(" with 95 % confidence")
+    }
+}
+
+/// A share with two significant digits, which small ones need.
+fn percent(share: f64) -> String {
+    let percent = share * 100.0;
+    let decimals = match percent {
+        ..0.01 => 4,
+        ..0.1 => 3,
+        ..1.0 => 2,
+        ..10.0 => 1,
+        _ => 0,
+    };
+    format!("{percent:.decimals$} %")
+}
+
+/// The number in 0 to 1 up to which something is true.
+fn root(is_below: impl Fn(f64) -> bool) -> f64 {
+    let (mut from, mut to) = (0.0, 1.0);
+    for _ in 0..50 {
+        let middle = f64::midpoint(from, to);
+        if is_below(middle) {
+            from = middle;
+        } else {
+            to = middle;
+        }
+    }
+    to
+}
+
+/// Probability that something of this chance happens so many times or more in so many runs.
+fn at_least(times: u32, runs: u32, chance: f64) -> f64 {
+    let (yes, no) = (libm::log(chance), libm::log1p(-chance));
+    let mut ways = 0.0;
+    let mut fewer = 0.0;
+    for number in 0..times {
+        let others = f64::from(runs - number);
+        fewer += libm::exp(ways + f64::from(number) * yes + others * no);
+        ways += libm::log(others / f64::from(number + 1));
+    }
+    1.0 - fewer
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_interval_is_that_of_clopper_and_pearson() {
+        // Tables of the exact interval.
+        for (times, runs, from, to) in [
+            (1, 20, 0.0013, 0.2487),
+            (10, 20, 0.2720, 0.7280),
+            (19, 20, 0.7513, 0.9987),
+            (0, 2000, 0.0, 0.001_497),
+            (20, 20, 0.8609, 1.0),
+        ] {
+            let found = Chance { times, runs }.interval();
+            let is_near = |one: f64, other: f64| (one - other).abs() < 1e-4;
+            assert!(
+                is_near(found.0, from) && is_near(found.1, to),
+                "{times}: {found:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_chance_is_told_with_its_interval() {
+        let told = |times, runs| Chance { times, runs }.to_string();
+        assert_eq!(
+            told(0, 2000),
+            "0 of 2,000 runs: below 0.15 % with 95 % confidence"
+        );
+        assert_eq!(
+            told(20, 20),
+            "20 of 20 runs: above 86 % with 95 % confidence"
+        );
+        assert_eq!(
+            told(1, 20),
+            "1 of 20 runs: 0.13 % to 25 % with 95 % confidence"
+        );
+    }
+}

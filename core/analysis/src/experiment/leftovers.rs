@@ -1,0 +1,44 @@
+//! Leftovers of a change: controls, things to try and claims that refer to something that is gone.
+
+use netsplit_base::params::Issues;
+use netsplit_model::scenario::Document;
+use serde_json::Value;
+
+use super::lint;
+
+/// Lists whose items speak of the rest of a scenario.
+const LISTS: [&str; 3] = ["controls", "claims", "story.tries"];
+
+/// Drops every item that has lost its meaning: the scenario would be refused for it.
+pub(crate) fn drop_leftovers(document: &mut Document) {
+    // Controls are checked before what sets them, so there may be something to drop again.
+    while let Err(issues) = lint(document) {
+        let dropped = LISTS.map(|list| drop_named(document, list, &issues));
+        if dropped == [0; 3] {
+            break;
+        }
+    }
+}
+
+/// Drops the items of a list that issues name, and counts them.
+fn drop_named(document: &mut Document, list: &str, issues: &Issues) -> usize {
+    let Some(Value::Array(items)) = document.get(list).cloned() else {
+        return 0;
+    };
+    let is_named = |place: usize| {
+        let path = format!("{list}.{place}");
+        let mut issues = issues.0.iter();
+        issues.any(|issue| {
+            let rest = issue.path.strip_prefix(&path);
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+        })
+    };
+    let before = items.len();
+    let left = items.into_iter().enumerate();
+    let left: Vec<_> = left.filter(|(place, _)| !is_named(*place)).collect();
+    let dropped = before - left.len();
+    let left: Value = left.into_iter().map(|(_, item)| item).collect();
+    // The list is where it was found.
+    let _ = document.set(list, left);
+    dropped
+}

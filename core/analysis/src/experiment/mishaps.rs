@@ -1,0 +1,141 @@
+//! Faults that can hit a part of a system.
+
+use std::slice::from_ref;
+
+use netsplit_base::params::{Field, Issue, Issues, Path};
+use netsplit_model::scenario::{
+    ControlState, Document, Editor, Fault, FaultKind, apply, parameters,
+};
+use serde_json::{Value, json};
+
+use super::plan;
+
+/// Everything that can go wrong with a part (a node, one of its processes, or a call), each as a fault with its defaults that begins at once.
+pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
+    let mut all = candidates(document, part);
+    let together = together(document, all.clone());
+    all.retain(|fault| together.contains(fault) || planned(document, from_ref(fault)).is_ok());
+    all
+}
+
+fn candidates(document: &Document, part: &str) -> Vec<Value> {
+    let setting = setting(document, part);
+    let kinds = FaultKind::WORDS.iter();
+    kinds
+        .filter_map(|kind| mishap(part, kind, setting.clone()))
+        .collect()
+}
+
+/// Faults that run together. Most do, which spares a plan for each.
+fn together(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
+    let own = document
+        .get("faults")
+        .and_then(Value::as_array)
+        .map_or(0, Vec::len);
+    let place = |issue: &Issue| {
+        let number = issue.path.strip_prefix("faults.")?.split('.').next()?;
+        number.parse::<usize>().ok()?.checked_sub(own)
+    };
+    while let Err(issues) = planned(document, &faults) {
+        match issues.0.iter().find_map(place) {
+            Some(blamed) if blamed < faults.len() => faults.remove(blamed),
+            _ => return Vec::new(),
+        };
+    }
+    faults
+}
+
+fn planned(document: &Document, faults: &[Value]) -> Result<(), Issues> {
+    let mut changed = document.clone();
+    for fault in faults {
+        changed.intervene(fault.clone());
+    }
+    plan(&changed).map(drop)
+}
+
+/// A fault of a kind that hits a part, whatever that kind calls its targets.
+fn mishap(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Value> {
+    let mut fault = match part.split_once("->") {
+        Some((from, to)) => {
+            json!({ "fault": kind, "at": "0s", "lasts": "5s", "from": [from], "to": [to] })
+        }
+        None => {
+            json!({ "fault": kind, "at": "0s", "lasts": "5s", "from": [part], "target": part, "targets": [part] })
+        }
+    };
+    let map = fault.as_object_mut()?;
+    if let Some((path, value)) = setting {
+        map.insert("value".to_owned(), value);
+        map.insert("path".to_owned(), path.into());
+    }
+    let mut issues = Issues::default();
+    // Only the issues matter: fields that this kind does not have.
+    let _ = Fault::read(&fault, &Path::root(), &mut issues);
+    let map = fault.as_object_mut()?;
+    let is_cured = issues
+        .0
+        .iter()
+        .all(|issue| map.remove(&issue.path).is_some());
+    is_cured.then_some(fault)
+}
+
+/// Path and present value of a parameter that a fault could set.
+fn setting(document: &Document, part: &str) -> Option<(String, Value)> {
+    let state = parameter(document, part)?;
+    let mut own = document.clone();
+    apply(&mut own, &state.name, &state.text).ok()?;
+    let value = own.get(&state.name).cloned()?;
+    Some((state.name, value))
+}
+
+/// The first number of a part that may change in the middle of a run.
+fn parameter(document: &Document, part: &str) -> Option<ControlState> {
+    let node = part.split('/').next().unwrap_or(part);
+    let place = if part.contains("->") {
+        "calls"
+    } else {
+        "nodes"
+    };
+    let listed = parameters(document, document, &format!("{place}.{node}"));
+    let is_number = |state: &ControlState| {
+        state.live && state.text != "none" && matches!(state.editor, Editor::Slider { .. })
+    };
+    listed.into_iter().find(is_number)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn kinds(part: &str) -> Vec<String> {
+        let found = mishaps(&netsplit_model::presets::first().document(), part);
+        let kind = |fault: &Value| fault["fault"].as_str().unwrap_or_default().to_owned();
+        found.iter().map(kind).collect()
+    }
+
+    #[test]
+    fn the_faults_that_run_alone_run_together() {
+        let document = netsplit_model::presets::first().document();
+        for part in ["users", "app", "app/2", "db", "app->db"] {
+            let mut alone = candidates(&document, part);
+            let together = together(&document, alone.clone());
+            alone.retain(|fault| planned(&document, from_ref(fault)).is_ok());
+            assert_eq!(together, alone, "{part}");
+        }
+    }
+
+    #[test]
+    fn what_can_go_wrong_follows_from_the_part() {
+        let service = kinds("app");
+        for kind in [
+            "crash", "restart", "outages", "chaos", "pause", "slow", "cut", "latency", "loss",
+            "errors", "clock", "set",
+        ] {
+            assert!(service.iter().any(|one| one == kind), "{kind}: {service:?}");
+        }
+        assert!(!service.contains(&"flush".to_owned()), "an app is no cache");
+        assert_eq!(kinds("app->db"), ["cut", "latency", "loss", "set"]);
+        assert!(kinds("app/2").contains(&"crash".to_owned()));
+        assert!(kinds("nobody").is_empty());
+    }
+}

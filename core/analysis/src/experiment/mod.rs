@@ -1,0 +1,37 @@
+//! Functions over runs.
+
+mod chance;
+mod claims;
+mod inconclusive;
+pub mod inevitable;
+mod leftovers;
+mod lint;
+mod mishaps;
+mod request_goal;
+pub mod search;
+pub mod seeds;
+pub mod sweep;
+#[cfg(test)]
+mod tests;
+mod trial;
+mod tries;
+mod violated;
+mod why;
+
+pub use chance::Chance;
+pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
+pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
+pub(crate) use leftovers::drop_leftovers;
+pub use lint::lint;
+pub use mishaps::mishaps;
+use netsplit_model::runner::record;
+pub use netsplit_model::runner::{
+    Run, catalogue, judge, objective, plan, run, run_sampled, simulation, summarise, summarise_plan,
+};
+pub use request_goal::RequestGoal;
+pub use trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
+pub use tries::validate_tries;
+pub use why::{Inquiry, explain, waterfall, why};
+
+#[doc(hidden)]
+pub use crate::deprecated::experiment::*;

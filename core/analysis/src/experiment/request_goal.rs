@@ -1,0 +1,69 @@
+//! A goal for one request: `request 42` succeeds, and `request 42 <= 80ms` does so within that time.
+
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+use netsplit_engine::recording::{ClientRequest, Recording};
+
+/// A goal for one request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RequestGoal {
+    /// Number of the request.
+    pub request: u32,
+    /// The longest time that it may take, if there is one.
+    pub within: Option<Span>,
+}
+
+impl RequestGoal {
+    /// Reads a goal: `None` if it is about something else, and a sentence if it is no goal.
+    pub fn parse(text: &str) -> Option<Result<Self, String>> {
+        let goal = Self::read(text.trim().strip_prefix("request ")?);
+        let found = shorten(text);
+        Some(goal.ok_or_else(|| {
+            format!("found \"{found}\", allowed is \"request 42\" or \"request 42 <= 80ms\"")
+        }))
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        let mut parts = text.splitn(2, "<=").map(str::trim);
+        let request = parts.next()?.parse().ok()?;
+        let within = parts.next().map(str::parse).transpose().ok()?;
+        Some(Self { request, within })
+    }
+
+    /// The goal as it is read.
+    pub fn text(self) -> String {
+        let within = self.within.map(|within| format!(" <= {within}"));
+        format!("request {}{}", self.request, within.unwrap_or_default())
+    }
+
+    pub(super) fn find(self, recording: &Recording) -> Option<&ClientRequest> {
+        recording.operations.get(self.request as usize)
+    }
+
+    pub(super) fn is_missed(self, recording: &Recording) -> bool {
+        self.find(recording).is_some_and(|own| {
+            let is_late = |within| own.completed - own.arrived > within;
+            !own.is_success() || self.within.is_some_and(is_late)
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_engine::vocabulary::Outcome;
+    use netsplit_model::presets;
+
+    use super::*;
+    use crate::experiment;
+
+    #[test]
+    fn a_request_that_is_declined_has_not_failed() {
+        let lab = presets::all().iter().find(|lab| lab.id == "double-spend");
+        let run = experiment::run(&lab.unwrap().document(), 1).unwrap();
+        let mut all = run.recording.operations.iter();
+        let declined = all.position(|one| one.outcome == Some(Outcome::Declined));
+        let (request, within) = (declined.unwrap() as u32, None);
+        assert!(!RequestGoal { request, within }.is_missed(&run.recording));
+        assert!(!experiment::waterfall(&run, 1, request).unwrap().failed);
+    }
+}

@@ -1,0 +1,126 @@
+//! The fault space of a search, for reports: a confidence bound holds for this space only.
+
+use netsplit_base::unit::Unit;
+use serde::Serialize;
+
+use super::timeouts::Timeout;
+
+/// The most names that a sentence lists.
+const LISTED: usize = 6;
+
+/// The fault space that a search samples.
+#[derive(Clone, PartialEq, Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct Coverage {
+    /// The fewest and the most faults that are added to a run.
+    pub faults: (u32, u32),
+    /// Length of a run, in seconds.
+    pub duration: f64,
+    /// Kinds of faults.
+    pub kinds: Vec<String>,
+    /// Nodes of which one process at a time is hit.
+    pub nodes: Vec<String>,
+    /// Calls whose links are hit.
+    pub calls: Vec<String>,
+    /// Length of the shortest and of the longest temporary fault, in seconds.
+    pub lengths: (f64, f64),
+    /// Time parameters of the design that some temporary faults outlast, the longest first.
+    pub timeouts: Vec<TimeParameter>,
+    /// Time parameters that no temporary fault outlasts, because the run is too short.
+    pub timeouts_not_reached: Vec<TimeParameter>,
+    /// Zones and regions that are lost as a whole.
+    pub zones: Vec<String>,
+    /// Processes, zones and regions that are lost until the end of the run, at most one per run.
+    pub permanent: Vec<String>,
+    /// Objectives and verdicts that are checked only in runs with time to recover.
+    pub after_recovery: Vec<String>,
+}
+
+/// A time parameter of a design.
+#[derive(Clone, PartialEq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct TimeParameter {
+    /// Its path in the scenario.
+    pub path: String,
+    /// Its value.
+    pub seconds: f64,
+}
+
+impl TimeParameter {
+    pub(super) fn of(timeout: &Timeout) -> Self {
+        Self {
+            path: timeout.path.clone(),
+            seconds: timeout.value.as_secs(),
+        }
+    }
+}
+
+impl Coverage {
+    /// The space in sentences.
+    pub fn lines(&self) -> Vec<String> {
+        let time = |seconds| Unit::Seconds.print(seconds);
+        let duration = time(self.duration);
+        let count = match self.faults {
+            (_, 0) => {
+                return vec![format!(
+                    "Runs of {duration} on different seeds, without added faults."
+                )];
+            }
+            (min, max) if min == max => max.to_string(),
+            (min, max) => format!("{min} to {max}"),
+        };
+        let mut lines = vec![
+            format!("Runs of {duration} on different seeds. Random faults per run: {count}."),
+            format!("Fault kinds: {}.", self.kinds.join(", ")),
+            format!("Targets: single processes of {}.", listed(&self.nodes)),
+            format!(
+                "Temporary faults last {} to {}.",
+                time(self.lengths.0),
+                time(self.lengths.1)
+            ),
+        ];
+        let mut add = |label: &str, names: &[String], otherwise: Option<&str>| {
+            let text = (!names.is_empty()).then(|| listed(names));
+            lines.extend(
+                text.as_deref()
+                    .or(otherwise)
+                    .map(|text| format!("{label}: {text}.")),
+            );
+        };
+        let times = |all: &[TimeParameter]| -> Vec<String> {
+            let named = |one: &TimeParameter| format!("{} ({})", one.path, time(one.seconds));
+            all.iter().map(named).collect()
+        };
+        add("Timeouts that faults outlast", &times(&self.timeouts), None);
+        add(
+            "Timeouts that need a longer run",
+            &times(&self.timeouts_not_reached),
+            None,
+        );
+        add("Link faults on calls", &self.calls, None);
+        add(
+            "Zone loss",
+            &self.zones,
+            Some("not tried, because all servers are in one zone"),
+        );
+        add(
+            "Permanent loss, at most one per run",
+            &self.permanent,
+            Some("not tried, because no node has a second replica"),
+        );
+        add(
+            "Checked only in runs with time to recover",
+            &self.after_recovery,
+            None,
+        );
+        lines
+    }
+}
+
+fn listed(names: &[String]) -> String {
+    let shown = names[..names.len().min(LISTED)].join(", ");
+    match names.len().saturating_sub(LISTED) {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
+    }
+}

@@ -1,0 +1,137 @@
+//! Findings of a search, in words.
+
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::sort;
+use netsplit_base::summary::Summary;
+use netsplit_engine::plan::Goal;
+use netsplit_model::link::Link;
+use netsplit_model::scenario::{Fault, Scenario};
+use serde::Serialize;
+
+use super::super::{catalogue, objective, summarise};
+use super::faults;
+
+/// A scenario that breaks, as small as the search could make it.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Finding {
+    /// The objective or the verdict that is violated.
+    pub want: String,
+    /// The scenario, with its seed.
+    pub link: Link,
+    /// So many of its faults, from the first, were there before and were no subject of the search.
+    pub spared: usize,
+    /// Number of the other faults when it broke first.
+    pub faults_at_first: usize,
+    /// Runs that made it smaller.
+    pub runs: u32,
+}
+
+/// A finding in words.
+#[derive(Clone, PartialEq, Debug, Serialize)]
+pub struct Told {
+    /// The objective or the verdict that is violated.
+    pub violated: String,
+    /// One sentence on what was measured or checked.
+    pub says: String,
+    /// The evidence in one sentence, if a verdict has some that it does not say itself.
+    pub evidence: Option<String>,
+    /// The same measured or checked on the same seed without these faults.
+    pub without: Option<String>,
+    /// The moment to look at, in seconds.
+    pub at: f64,
+    /// The faults that it takes, one sentence each.
+    pub faults: Vec<String>,
+    /// Seed of the run.
+    pub seed: u32,
+    /// Link that opens the run at its evidence.
+    pub link: String,
+}
+
+impl Finding {
+    /// Runs it once more, and says what there is to see.
+    ///
+    /// # Errors
+    /// Problems of the scenario; what was found has none.
+    pub fn tell(&self) -> Result<Told, Issues> {
+        let scenario = self.link.document.scenario()?;
+        let summary = summarise(&self.link.document, self.link.seed)?;
+        let verdict = summary.verdict(&self.want);
+        let evidence = verdict.and_then(|verdict| verdict.evidence.as_ref());
+        let at = evidence.map_or_else(
+            || self.disturbed(&summary, &scenario),
+            |evidence| evidence.at,
+        );
+        // The cursor stands behind what happened, on a whole millisecond.
+        let at = (at * 1e3).ceil() / 1e3;
+        let says = self.says(&summary)?;
+        let evidence = evidence.map(|evidence| evidence.says.clone());
+        let proof = evidence
+            .is_some()
+            .then(|| ("proof".to_owned(), self.want.clone()));
+        let link = Link {
+            at: Some(at),
+            view: proof.into_iter().collect(),
+            ..self.link.clone()
+        };
+        Ok(Told {
+            violated: self.want.clone(),
+            evidence: evidence.filter(|evidence| !says.contains(evidence)),
+            says,
+            without: self.without()?,
+            at,
+            faults: self.faults(),
+            seed: self.link.seed,
+            link: link.address(),
+        })
+    }
+
+    fn says(&self, summary: &Summary) -> Result<String, Issues> {
+        let goal = Goal::parse(&self.want, &catalogue()).map_err(Issue::whole)?;
+        Ok(objective(&self.want, &goal, &summary.metrics, &summary.verdicts).says)
+    }
+
+    /// The same about the scenario without the faults that it takes: it may have been close.
+    fn without(&self) -> Result<Option<String>, Issues> {
+        let mut faults = faults(&self.link.document);
+        if faults.len() <= self.spared {
+            return Ok(None);
+        }
+        faults.truncate(self.spared);
+        let mut document = self.link.document.clone();
+        document.set("faults", faults.into())?;
+        crate::experiment::drop_leftovers(&mut document);
+        let summary = summarise(&document, self.link.seed)?;
+        self.says(&summary).map(Some)
+    }
+
+    /// The middle of the first fault that it takes: an objective has no moment of its own.
+    fn disturbed(&self, summary: &Summary, scenario: &Scenario) -> f64 {
+        let spans = summary.faults.iter();
+        let taken = spans.filter(|span| span.origin as usize >= self.spared);
+        let first = taken.min_by(|one, other| one.from.total_cmp(&other.from));
+        first.map_or_else(
+            || scenario.first_moment(),
+            |span| f64::midpoint(span.from, span.to),
+        )
+    }
+
+    /// The middle of the first fault that it takes, in seconds.
+    pub fn moment(&self) -> Option<f64> {
+        let scenario = self.link.document.scenario().ok()?;
+        let faults = scenario.faults.iter().skip(self.spared);
+        let first = faults.min_by_key(|fault| fault.at())?;
+        let lasts = first.lasts().unwrap_or_default();
+        Some(first.at().as_secs() + lasts.as_secs() / 2.0)
+    }
+
+    /// The faults that it takes, one sentence each, in the order in which they begin.
+    pub fn faults(&self) -> Vec<String> {
+        // What was run can be read.
+        let scenario = self.link.document.scenario();
+        let scenario = scenario.as_deref().ok().into_iter();
+        let taken = scenario.flat_map(|scenario| scenario.faults.iter().skip(self.spared));
+        let mut taken: Vec<_> = taken.collect();
+        sort::by_key(&mut taken, |fault| fault.at());
+        taken.into_iter().map(Fault::sentence).collect()
+    }
+}

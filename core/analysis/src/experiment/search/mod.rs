@@ -1,0 +1,403 @@
+//! Searches for a failure: other seeds and random faults, until something is violated that held before; then the scenario is made as
+//! small as it can be and still fail.
+//!
+//! ```text
+//! run      1   2   3   4  ...          each has luck and faults of its own
+//!          ok  ok  ok  broken
+//!                      |
+//! faults               3 -> 1          without those that do not matter
+//! the one that is left 5 s -> 200 ms   milder, shorter, later
+//! ```
+
+mod coverage;
+mod finding;
+mod liveness;
+mod race;
+mod smaller;
+mod space;
+mod tally;
+#[cfg(test)]
+mod tests;
+mod timeouts;
+
+pub use coverage::{Coverage, TimeParameter};
+pub use finding::{Finding, Told};
+pub use space::MOST_FAULTS;
+
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::Holds;
+use netsplit_model::link::Link;
+use netsplit_model::scenario::Document;
+use serde_json::Value;
+
+use super::trial::{Experiment, Trial, TrialNumber, TrialResult};
+use super::violated::judged_by;
+use super::{Chance, InconclusiveRuns, plan};
+use liveness::Needs;
+use race::Race;
+use smaller::{Case, Limits, WAYS};
+use space::Space;
+use tally::Tally;
+
+/// The most runs that make a finding smaller.
+const SHRINKING: u32 = 300;
+
+/// Extent of a search.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Bounds {
+    /// The most runs until something is found, at least one.
+    pub runs: u32,
+    /// The fewest and the most faults that are added to a run.
+    pub faults: (u32, u32),
+    /// The objective or the verdict that must break; without one, any that the scenario keeps as it is.
+    pub want: Option<String>,
+}
+
+/// A search in progress.
+#[derive(Debug)]
+pub struct Search {
+    link: Link,
+    bounds: Bounds,
+    space: Space,
+    /// The faults of the scenario itself, and how many of them are no subject of the search.
+    own: (Vec<Value>, usize),
+    wants: Vec<String>,
+    /// Those that the user asked for: the objective of the bounds, or else those of the scenario.
+    required: Vec<String>,
+    /// True if the scenario violates one of its objectives without any change.
+    fails_unchanged: bool,
+    /// Objectives and verdicts that are violated without any change.
+    violated_before: Vec<String>,
+    race: Race,
+    tried: u32,
+    tally: Tally,
+    stage: Stage,
+}
+
+#[derive(Debug)]
+enum Stage {
+    Searches,
+    Shrinks(Shrinking),
+    Ended(Option<Finding>),
+}
+
+/// A case that breaks, on its way to the smallest.
+#[derive(Debug)]
+struct Shrinking {
+    faults_at_first: usize,
+    smallest: Case,
+    want: String,
+    /// Cases to try next.
+    next: Vec<Case>,
+    /// Cases that do not break.
+    refuted: Vec<Case>,
+    way: usize,
+    /// True if a case got smaller since the first way was gone the last time.
+    got_smaller: bool,
+    runs: u32,
+}
+
+impl Search {
+    /// Begins with what a link opens. The faults of a lab itself stay as they are; those of another scenario may turn out not to matter.
+    ///
+    /// # Errors
+    /// Everything that is wrong with the scenario, and a wanted objective or verdict that does not exist.
+    pub fn new(link: Link, bounds: Bounds) -> Result<Self, Issues> {
+        let plan = plan(&link.document)?;
+        let wants = judged_by(&plan, bounds.want.as_deref())?;
+        let required = match bounds.want {
+            Some(_) => wants.clone(),
+            None => plan.goals.iter().map(|(want, _)| want.clone()).collect(),
+        };
+        let space = Space::new(&link.document, &*link.document.scenario()?, &plan);
+        if space.is_empty() && bounds.faults.0 > 0 {
+            let problem = "nothing here can go wrong: allowed are 0 faults";
+            return Err(Issue::whole(problem).into());
+        }
+        let spared = link
+            .lab
+            .as_ref()
+            .map_or(0, |_| faults(&link.original).len());
+        Ok(Self {
+            own: (faults(&link.document), spared),
+            link,
+            bounds,
+            space,
+            wants,
+            required,
+            fails_unchanged: false,
+            violated_before: Vec::new(),
+            race: Race::default(),
+            tried: 0,
+            tally: Tally::default(),
+            stage: Stage::Searches,
+        })
+    }
+
+    /// True if something was found, and is made smaller.
+    pub fn shrinks(&self) -> bool {
+        matches!(self.stage, Stage::Shrinks(_))
+    }
+
+    /// The finding, once it is over.
+    pub fn finding(&self) -> Option<&Finding> {
+        match &self.stage {
+            Stage::Ended(finding) => finding.as_ref(),
+            Stage::Searches | Stage::Shrinks(_) => None,
+        }
+    }
+
+    /// Runs until something was found, or all.
+    pub fn tried(&self) -> u32 {
+        self.tried
+    }
+
+    /// Objectives and verdicts of which one must break.
+    pub fn wants(&self) -> &[String] {
+        &self.wants
+    }
+
+    /// Those that the scenario violates as it is, and which the search leaves out.
+    pub fn violated_before(&self) -> &[String] {
+        &self.violated_before
+    }
+
+    /// The outcome: failed if there is a finding or the unchanged scenario violates one of its objectives, passed if the search is over with
+    /// runs that passed and none that was inconclusive, and undecided otherwise.
+    pub fn outcome(&self) -> Holds {
+        if self.finding().is_some() || self.fails_unchanged {
+            Holds::No
+        } else if self.is_over() && self.tally.passed > 0 && self.tally.inconclusive.runs == 0 {
+            Holds::Yes
+        } else {
+            Holds::Undecided
+        }
+    }
+
+    /// Runs in which every objective that was asked for, and is still searched, passed.
+    pub fn passed(&self) -> u32 {
+        self.tally.passed
+    }
+
+    /// Runs in which one objective or verdict passed.
+    pub fn passed_for(&self, want: &str) -> u32 {
+        self.tally.checked.get(want).copied().unwrap_or_default()
+    }
+
+    /// Runs that were truncated, could not be planned, or did not decide an objective that was asked for.
+    pub fn inconclusive(&self) -> &InconclusiveRuns {
+        &self.tally.inconclusive
+    }
+
+    /// The bound on the chance of a violation in a run of [`Self::coverage`], from the runs that passed. `None` if no run passed, or if a
+    /// violation was found.
+    pub fn bound(&self) -> Option<Chance> {
+        let runs = self.tally.passed;
+        (runs > 0 && !self.shrinks() && self.finding().is_none())
+            .then_some(Chance { times: 0, runs })
+    }
+
+    /// The fault space that is sampled.
+    pub fn coverage(&self) -> Coverage {
+        let wants = self
+            .wants
+            .iter()
+            .filter(|want| Needs::of(want) != Needs::Nothing);
+        Coverage {
+            faults: self.bounds.faults,
+            after_recovery: wants.cloned().collect(),
+            ..self.space.coverage()
+        }
+    }
+
+    /// The objectives and verdicts that can be checked in a case.
+    fn wants_of(&self, case: &Case) -> Vec<String> {
+        let applies =
+            |want: &&String| Needs::of(want).is_met(&case.faults, &self.own.0, self.space.duration);
+        self.wants.iter().filter(applies).cloned().collect()
+    }
+
+    /// The first run is the scenario as it is; the others have other luck, and more and more faults.
+    fn case(&self, place: u32) -> Case {
+        let (fewest, most) = self.bounds.faults;
+        let more = match place.checked_sub(1) {
+            Some(place) => fewest + place % (most.saturating_sub(fewest) + 1),
+            None => 0,
+        };
+        Case {
+            seed: self.link.seed.wrapping_add(place),
+            faults: [self.own.0.clone(), self.space.draw(place, more)].concat(),
+        }
+    }
+
+    fn document(&self, case: &Case) -> Document {
+        let mut document = self.link.document.clone();
+        let faults = if case.faults.is_empty() {
+            Value::Null
+        } else {
+            Value::Array(case.faults.clone())
+        };
+        // A scenario is an object: there is room for its faults.
+        let _ = document.set("faults", faults);
+        if !case.faults.starts_with(&self.own.0) {
+            // A control or a claim may name a fault that shrinking has removed.
+            super::drop_leftovers(&mut document);
+        }
+        document
+    }
+
+    fn searched(&mut self, place: u32, first: Option<String>, result: TrialResult) {
+        self.tried = place + 1;
+        let case = self.case(place);
+        match first {
+            Some(_) if place == 0 && self.bounds.want.is_none() => {
+                let violated = &result.violated;
+                self.fails_unchanged = self.required.iter().any(|want| violated.contains(want));
+                self.wants.retain(|want| !violated.contains(want));
+                self.required.retain(|want| !violated.contains(want));
+                self.violated_before.clone_from(violated);
+            }
+            Some(want) => return self.shrink(case, want),
+            None => {}
+        }
+        self.tally
+            .add(result, &self.wants_of(&case), &self.required);
+        if self.tried >= self.bounds.runs || self.wants.is_empty() {
+            self.stage = Stage::Ended(None);
+        }
+    }
+
+    fn shrink(&mut self, case: Case, want: String) {
+        self.wants = vec![want.clone()];
+        self.stage = Stage::Shrinks(Shrinking {
+            faults_at_first: case.faults.len() - self.own.1,
+            smallest: case,
+            want,
+            next: Vec::new(),
+            refuted: Vec::new(),
+            way: 0,
+            got_smaller: false,
+            runs: 0,
+        });
+        self.go_on();
+    }
+
+    /// Takes the answer about a smaller case.
+    fn shrunk(&mut self, place: u32, breaks: bool) {
+        let Stage::Shrinks(shrinking) = &mut self.stage else {
+            return;
+        };
+        shrinking.runs += 1;
+        let case = shrinking.next[place as usize].clone();
+        if breaks {
+            shrinking.smallest = case;
+            shrinking.got_smaller = true;
+        } else {
+            shrinking.refuted.push(case);
+        }
+        let is_last = place as usize + 1 == shrinking.next.len();
+        if shrinking.runs == SHRINKING {
+            self.end();
+        } else if breaks || is_last {
+            self.go_on();
+        }
+    }
+
+    /// Finds the next cases to try: by the same way as long as it leads to any, then by the others, until none does.
+    fn go_on(&mut self) {
+        let Stage::Shrinks(shrinking) = &mut self.stage else {
+            return;
+        };
+        let limits = Limits {
+            seed: self.link.seed,
+            spared: self.own.1,
+            space: &self.space,
+        };
+        self.race.restart();
+        loop {
+            if shrinking.way == WAYS.len() {
+                if !std::mem::take(&mut shrinking.got_smaller) {
+                    return self.end();
+                }
+                shrinking.way = 0;
+            }
+            let mut next = WAYS[shrinking.way](&shrinking.smallest, &limits);
+            next.retain(|case| !shrinking.refuted.contains(case));
+            shrinking.next = next;
+            if !shrinking.next.is_empty() {
+                return;
+            }
+            shrinking.way += 1;
+        }
+    }
+
+    fn end(&mut self) {
+        if let Stage::Shrinks(shrinking) = &self.stage {
+            let finding = Finding {
+                want: shrinking.want.clone(),
+                link: Link {
+                    document: self.document(&shrinking.smallest),
+                    seed: shrinking.smallest.seed,
+                    ..self.link.clone()
+                },
+                spared: self.own.1,
+                faults_at_first: shrinking.faults_at_first,
+                runs: shrinking.runs,
+            };
+            self.stage = Stage::Ended(Some(finding));
+        }
+    }
+}
+
+impl Experiment for Search {
+    fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
+        let (number, case) = match &self.stage {
+            Stage::Searches => {
+                let number = self.race.give(self.bounds.runs.max(1))?;
+                (number, self.case(number.place))
+            }
+            Stage::Shrinks(shrinking) => {
+                let number = self.race.give(shrinking.next.len() as u32)?;
+                (number, shrinking.next[number.place as usize].clone())
+            }
+            Stage::Ended(_) => return None,
+        };
+        let trial = Trial {
+            document: self.document(&case),
+            seed: case.seed,
+            other_luck: None,
+            wants: self.wants_of(&case),
+        };
+        Some((number, trial))
+    }
+
+    fn answer(&mut self, number: TrialNumber, violated: Vec<String>) {
+        self.record(number, TrialResult::conclusive(violated));
+    }
+
+    fn record(&mut self, number: TrialNumber, result: TrialResult) {
+        self.race.keep(number, result);
+        while let Some((place, result)) = self.race.take() {
+            let first = self
+                .wants
+                .iter()
+                .find(|want| result.violated.contains(want));
+            let first = first.cloned();
+            match &mut self.stage {
+                Stage::Searches => self.searched(place, first, result),
+                Stage::Shrinks(_) => self.shrunk(place, first.is_some()),
+                Stage::Ended(_) => return,
+            }
+        }
+    }
+
+    fn is_over(&self) -> bool {
+        matches!(self.stage, Stage::Ended(_))
+    }
+}
+
+/// The faults that a document has.
+fn faults(document: &Document) -> Vec<Value> {
+    let faults = document.get("faults").and_then(Value::as_array);
+    faults.cloned().unwrap_or_default()
+}

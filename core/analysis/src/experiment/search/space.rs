@@ -1,0 +1,428 @@
+//! Faults that a search tries: what can go wrong with the processes, calls and zones of a scenario, when, for how long and how badly.
+
+use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::sort;
+use netsplit_base::time::Span;
+use netsplit_base::topology::{NodeShape, Topology};
+use netsplit_engine::plan::Plan;
+use netsplit_model::scenario::{Document, Scenario};
+use serde_json::{Value, json};
+
+use super::super::mishaps;
+use super::coverage::{Coverage, TimeParameter};
+use super::timeouts::Timeout;
+
+/// Lengths of short faults in milliseconds, the shortest first. They take at most a quarter of the run.
+const DURATIONS: [u64; 12] = [
+    10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000,
+];
+
+/// The most faults that a run gets.
+pub const MOST_FAULTS: u32 = 20;
+
+/// Faults end by this fraction of the run, unless they are permanent or take more than half of it.
+const LAST: f64 = 0.75;
+
+/// The longest temporary fault, as a fraction of the run.
+const LONGEST: f64 = 0.9;
+
+/// Kinds of faults that take a process out of service, so that timeouts expire.
+const OUTAGES: [&str; 3] = ["crash", "pause", "cut"];
+
+/// A class of faults.
+#[derive(Clone, Copy, Debug)]
+enum Class {
+    /// Any kind of fault on one process or one call, for a short time.
+    Short,
+    /// An outage of one process that outlasts a timeout of the design.
+    Long,
+    /// A temporary loss of a zone or a region.
+    Zone,
+    /// A loss of a process, zone or region until the end of the run.
+    Permanent,
+}
+
+/// The classes, each as often as its weight. A short fault replaces one that does not apply.
+const CLASSES: [Class; 9] = [
+    Class::Short,
+    Class::Short,
+    Class::Short,
+    Class::Short,
+    Class::Long,
+    Class::Long,
+    Class::Zone,
+    Class::Permanent,
+    Class::Permanent,
+];
+
+/// Kinds of faults, each with the field that says how bad it is, and its values, the mildest or simplest first. A kind may have several such fields.
+fn degrees() -> [(&'static str, &'static str, Value); 10] {
+    [
+        ("crash", "scope", json!(["process", "host"])),
+        ("pause", "", json!([])),
+        ("flush", "", json!([])),
+        ("cut", "one_way", json!([false, true])),
+        ("slow", "factor", json!([2, 5, 10, 100])),
+        ("latency", "add", json!(["10ms", "100ms", "1s"])),
+        ("loss", "share", json!(["1%", "10%", "50%"])),
+        ("errors", "share", json!(["1%", "10%", "50%"])),
+        ("clock", "offset", json!(["100ms", "1s", "10s"])),
+        ("clock", "rate", json!([1.01, 1.1, 2])),
+    ]
+}
+
+/// A node or a call, and what can go wrong with it.
+#[derive(Debug)]
+struct Part {
+    name: String,
+    /// Names of its processes; none for a call.
+    processes: Vec<String>,
+    faults: Vec<Value>,
+}
+
+/// All faults that a search may try.
+#[derive(Debug)]
+pub(super) struct Space {
+    parts: Vec<Part>,
+    /// Time parameters of the design, the longest first.
+    timeouts: Vec<Timeout>,
+    /// Zones and regions whose loss leaves some server running.
+    zones: Vec<String>,
+    /// Targets whose loss leaves every node a replica: one group for each node, and one of zones and regions.
+    redundant: Vec<Vec<String>>,
+    /// All lengths of temporary faults, the shortest first.
+    lengths: Vec<Span>,
+    /// Length of a run.
+    pub(super) duration: Span,
+}
+
+impl Space {
+    /// The faults of everything that serves, and of the calls between.
+    pub(super) fn new(document: &Document, scenario: &Scenario, plan: &Plan) -> Self {
+        let topology = &plan.shape.topology;
+        let is_server = |node: u32| !plan.shape.is_client(node as u16);
+        let servers = topology
+            .nodes
+            .iter()
+            .zip(0..)
+            .filter(|(_, index)| is_server(*index));
+        let servers: Vec<_> = servers.map(|(node, _)| node).collect();
+        let names = |processes: std::ops::Range<u32>| -> Vec<String> {
+            processes
+                .map(|process| topology.processes[process as usize].name.clone())
+                .collect()
+        };
+        let nodes = servers
+            .iter()
+            .map(|node| (&node.name, names(node.processes())));
+        let calls = topology.routes.iter().filter(|route| is_server(route.from));
+        let calls = calls.map(|route| (&route.name, Vec::new()));
+        let parts = nodes.chain(calls).map(|(name, processes)| Part {
+            name: name.clone(),
+            processes,
+            faults: mishaps(document, name)
+                .into_iter()
+                .filter(is_tried)
+                .collect(),
+        });
+        let (zones, survivable) = failure_domains(topology, &servers);
+        let replicated = servers.iter().filter(|node| node.members() > 1);
+        let redundant = replicated
+            .map(|node| names(node.member_processes()))
+            .chain([survivable]);
+        let mut timeouts = Timeout::all(scenario);
+        sort::by_key(&mut timeouts, |timeout| std::cmp::Reverse(timeout.value));
+        let mut space = Self {
+            parts: parts.filter(|part| !part.faults.is_empty()).collect(),
+            timeouts,
+            zones,
+            redundant: redundant.filter(|group| !group.is_empty()).collect(),
+            lengths: Vec::new(),
+            duration: plan.duration,
+        };
+        let derived = space
+            .reachable()
+            .iter()
+            .flat_map(|timeout| timeout.lengths(space.longest()));
+        let mut lengths: Vec<_> = derived
+            .chain(space.short(Span::ZERO))
+            .chain([space.fraction(0.5)])
+            .collect();
+        sort::ascending(&mut lengths);
+        lengths.dedup();
+        space.lengths = lengths;
+        space
+    }
+
+    /// True if there is nothing that could go wrong.
+    pub(super) fn is_empty(&self) -> bool {
+        self.parts.is_empty()
+    }
+
+    /// The description of this space.
+    pub(super) fn coverage(&self) -> Coverage {
+        let names = |of_nodes: bool| {
+            let parts = self
+                .parts
+                .iter()
+                .filter(|part| part.processes.is_empty() != of_nodes);
+            parts.map(|part| part.name.clone()).collect()
+        };
+        let faults = self.parts.iter().flat_map(|part| &part.faults);
+        let mut kinds: Vec<_> = faults
+            .filter_map(|fault| Some(fault["fault"].as_str()?.to_owned()))
+            .collect();
+        sort::ascending(&mut kinds);
+        kinds.dedup();
+        let too_long = &self.timeouts[..self.timeouts.len() - self.reachable().len()];
+        let seconds = |length: Option<&Span>| length.map_or(0.0, |length| length.as_secs());
+        Coverage {
+            duration: self.duration.as_secs(),
+            kinds,
+            nodes: names(true),
+            calls: names(false),
+            lengths: (seconds(self.lengths.first()), seconds(self.lengths.last())),
+            timeouts: self.reachable().iter().map(TimeParameter::of).collect(),
+            timeouts_not_reached: too_long.iter().rev().map(TimeParameter::of).collect(),
+            zones: self.zones.clone(),
+            permanent: self.redundant.concat(),
+            ..Coverage::default()
+        }
+    }
+
+    /// So many faults, always the same for the same number of the run.
+    pub(super) fn draw(&self, run: u32, faults: u32) -> Vec<Value> {
+        let luck = Luck::new(Seed(0));
+        let draw = |fault: u32, choice: u32| {
+            let key = u64::from(run) << 32 | u64::from(fault) << 8 | u64::from(choice);
+            luck.draw(
+                Entity::named("search"),
+                Purpose::Chaos,
+                DrawKey::ordinal(key),
+            )
+        };
+        let faults = 0..faults;
+        let drawn =
+            faults.filter_map(|fault| self.fault(fault == 0, &|choice| draw(fault, choice)));
+        drawn.collect()
+    }
+
+    /// One fault. Only the first of a run may be permanent: two could take all replicas of a node for good.
+    fn fault(&self, is_first: bool, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let fault = match pick(&CLASSES, draw(7))? {
+            Class::Short => None,
+            Class::Long => self.long_outage(draw),
+            Class::Zone => self.zone_loss(draw),
+            Class::Permanent => self.permanent_loss(draw).filter(|_| is_first),
+        };
+        let mut fault = fault.or_else(|| self.short_fault(draw))?;
+        let latest = self.latest(&fault).as_millis();
+        let at = Span::from_millis((draw(6).uniform() * latest) as u64);
+        fault["at"] = json!(at.to_string());
+        Some(fault)
+    }
+
+    fn short_fault(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let part = pick(&self.parts, draw(0))?;
+        let mut fault = part.vary(pick(&part.faults, draw(1))?, draw)?;
+        if fault.get("lasts").is_some() {
+            let lasts = *pick(&self.short(shortest(&fault)), draw(5))?;
+            fault["lasts"] = json!(lasts.to_string());
+        }
+        Some(fault)
+    }
+
+    /// An outage that outlasts a timeout, or lasts half of the run. Every second one hits the node of its timeout, the others any node:
+    /// a lease is declared by the lock service, but expires when its holder pauses.
+    fn long_outage(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let timeouts = self.reachable();
+        let timeout = timeouts.get(draw(8).below(timeouts.len() as u32 + 1) as usize);
+        let lasts = match timeout {
+            Some(timeout) => *pick(&timeout.lengths(self.longest()), draw(5))?,
+            None => self.fraction(0.5),
+        };
+        let nodes: Vec<_> = self
+            .parts
+            .iter()
+            .filter(|part| !part.processes.is_empty())
+            .collect();
+        let owner = timeout.and_then(|timeout| nodes.iter().find(|part| part.name == timeout.node));
+        let part = owner
+            .filter(|_| draw(9).chance(0.5))
+            .or_else(|| pick(&nodes, draw(0)))?;
+        let is_outage = |fault: &&Value| OUTAGES.iter().any(|kind| fault["fault"] == *kind);
+        let outages: Vec<_> = part.faults.iter().filter(is_outage).collect();
+        let fault = part.vary(pick(&outages, draw(1))?, draw)?;
+        Some(with(&fault, "lasts", json!(lasts.to_string())))
+    }
+
+    fn zone_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let lasts = pick(&self.lengths, draw(5))?.to_string();
+        Some(with(
+            &host_loss(pick(&self.zones, draw(0))?),
+            "lasts",
+            json!(lasts),
+        ))
+    }
+
+    fn permanent_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let group = pick(&self.redundant, draw(0))?;
+        pick(group, draw(4)).map(|target| host_loss(target))
+    }
+
+    /// The timeouts that a temporary fault can outlast.
+    fn reachable(&self) -> &[Timeout] {
+        let too_long = |timeout: &Timeout| !timeout.is_outlasted_by(self.longest());
+        &self.timeouts[self.timeouts.partition_point(too_long)..]
+    }
+
+    /// Lengths of short faults from `min` on; at least one.
+    fn short(&self, min: Span) -> Vec<Span> {
+        let all = DURATIONS.into_iter().map(Span::from_millis);
+        let mut all: Vec<_> = all.filter(|lasts| *lasts >= min).collect();
+        all.truncate(
+            all.partition_point(|lasts| lasts.0 <= self.duration.0 / 4)
+                .max(1),
+        );
+        all
+    }
+
+    fn longest(&self) -> Span {
+        self.fraction(LONGEST)
+    }
+
+    /// A fraction of the run, in whole milliseconds.
+    fn fraction(&self, fraction: f64) -> Span {
+        Span::from_millis((self.duration.scaled(fraction).as_millis() as u64).max(1))
+    }
+
+    /// The last moment at which a fault may begin.
+    pub(super) fn latest(&self, fault: &Value) -> Span {
+        let lasts = span(fault, "lasts").unwrap_or(Span::ZERO);
+        (self.duration.scaled(LAST) - lasts).max((self.duration - lasts).scaled(0.5))
+    }
+
+    /// The same fault, but shorter: by half of the lengths that are left, or by one of them.
+    pub(super) fn shorter(&self, fault: &Value) -> Vec<Value> {
+        let rest = self.duration - span(fault, "at").unwrap_or_default();
+        let allowed = shortest(fault)..span(fault, "lasts").unwrap_or(rest);
+        let all: Vec<_> = self
+            .lengths
+            .iter()
+            .filter(|one| allowed.contains(one))
+            .collect();
+        let last = all.len().checked_sub(1);
+        let mut places = last.map_or(Vec::new(), |last| vec![last / 2, last]);
+        places.dedup();
+        let lengths = places
+            .into_iter()
+            .map(|place| json!(all[place].to_string()));
+        lengths.map(|lasts| with(fault, "lasts", lasts)).collect()
+    }
+}
+
+impl Part {
+    /// One of its faults with a random severity, on a random process.
+    fn vary(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let mut fault = fault.clone();
+        let known = degrees();
+        let own: Vec<_> = known
+            .iter()
+            .filter(|(kind, ..)| fault["fault"] == *kind)
+            .collect();
+        let (_, field, values) = pick(&own, draw(2))?;
+        if let Some(value) = values.as_array().and_then(|values| pick(values, draw(3))) {
+            fault[*field] = value.clone();
+        }
+        if let Some(process) = pick(&self.processes, draw(4)) {
+            let (field, value) = match fault.get("target") {
+                Some(_) => ("target", json!(process)),
+                None => ("from", json!([process])),
+            };
+            fault[field] = value;
+        }
+        Some(fault)
+    }
+}
+
+/// Zones and regions as fault targets: those whose loss spares some server, and those whose loss spares a replica of every node.
+fn failure_domains(topology: &Topology, servers: &[&NodeShape]) -> (Vec<String>, Vec<String>) {
+    let zone = |process: u32| topology.processes[process as usize].zone.as_str();
+    let mut zones: Vec<_> = servers
+        .iter()
+        .flat_map(|node| node.processes())
+        .map(zone)
+        .collect();
+    sort::ascending(&mut zones);
+    zones.dedup();
+    let mut domains: Vec<_> = zones
+        .iter()
+        .map(|zone| (format!("zone:{zone}"), vec![*zone]))
+        .collect();
+    let region = |zone: &str| zone.split('/').next().unwrap_or_default().to_owned();
+    let regions = zones.chunk_by(|one, next| region(one) == region(next));
+    let regions = regions.filter(|zones| zones.len() > 1);
+    domains.extend(regions.map(|zones| (format!("region:{}", region(zones[0])), zones.to_vec())));
+    domains.retain(|(_, lost)| lost.len() < zones.len());
+    let all = domains.iter().map(|(target, _)| target.clone()).collect();
+    domains.retain(|(_, lost)| {
+        let survives = |node: &&NodeShape| {
+            node.member_processes()
+                .any(|process| !lost.contains(&zone(process)))
+        };
+        servers.iter().all(survives)
+    });
+    (all, domains.into_iter().map(|(target, _)| target).collect())
+}
+
+/// The hosts of a target go silent until the end of the run.
+fn host_loss(target: &str) -> Value {
+    json!({ "fault": "crash", "target": target, "scope": "host" })
+}
+
+/// True if a search tries faults of this kind.
+fn is_tried(fault: &Value) -> bool {
+    degrees().iter().any(|(kind, ..)| fault["fault"] == *kind)
+}
+
+fn pick<T>(all: &[T], draw: Draw) -> Option<&T> {
+    all.get(draw.below(all.len() as u32) as usize)
+}
+
+/// The shortest length that a search gives to a fault.
+///
+/// The network decides when a message leaves how often it is lost and how late it comes. A fault that is over before the message would be
+/// sent again would so seem worse than it is: such faults last for a second at least.
+fn shortest(fault: &Value) -> Span {
+    let is_of_messages = fault["fault"] == "loss" || fault["fault"] == "latency";
+    Span::from_millis(if is_of_messages { 1000 } else { 0 })
+}
+
+/// A time of a fault, if it has one.
+pub(super) fn span(fault: &Value, field: &str) -> Option<Span> {
+    fault.get(field)?.as_str()?.parse().ok()
+}
+
+/// The same fault, but less bad, the mildest first.
+pub(super) fn milder(fault: &Value) -> Vec<Value> {
+    let mut all = Vec::new();
+    for (_, field, values) in degrees()
+        .iter()
+        .filter(|(kind, ..)| fault["fault"] == *kind)
+    {
+        let values = values.as_array().map_or(&[][..], Vec::as_slice);
+        let own = values
+            .iter()
+            .position(|value| fault.get(field) == Some(value));
+        let less = values[..own.unwrap_or(0)].iter();
+        all.extend(less.map(|value| with(fault, field, value.clone())));
+    }
+    all
+}
+
+/// A fault with another value of a field.
+pub(super) fn with(fault: &Value, field: &str, value: Value) -> Value {
+    let mut changed = fault.clone();
+    changed[field] = value;
+    changed
+}

@@ -1,0 +1,40 @@
+//! Counts the runs of a search that found no violation.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::summary::Holds;
+
+use crate::experiment::{Inconclusive, InconclusiveRuns, TrialResult};
+
+/// Runs without a violation, by outcome.
+#[derive(Debug, Default)]
+pub(super) struct Tally {
+    /// Runs in which every required objective passed.
+    pub(super) passed: u32,
+    pub(super) inconclusive: InconclusiveRuns,
+    /// For each objective or verdict, the runs in which it passed.
+    pub(super) checked: BTreeMap<String, u32>,
+}
+
+impl Tally {
+    /// Counts a run that was evaluated for `wants`. A verdict that is not `required` may be undecided without making the run inconclusive.
+    pub(super) fn add(&mut self, result: TrialResult, wants: &[String], required: &[String]) {
+        let passed = wants.iter().filter(|want| result.holds(want) == Holds::Yes);
+        let passed: Vec<_> = passed.collect();
+        for want in &passed {
+            *self.checked.entry((*want).clone()).or_default() += 1;
+        }
+        let matters = |reason: &Inconclusive| {
+            reason
+                .want
+                .as_ref()
+                .is_none_or(|want| required.contains(want))
+        };
+        let reasons: Vec<_> = result.inconclusive.into_iter().filter(matters).collect();
+        if !reasons.is_empty() {
+            self.inconclusive.add(reasons);
+        } else if !passed.is_empty() && required.iter().all(|want| passed.contains(&want)) {
+            self.passed += 1;
+        }
+    }
+}

@@ -1,0 +1,193 @@
+//! Searches that must find what was planted, and nothing where there is nothing.
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::plan::PlannedFault;
+use serde_json::json;
+
+use super::*;
+
+/// Three servers and a database. Users need all of it.
+fn scenario(faults: &Value) -> Document {
+    let value = json!({
+        "v": 1,
+        "title": "Planted",
+        "duration": "10s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "replicas": 3, "handlers": { "any": [{ "work": "exp(2ms)" }, { "call": "db" }] } },
+            "db": { "kind": "store" }
+        },
+        "calls": { "users->app": { "timeout": "1s", "retry": { "attempts": 3 } } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "40/s" } },
+        "faults": faults,
+        "objectives": [{ "want": "availability >= 97%" }]
+    });
+    Document::from_value(value).unwrap()
+}
+
+fn bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
+    Bounds {
+        runs,
+        faults,
+        want: want.map(str::to_owned),
+    }
+}
+
+/// Conducts a search so that always so many runs are under way, and the last one answers first.
+fn conducted(document: &Document, bounds: Bounds, at_once: usize) -> Search {
+    let mut search = Search::new(Link::to(document.clone()), bounds).unwrap();
+    let mut under_way = Vec::new();
+    while !search.is_over() {
+        while under_way.len() < at_once
+            && let Some(trial) = search.next_trial()
+        {
+            under_way.push(trial);
+        }
+        let (number, trial) = under_way
+            .pop()
+            .expect("it is not over, so a run is under way");
+        search.record(number, trial.evaluate());
+    }
+    search
+}
+
+#[test]
+fn of_many_faults_the_one_that_matters_is_left() {
+    let planted = json!([
+        { "fault": "latency", "at": "1s", "lasts": "2s", "add": "5ms" },
+        { "fault": "crash", "at": "2s", "lasts": "3s", "target": "app/1" },
+        { "fault": "crash", "at": "3s", "lasts": "4s", "target": "db" },
+        { "fault": "pause", "at": "5s", "lasts": "100ms", "target": "app/2" },
+        { "fault": "slow", "at": "6s", "lasts": "1s", "target": "app/3", "factor": 2 }
+    ]);
+    let want = "availability >= 97%";
+    let search = conducted(&scenario(&planted), bounds(1, (0, 0), Some(want)), 1);
+    let finding = search.finding().expect("it breaks as it is");
+    let left = faults(&finding.link.document);
+    assert_eq!(left.len(), 1, "{left:?}");
+    assert_eq!(
+        (&left[0]["fault"], &left[0]["target"]),
+        (&json!("crash"), &json!("db"))
+    );
+    let lasts = space::span(&left[0], "lasts").unwrap();
+    assert!(
+        lasts <= Span::from_millis(1000),
+        "shorter is enough: {lasts}"
+    );
+    let told = finding.tell().unwrap();
+    assert!(told.says.starts_with("Availability is 9"), "{}", told.says);
+    assert!(
+        told.faults[0].contains("db crashes and refuses connections for"),
+        "{told:?}"
+    );
+}
+
+#[test]
+fn a_random_fault_that_breaks_it_is_found_and_is_needed() {
+    let document = scenario(&json!([]));
+    let search = conducted(&document, bounds(200, (1, 3), None), 1);
+    let finding = search.finding().expect("one database is not enough");
+    assert_eq!(finding.want, "availability >= 97%");
+    let left = faults(&finding.link.document);
+    assert_eq!(left.len(), 1, "{left:?}");
+    let trial = |document: &Document| {
+        let (document, seed) = (document.clone(), finding.link.seed);
+        let wants = vec![finding.want.clone()];
+        Trial {
+            other_luck: None,
+            document,
+            seed,
+            wants,
+        }
+        .run()
+    };
+    assert_eq!(trial(&finding.link.document), [finding.want.as_str()]);
+    assert!(trial(&document).is_empty(), "without the fault it holds");
+}
+
+#[test]
+fn the_order_of_answers_changes_nothing() {
+    let document = scenario(&json!([]));
+    let find = |at_once| {
+        let search = conducted(&document, bounds(200, (1, 3), None), at_once);
+        (search.tried(), search.finding().cloned())
+    };
+    let one_by_one = find(1);
+    assert!(one_by_one.1.is_some());
+    assert_eq!(one_by_one, find(7));
+}
+
+#[test]
+fn where_nothing_breaks_every_run_is_made() {
+    let search = conducted(
+        &scenario(&json!([])),
+        bounds(25, (0, 2), Some("conservation")),
+        4,
+    );
+    assert_eq!((search.tried(), search.finding()), (25, None));
+}
+
+#[test]
+fn what_is_violated_anyway_is_left_out() {
+    let crash = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
+    let search = conducted(&scenario(&crash), bounds(3, (0, 0), None), 2);
+    assert!(
+        search
+            .violated_before()
+            .contains(&"availability >= 97%".to_owned())
+    );
+    assert!(search.wants().contains(&"conservation".to_owned()));
+    assert_eq!(search.finding(), None);
+}
+
+#[test]
+fn only_what_is_judged_can_be_wanted() {
+    for (want, part) in [
+        ("linearisable", "allowed"),
+        ("one-majority", "nothing to check one-majority on"),
+    ] {
+        let link = Link::to(scenario(&json!([])));
+        let issues = Search::new(link, bounds(1, (0, 0), Some(want))).unwrap_err();
+        assert!(issues.to_string().contains(part), "{issues}");
+    }
+}
+
+#[test]
+fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
+    for lab in ["start", "raft-replication", "caching", "saga-orchestration"] {
+        let document = netsplit_model::presets::find(lab).unwrap().document();
+        let space = Space::new(
+            &document,
+            &document.scenario().unwrap(),
+            &plan(&document).unwrap(),
+        );
+        let drawn: Vec<_> = (0..40).flat_map(|run| space.draw(run, 5)).collect();
+        assert_eq!(drawn.len(), 200, "{lab}");
+        let mut all = document.clone();
+        for fault in &drawn {
+            all.intervene(fault.clone());
+            let lasts = space::span(fault, "lasts").unwrap_or(Span::ZERO);
+            assert!(
+                fault["fault"] != "loss" || lasts >= Span::from_millis(1000),
+                "{fault}"
+            );
+        }
+        let plan = plan(&all).unwrap();
+        assert_eq!(plan.notices, [], "{lab}");
+        let own = document.scenario().unwrap().faults.len();
+        let end = Instant::ZERO + plan.duration;
+        let mut added = plan
+            .faults
+            .iter()
+            .filter(|fault| fault.origin as usize >= own);
+        let is_permanent = |fault: &PlannedFault| {
+            let target = &drawn[fault.origin as usize - own]["target"];
+            let mut allowed = space.coverage().permanent.into_iter();
+            fault.to == Instant::NEVER && allowed.any(|allowed| *target == allowed)
+        };
+        assert!(
+            added.all(|fault| fault.to < end || is_permanent(fault)),
+            "{lab}"
+        );
+    }
+}

@@ -1,0 +1,64 @@
+//! The timeouts of a design, and fault lengths that outlast them.
+//!
+//! Every declared time parameter of a node or a call counts, defaults included, so a new kind of node needs no entry here.
+
+use netsplit_base::params::{Field, Kind};
+use netsplit_base::time::Span;
+use netsplit_model::scenario::Scenario;
+
+/// Shorter parameters are outlasted by every fault.
+const SHORTEST: Span = Span::from_millis(10);
+
+/// A fault lasts this many times its timeout. Larger factors cover retries and timeouts in series.
+const FACTORS: [f64; 3] = [1.25, 2.0, 4.0];
+
+/// A fault outlasts a timeout only with this margin, which leaves time for a heartbeat or a message.
+const MARGIN: f64 = 1.05;
+
+/// A time parameter: a call timeout, a failover or election timeout, a lease, a TTL, a session.
+#[derive(Clone, Debug)]
+pub(super) struct Timeout {
+    /// Path of the parameter.
+    pub(super) path: String,
+    pub(super) value: Span,
+    /// The node that declares it, or the callee of the call that does.
+    pub(super) node: String,
+}
+
+impl Timeout {
+    /// The time parameters of a scenario's nodes and calls.
+    pub(super) fn all(scenario: &Scenario) -> Vec<Self> {
+        let mut parameters = Vec::new();
+        scenario.list("", &mut parameters);
+        let values = scenario.write();
+        let times = parameters
+            .into_iter()
+            .filter(|(_, param)| param.kind == Kind::Time);
+        let timeouts = times.filter_map(|(path, _)| {
+            let node = match path.split('.').collect::<Vec<_>>()[..] {
+                ["nodes", node, ..] => node,
+                ["calls", call, ..] => call.split_once("->")?.1,
+                _ => return None,
+            };
+            let node = node.to_owned();
+            let value = values.pointer(&format!("/{}", path.replace('.', "/")))?;
+            let value = value.as_str()?.parse().ok()?;
+            Some(Self { path, value, node })
+        });
+        timeouts
+            .filter(|timeout| timeout.value >= SHORTEST)
+            .collect()
+    }
+
+    /// True if a fault of this length outlasts it.
+    pub(super) fn is_outlasted_by(&self, length: Span) -> bool {
+        self.value.scaled(MARGIN) <= length
+    }
+
+    /// Fault lengths that outlast it, in whole milliseconds and at most `longest`.
+    pub(super) fn lengths(&self, longest: Span) -> [Span; 3] {
+        FACTORS.map(|factor| {
+            Span::from_millis(self.value.scaled(factor).as_millis() as u64).min(longest)
+        })
+    }
+}

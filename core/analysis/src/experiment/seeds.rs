@@ -1,0 +1,327 @@
+//! A design on many seeds, and two designs on the same seeds.
+//!
+//! ```text
+//! seed       1     2     3    ...
+//! A        98.1  97.2  98.8           each run has its own luck
+//! B        98.9  98.1  99.5           but both designs share it
+//! B - A    +0.8  +0.9  +0.7           so their differences vary far less: common random numbers
+//! ```
+//!
+//! One run says what can happen; the mean over seeds says what a change does. A difference counts only if its interval of 95 %
+//! confidence leaves out zero. Source: Law 2015, "Simulation Modeling and Analysis", sections 9.4 and 11.2.
+
+use std::sync::Arc;
+
+use netsplit_base::params::Issues;
+use netsplit_base::summary::{Better, Holds, Metric};
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Plan;
+use netsplit_model::scenario::{Document, change};
+use serde::{Deserialize, Serialize};
+
+use super::{plan, summarise_plan};
+
+/// A design that is run on many seeds; of each run only its answers are kept.
+#[derive(Clone, Debug)]
+pub struct Design(Arc<Plan>);
+
+/// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
+const COMPLETES: &str = "The run completes";
+
+/// The answers of one run.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Answers {
+    /// Its metrics. They have no values if the run was truncated.
+    pub metrics: Vec<Metric>,
+    /// Names of its objectives and verdicts, and whether they hold.
+    pub holds: Vec<(String, Holds)>,
+}
+
+impl Design {
+    /// Plans a scenario.
+    ///
+    /// # Errors
+    /// Everything that is wrong with it.
+    pub fn new(document: &Document) -> Result<Self, Issues> {
+        Ok(Self(Arc::new(plan(document)?)))
+    }
+
+    /// Plans a scenario with some settings, each a name and a value as typed.
+    ///
+    /// # Errors
+    /// Everything that is wrong with the scenario, or each setting that is refused.
+    pub fn with(document: &Document, settings: &[(String, String)]) -> Result<Self, Issues> {
+        let mut document = document.clone();
+        change(&mut document, settings)?;
+        Self::new(&document)
+    }
+
+    /// Its plan.
+    pub fn plan(&self) -> &Plan {
+        &self.0
+    }
+
+    /// Runs it on a seed.
+    pub fn run(&self, seed: u32) -> Answers {
+        let mut summary = summarise_plan(&self.0, seed);
+        if summary.truncated.is_some() {
+            for metric in &mut summary.metrics {
+                metric.value = None;
+            }
+        }
+        let truncated = summary
+            .truncated
+            .map(|_| (COMPLETES.to_owned(), Holds::Undecided));
+        let objectives = summary.objectives.into_iter();
+        let verdicts = summary.verdicts.into_iter();
+        let verdicts = verdicts.map(|verdict| (verdict.name, verdict.holds));
+        Answers {
+            metrics: summary.metrics,
+            holds: objectives
+                .map(|objective| (objective.want, objective.holds))
+                .chain(verdicts)
+                .chain(truncated)
+                .collect(),
+        }
+    }
+
+    /// True if a run of this design was truncated, or left one of its objectives inconclusive.
+    pub fn is_inconclusive(&self, answers: &Answers) -> bool {
+        let mut objectives = answers.holds.iter().take(self.0.goals.len());
+        answers.is_truncated() || objectives.any(|(_, holds)| *holds == Holds::Undecided)
+    }
+}
+
+impl Answers {
+    /// True if the run reached a limit before its end.
+    pub fn is_truncated(&self) -> bool {
+        self.outcome(COMPLETES).is_some()
+    }
+
+    /// The value of a metric, if it was measured.
+    pub fn value(&self, id: &str) -> Option<f64> {
+        let metric = self.metrics.iter().find(|metric| metric.id == id);
+        metric.and_then(|metric| metric.value)
+    }
+
+    /// Outcome of an objective or a verdict.
+    fn outcome(&self, name: &str) -> Option<Holds> {
+        let found = self.holds.iter().find(|(known, _)| known == name);
+        found.map(|(_, holds)| *holds)
+    }
+}
+
+/// Names of the objectives and verdicts that runs of a design judge, each once.
+pub fn judged(answers: &[Answers]) -> Vec<&str> {
+    let all = answers.first().map_or(&[][..], |answers| &answers.holds);
+    let mut names: Vec<&str> = Vec::new();
+    for (name, _) in all {
+        if name != COMPLETES && !names.contains(&name.as_str()) {
+            names.push(name);
+        }
+    }
+    names
+}
+
+/// Number of runs in which an objective or a verdict has an outcome.
+pub fn count(answers: &[Answers], name: &str, outcome: Holds) -> usize {
+    let all = answers.iter().map(|answers| answers.outcome(name));
+    all.filter(|found| *found == Some(outcome)).count()
+}
+
+/// A mean over runs.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Estimate {
+    /// The mean of the runs.
+    pub mean: f64,
+    /// Half of the interval in which the true mean is with 95 % confidence; `None` for a single run.
+    pub margin: Option<f64>,
+    /// Number of runs.
+    pub runs: u32,
+}
+
+impl Estimate {
+    /// The mean of some values; `None` if there are none.
+    pub fn of(values: &[f64]) -> Option<Self> {
+        let count = values.len() as f64;
+        let mean = values.iter().sum::<f64>() / count;
+        let squares = values.iter().map(|value| (value - mean) * (value - mean));
+        let margin = (values.len() > 1).then(|| {
+            let variance = squares.sum::<f64>() / (count - 1.0);
+            students_t(values.len() as u32 - 1) * (variance / count).sqrt()
+        });
+        (!values.is_empty()).then_some(Self {
+            mean,
+            margin,
+            runs: values.len() as u32,
+        })
+    }
+
+    /// The mean of a metric over runs that measured it. There is none if any run was truncated: the others are a biased sample.
+    pub fn of_metric<'a>(id: &str, answers: impl IntoIterator<Item = &'a Answers>) -> Option<Self> {
+        let mut values = Vec::new();
+        for answers in answers {
+            if answers.is_truncated() {
+                return None;
+            }
+            values.extend(answers.value(id));
+        }
+        Self::of(&values)
+    }
+
+    /// True if the interval leaves out zero: what is estimated differs from it.
+    pub fn is_clear(&self) -> bool {
+        self.margin.is_some_and(|margin| self.mean.abs() > margin)
+    }
+}
+
+/// The value that Student's t with so many degrees of freedom exceeds in 2.5 % of all cases (Abramowitz and Stegun 1964,
+/// 26.7.5, which is within a thousandth from three degrees on).
+fn students_t(freedom: u32) -> f64 {
+    const NORMAL: f64 = 1.959_964;
+    let n = f64::from(freedom);
+    let power = |exponent: u32| (0..exponent).fold(1.0, |power, _| power * NORMAL);
+    match freedom {
+        0 => f64::INFINITY,
+        1 => 12.706,
+        2 => 4.303,
+        _ => {
+            let first = (power(3) + NORMAL) / 4.0;
+            let second = (5.0 * power(5) + 16.0 * power(3) + 3.0 * NORMAL) / 96.0;
+            let third =
+                (3.0 * power(7) + 19.0 * power(5) + 17.0 * power(3) - 15.0 * NORMAL) / 384.0;
+            let fourth = (79.0 * power(9) + 776.0 * power(7) + 1482.0 * power(5)
+                - 1920.0 * power(3)
+                - 945.0 * NORMAL)
+                / 92160.0;
+            NORMAL + (first + (second + (third + fourth / n) / n) / n) / n
+        }
+    }
+}
+
+/// A metric of two designs on the same seeds.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Compared {
+    /// Name in objectives.
+    pub id: String,
+    /// Name as displayed.
+    pub name: String,
+    /// Unit of the values.
+    pub unit: Unit,
+    /// Direction in which it improves.
+    pub better: Better,
+    /// The first design.
+    pub a: Estimate,
+    /// The second design.
+    pub b: Estimate,
+    /// The second less the first, seed by seed.
+    pub difference: Estimate,
+}
+
+impl Compared {
+    /// The difference in a word; none if chance explains it.
+    pub fn word(&self) -> &'static str {
+        if !self.difference.is_clear() {
+            return "";
+        }
+        match (self.better, self.difference.mean > 0.0) {
+            (Better::Higher, true) | (Better::Lower, false) => "better",
+            (Better::Higher, false) | (Better::Lower, true) => "worse",
+            (Better::Neither, _) => "differs",
+        }
+    }
+}
+
+/// Compares the metrics that both designs have, from their answers to the same seeds in the same order.
+///
+/// No metric is compared if any run was truncated: the others are a biased sample.
+pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {
+    if a.iter().chain(b).any(Answers::is_truncated) {
+        return Vec::new();
+    }
+    let first = a.first().map_or(&[][..], |answers| &answers.metrics);
+    let compared = |metric: &Metric| {
+        let pairs = a.iter().zip(b);
+        let pairs = pairs.filter_map(|(a, b)| Some((a.value(&metric.id)?, b.value(&metric.id)?)));
+        let (a, b): (Vec<_>, Vec<_>) = pairs.unzip();
+        let differences: Vec<_> = a.iter().zip(&b).map(|(a, b)| b - a).collect();
+        Some(Compared {
+            id: metric.id.clone(),
+            name: metric.name.clone(),
+            unit: metric.unit,
+            better: metric.better,
+            a: Estimate::of(&a)?,
+            b: Estimate::of(&b)?,
+            difference: Estimate::of(&differences)?,
+        })
+    };
+    first.iter().filter_map(compared).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_model::presets;
+
+    use super::*;
+
+    #[test]
+    fn the_interval_is_that_of_students_t() {
+        // Tables of the distribution, two-sided 95 %.
+        for (freedom, expected) in [
+            (1, 12.706),
+            (3, 3.182),
+            (5, 2.571),
+            (10, 2.228),
+            (29, 2.045),
+            (99, 1.984),
+        ] {
+            let found = students_t(freedom);
+            assert!((found / expected - 1.0).abs() < 2e-3, "{freedom}: {found}");
+        }
+        let estimate = Estimate::of(&[1.0, 2.0, 3.0]).unwrap();
+        assert_eq!(estimate.mean, 2.0);
+        assert!(
+            (estimate.margin.unwrap() - 2.484).abs() < 1e-3,
+            "{estimate:?}"
+        );
+        assert!(!estimate.is_clear());
+        assert_eq!(Estimate::of(&[]), None);
+        assert_eq!(Estimate::of(&[5.0]).unwrap().margin, None);
+    }
+
+    #[test]
+    fn two_designs_share_the_luck_of_a_seed() {
+        let mut document = presets::first().document();
+        let answers = |document: &Document| -> Vec<_> {
+            let design = Design::new(document).unwrap();
+            (1..=5).map(|seed| design.run(seed)).collect()
+        };
+        let same = compare(&answers(&document), &answers(&document));
+        assert!(
+            same.iter()
+                .all(|one| one.difference.mean == 0.0 && !one.difference.is_clear())
+        );
+        let before = answers(&document);
+        document.set("workload.users.rate", "300/s".into()).unwrap();
+        let after = compare(&before, &answers(&document));
+        let offered = after.iter().find(|one| one.id == "offered").unwrap();
+        assert!(offered.difference.is_clear() && offered.difference.mean > 0.0);
+        assert_eq!((offered.word(), same[0].word()), ("differs", ""));
+    }
+
+    #[test]
+    fn an_outcome_is_counted_once_for_each_run() {
+        let answers = |outcome| Answers {
+            metrics: Vec::new(),
+            holds: vec![
+                ("atomic".to_owned(), outcome),
+                ("atomic".to_owned(), outcome),
+            ],
+        };
+        let runs = [Holds::Yes, Holds::No, Holds::Yes, Holds::Undecided].map(answers);
+        assert_eq!(judged(&runs), ["atomic"]);
+        assert_eq!(count(&runs, "atomic", Holds::Yes), 2);
+        assert_eq!(count(&runs, "atomic", Holds::No), 1);
+        assert_eq!(count(&runs, "durable", Holds::No), 0);
+    }
+}

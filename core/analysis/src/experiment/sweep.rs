@@ -1,0 +1,132 @@
+//! One design with several values of a setting, and the values between which an objective tips.
+//!
+//! ```text
+//! p99 |              /
+//!     | - - - - - - / - -   p99 <= 250ms
+//!     |  ._____.___/
+//!       100/s    300/s      it holds at 300/s and not at 400/s
+//! ```
+
+use netsplit_base::summary::Holds;
+use netsplit_engine::plan::{Comparison, Goal};
+
+use super::catalogue;
+use super::seeds::{Answers, Estimate};
+
+/// An objective on a metric.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Limit {
+    /// The objective as written.
+    pub want: String,
+    /// The bound, in the base unit of the metric.
+    pub bound: f64,
+    comparison: Comparison,
+}
+
+impl Limit {
+    /// Objectives on a metric, among those that a run was judged by.
+    pub fn on(metric: &str, answers: &Answers) -> Vec<Self> {
+        let catalogue = catalogue();
+        let read = |want: &String| match Goal::parse(want, &catalogue) {
+            Ok(Goal::Metric {
+                id,
+                comparison,
+                bound,
+            }) if id == metric => Some(Self {
+                want: want.clone(),
+                bound,
+                comparison,
+            }),
+            _ => None,
+        };
+        let judged = answers.holds.iter();
+        judged.filter_map(|(want, _)| read(want)).collect()
+    }
+
+    /// True if it holds for a mean.
+    pub fn holds(&self, mean: f64) -> bool {
+        self.comparison.holds(mean, self.bound) == Holds::Yes
+    }
+
+    /// Places of two values next to each other, as far as they were measured, where it holds at one and not at the other.
+    pub fn tips(&self, means: &[Option<Estimate>]) -> Vec<(usize, usize)> {
+        let measured = means.iter().enumerate();
+        let measured =
+            measured.filter_map(|(place, mean)| Some((place, self.holds((*mean)?.mean))));
+        let measured: Vec<_> = measured.collect();
+        let pairs = measured.windows(2);
+        let tips = pairs.filter(|pair| pair[0].1 != pair[1].1);
+        tips.map(|pair| (pair[0].0, pair[1].0)).collect()
+    }
+
+    /// A sentence on the values at which it holds on average.
+    pub fn says(&self, values: &[String], means: &[Option<Estimate>]) -> String {
+        let holds = |place: usize| means[place].is_some_and(|mean| self.holds(mean.mean));
+        let tips = self.tips(means).into_iter().map(|(one, other)| {
+            let (yes, no) = if holds(one) {
+                (one, other)
+            } else {
+                (other, one)
+            };
+            format!("at {} and not at {}", values[yes], values[no])
+        });
+        let tips: Vec<_> = tips.collect();
+        let unknown = values.iter().zip(means).filter(|(_, mean)| mean.is_none());
+        let unknown: Vec<_> = unknown.map(|(value, _)| value.as_str()).collect();
+        let (these, rest) = match unknown.join(", ") {
+            list if list.is_empty() => ("these", list),
+            list => ("the measured", format!(" It is inconclusive at {list}.")),
+        };
+        let at = match means.iter().flatten().next() {
+            None => return format!("{} is inconclusive at all of these values.", self.want),
+            Some(_) if !tips.is_empty() => tips.join(", "),
+            Some(mean) if self.holds(mean.mean) => format!("at all of {these} values"),
+            Some(_) => format!("at none of {these} values"),
+        };
+        format!("On average, {} holds {at}.{rest}", self.want)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn limit() -> Limit {
+        let answers = Answers {
+            metrics: Vec::new(),
+            holds: ["conservation", "p99 <= 250ms", "availability >= 99%"]
+                .map(|want| (want.to_owned(), Holds::Yes))
+                .to_vec(),
+        };
+        assert!(Limit::on("goodput", &answers).is_empty());
+        let found = Limit::on("p99", &answers);
+        assert_eq!(found.len(), 1);
+        found[0].clone()
+    }
+
+    fn says(means: &[f64]) -> String {
+        let values: Vec<_> = (1..=means.len()).map(|value| value.to_string()).collect();
+        let means: Vec<_> = means.iter().map(|mean| Estimate::of(&[*mean])).collect();
+        limit().says(&values, &means)
+    }
+
+    #[test]
+    fn an_objective_tips_between_two_values() {
+        let says = |means: &[f64]| {
+            let said = says(means);
+            let said = said.strip_prefix("On average, p99 <= 250ms holds at ");
+            said.unwrap_or_default().to_owned()
+        };
+        assert_eq!(says(&[0.1, 0.25, 0.3]), "2 and not at 3.");
+        assert_eq!(says(&[0.3, 0.2]), "2 and not at 1.");
+        assert_eq!(says(&[0.1, 0.3, 0.1]), "1 and not at 2, at 3 and not at 2.");
+        assert_eq!(says(&[0.1, 0.2]), "all of these values.");
+        assert_eq!(says(&[0.3]), "none of these values.");
+    }
+
+    #[test]
+    fn what_was_not_measured_is_passed_over() {
+        let means = [Estimate::of(&[0.1]), None, Estimate::of(&[0.3])];
+        assert_eq!(limit().tips(&means), [(0, 2)]);
+    }
+}

@@ -1,0 +1,108 @@
+//! A run that keeps its totals alone comes to the same, with less.
+
+use netsplit_engine::plan::Plan;
+
+use super::*;
+
+fn both(plan: &Arc<Plan>) -> [Recording; 2] {
+    [Level::Full, Level::Totals].map(|level| record(plan, 3, level))
+}
+
+#[test]
+fn totals_come_to_the_same_as_the_whole() {
+    for preset in presets::all() {
+        let plan = Arc::new(plan(&preset.document()).unwrap());
+        let [full, totals] = both(&plan);
+        // Values may be no number, which equals nothing: text is compared.
+        let [whole, part] =
+            [&full, &totals].map(|recording| format!("{:?}", judge(&plan, recording)));
+        assert_eq!(whole, part, "{}", preset.id);
+    }
+}
+
+#[test]
+fn totals_take_no_memory_for_the_trace() {
+    let plan = Arc::new(plan(&presets::first().document()).unwrap());
+    let [full, totals] = both(&plan);
+    assert_eq!(totals.entries.capacity(), 0);
+    let trace = (full.entries.len() * size_of::<netsplit_engine::recording::Entry>()) as u64;
+    assert!(totals.memory() + trace <= full.memory());
+    assert!(
+        totals.memory() * 4 < full.memory(),
+        "{} of {}",
+        totals.memory(),
+        full.memory()
+    );
+}
+
+#[test]
+fn a_sample_changes_nothing_that_happens() {
+    for preset in presets::all() {
+        let plan = Arc::new(plan(&preset.document()).unwrap());
+        let [full, sample] = [Level::Full, Level::Sample(7)].map(|level| record(&plan, 3, level));
+        let sums = |recording: &Recording| {
+            (
+                recording.events,
+                recording.in_flight,
+                recording.nodes.clone(),
+                recording.processes.clone(),
+                recording.routes.clone(),
+            )
+        };
+        assert_eq!(sums(&full), sums(&sample), "{}", preset.id);
+        let kept = sample.operations.len() as u64;
+        assert_eq!(kept, (full.operations.len() as u64).div_ceil(7));
+    }
+}
+
+#[test]
+fn a_sample_tells_about_the_same_of_requests_in_little_memory() {
+    let load = |seconds: u32| {
+        let value = serde_json::json!({
+            "v": 1,
+            "duration": format!("{seconds}s"),
+            "nodes": {
+                "users": { "kind": "client" },
+                "app": { "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "work": "exp(10ms)" }, { "fail": { "503": "10%" } }] } }
+            },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "5000/s" } }
+        });
+        Arc::new(plan(&Document::from_value(value).unwrap()).unwrap())
+    };
+    let plan = load(10);
+    let [full, sample] = [Level::Full, Level::Sample(10)].map(|level| {
+        let recording = record(&plan, 1, level);
+        let summary = judge(&plan, &recording);
+        ["availability", "offered", "p99"].map(|id| {
+            summary
+                .metrics
+                .iter()
+                .find(|metric| metric.id == id)
+                .unwrap()
+                .value
+                .unwrap()
+        })
+    });
+    for (full, sample) in full.into_iter().zip(sample) {
+        assert!((sample / full - 1.0).abs() < 0.1, "{sample}, not {full}");
+    }
+    let memory = |plan: &Arc<Plan>| record(plan, 1, Level::Sample(1000)).memory();
+    let long = memory(&load(20));
+    assert!(long < 10_000, "{long}");
+}
+
+#[test]
+fn a_run_is_cut_short_at_the_same_event_at_every_level() {
+    let value = serde_json::json!({
+        "v": 1,
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "handlers": { "any": [{ "work": "1h" }] } }
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "1000000/s" } }
+    });
+    let plan = Arc::new(plan(&Document::from_value(value).unwrap()).unwrap());
+    let [full, totals] = both(&plan);
+    assert!(full.truncated.is_some());
+    assert_eq!((full.end, full.events), (totals.end, totals.events));
+}

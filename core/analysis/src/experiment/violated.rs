@@ -1,0 +1,108 @@
+//! Evaluates selected objectives and verdicts on a run, without computing a whole summary.
+
+use netsplit_base::params::{Issue, listed};
+use netsplit_base::summary::Holds;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::{Goal, Plan, check_type};
+use netsplit_engine::recording::Recording;
+use netsplit_model::evaluation;
+use netsplit_model::runner::objective_of;
+
+use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
+
+/// Names by which runs of a plan are judged: the objective or verdict that is asked for, or all objectives as written, and the verdicts that apply.
+///
+/// # Errors
+/// If the runs cannot be judged by what is asked for: what was found and what is allowed.
+pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>, Issue> {
+    let mut wants: Vec<_> = plan.goals.iter().map(|(want, _)| want.clone()).collect();
+    for verdict in evaluation::verdicts().filter(|verdict| (verdict.applies)(plan)) {
+        if !wants.iter().any(|want| want == verdict.id) {
+            wants.push(verdict.id.to_owned());
+        }
+    }
+    let Some(asked) = asked.map(str::trim) else {
+        return Ok(wants);
+    };
+    match Goal::parse(asked, &catalogue()).map_err(Issue::whole)? {
+        Goal::Metric { id, .. } => {
+            let types = plan.request_types.iter().map(String::as_str);
+            check_type(&id, types).map_err(Issue::whole)?;
+        }
+        Goal::Verdict(id) if !wants.contains(&id) => {
+            let allowed = listed(wants.iter().map(String::as_str));
+            let problem =
+                format!("this scenario has nothing to check {id} on; allowed are {allowed}");
+            return Err(Issue::whole(problem));
+        }
+        Goal::Verdict(_) => {}
+    }
+    Ok(vec![asked.to_owned()])
+}
+
+/// Evaluates objectives, verdicts and request goals. A truncated run can prove a violation, but never a pass.
+pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> TrialResult {
+    let catalogue = catalogue();
+    let goals: Vec<_> = wants
+        .iter()
+        .map(|want| Goal::parse(want, &catalogue))
+        .collect();
+    let facts = Facts::new(plan, recording);
+    let is_complete = recording.truncated.is_none();
+    let is_metric = |goal: &Goal| matches!(goal, Goal::Metric { .. });
+    // Metrics describe the whole measured window, so a truncated run has none.
+    let metrics = if is_complete && goals.iter().flatten().any(is_metric) {
+        evaluation::measure(&facts)
+    } else {
+        Vec::new()
+    };
+    let is_asked = |id: &str| {
+        let mut goals = goals.iter().flatten();
+        goals.any(|goal| matches!(goal, Goal::Verdict(asked) if asked == id))
+    };
+    let verdicts = evaluation::verdicts().filter(|verdict| is_asked(verdict.id));
+    let verdicts: Vec<_> = verdicts.filter_map(|verdict| verdict.of(&facts)).collect();
+    let mut result = TrialResult::default();
+    result
+        .inconclusive
+        .extend(Inconclusive::truncated(recording));
+    for (want, goal) in wants.iter().zip(goals) {
+        let (holds, says) = match (RequestGoal::parse(want), goal) {
+            (Some(Ok(goal)), _) => (
+                request_holds(goal, recording),
+                "The run has no such request.".to_owned(),
+            ),
+            (None, Ok(goal)) => {
+                let result = objective_of(&facts, want, &goal, &metrics, &verdicts);
+                (result.holds, result.says)
+            }
+            (Some(Err(problem)), _) | (None, Err(problem)) => (Holds::Undecided, problem),
+        };
+        match holds {
+            Holds::No => result.violated.push(want.clone()),
+            Holds::Undecided if is_complete => {
+                result
+                    .inconclusive
+                    .push(Inconclusive::undecided(want, &says));
+            }
+            Holds::Undecided | Holds::Yes => {}
+        }
+    }
+    result
+}
+
+/// The outcome of a request goal. A request that is in flight when the run is truncated may still have succeeded, unless it is already late.
+fn request_holds(goal: RequestGoal, recording: &Recording) -> Holds {
+    let Some(request) = goal.find(recording) else {
+        return Holds::Undecided;
+    };
+    let is_late = |within| request.latency_until(recording.end) > within;
+    let is_cut_off = recording.truncated.is_some() && request.outcome.is_none();
+    if is_cut_off && !goal.within.is_some_and(is_late) {
+        Holds::Undecided
+    } else if goal.is_missed(recording) {
+        Holds::No
+    } else {
+        Holds::Yes
+    }
+}

@@ -1,0 +1,291 @@
+//! Chains of calls: those that could be events, those that could be made at once, and those that are too long.
+
+use netsplit_base::params::Field;
+use netsplit_base::topology::NodeShape;
+use netsplit_model::node_kinds;
+use netsplit_model::scenario::Step;
+use serde_json::{Value, json};
+
+use super::Finding;
+use super::steps::{self, Block};
+use super::system::{DEPTH, System, path, trouble};
+use super::words;
+
+/// Services that are called one after the other, from which on somebody should ask if their answers are needed.
+const MANY: usize = 3;
+
+/// Calls in a row, from which on it is worth making them at once.
+const ROW: usize = 5;
+
+/// Services in a chain, from which on it is too long.
+const LONG: usize = 5;
+
+/// A handler of a node, or a step list nested in one.
+struct Handler<'a> {
+    node: &'a NodeShape,
+    block: Block<'a>,
+    /// Requests a second that come to it and write, and others.
+    rates: (f64, f64),
+}
+
+impl Handler<'_> {
+    fn path(&self) -> String {
+        self.block.path.clone()
+    }
+
+    /// The change that puts a step in place of some of the others.
+    fn with(&self, step: Value, instead: impl Fn(&Step) -> bool) -> Value {
+        let mut steps = Vec::new();
+        let mut step = Some(step);
+        for old in self.block.steps {
+            if instead(old) {
+                steps.extend(step.take());
+            } else {
+                steps.push(old.write());
+            }
+        }
+        steps.into()
+    }
+}
+
+/// Every handler that gets requests.
+fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
+    let mut all = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        let Some(handlers) = kind.handlers() else {
+            continue;
+        };
+        for (name, steps) in handlers {
+            let mut rates = (0.0, 0.0);
+            let own = system
+                .arrivals(index)
+                .filter(|(flow, _)| system.handler_for(*flow) == Some(name));
+            for ((_, _, verb), rate) in own {
+                *(if verb.mutates() {
+                    &mut rates.0
+                } else {
+                    &mut rates.1
+                }) += rate;
+            }
+            if rates != (0.0, 0.0) {
+                let path = path("nodes", &node.name, &format!("handlers.{name}"));
+                let blocks = steps::blocks(path, steps).into_iter();
+                all.extend(blocks.map(|block| Handler { node, block, rates }));
+            }
+        }
+    }
+    all
+}
+
+/// A service that is called, and nothing else.
+fn service<'a>(system: &System<'a>, step: &'a Step) -> Option<&'a str> {
+    let Step::Call(callee) = step else {
+        return None;
+    };
+    let node = system.scenario.nodes.get(callee)?;
+    node_kinds::of(node).handlers().map(|_| callee.as_str())
+}
+
+/// Services that only hear of what has happened, and whose callers wait for them.
+pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for handler in handlers(system)
+        .iter()
+        .filter(|handler| handler.rates.1 == 0.0 && !handler.block.is_guarded)
+    {
+        let called: Vec<_> = handler
+            .block
+            .steps
+            .iter()
+            .filter_map(|step| service(system, step))
+            .collect();
+        let listens = |name: &&str| {
+            let label = system.scenario.nodes[*name].common.label.as_deref();
+            words::listens(name) || label.is_some_and(words::listens)
+        };
+        let told: Vec<_> = if called.len() >= MANY {
+            called
+        } else {
+            called.into_iter().filter(listens).collect()
+        };
+        let Some(last) = told.last() else { continue };
+        let (caller, all) = (&handler.node.name, told.join(", "));
+        findings.push(Finding {
+            path: handler.path(),
+            problem: format!(
+                "{caller} answers only when {all} did, one after the other: their times add up, and each that fails fails the request"
+            ),
+            remedy: format!("Publish an event, and let {all} hear of it"),
+            fix: publish(system, handler, &told),
+            milder: Vec::new(),
+            trouble: trouble("crash", last),
+        });
+    }
+    findings
+}
+
+/// The changes that put an event in place of calls, with a broker that delivers it unless there is one.
+fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(String, Value)> {
+    let document = system.document;
+    let caller = &handler.node.name;
+    let delivers = |topic: &Value| {
+        let to = topic["to"].as_array();
+        to.is_some_and(|to| told.iter().all(|name| to.iter().any(|own| own == name)))
+    };
+    let nodes = document.get("nodes").and_then(Value::as_object);
+    let known = nodes.into_iter().flatten().find_map(|(name, node)| {
+        let mut topics = node.get("topics")?.as_object()?.iter();
+        topics
+            .find(|(_, topic)| delivers(topic))
+            .map(|(topic, _)| (name.clone(), topic.clone()))
+    });
+    let mut fix = Vec::new();
+    let (broker, topic) = known.unwrap_or_else(|| {
+        let taken = |name: &str| system.scenario.nodes.contains_key(name);
+        let broker = format!("{caller}-events");
+        let broker = if taken("events") {
+            broker
+        } else {
+            "events".to_owned()
+        };
+        let topic = format!("{caller}-done");
+        let topics = json!({ &topic: { "to": told, "delivery": "queue", "deliveries": 10 } });
+        fix.push((
+            path("nodes", &broker, ""),
+            json!({ "kind": "broker", "queue": 1000, "topics": topics }),
+        ));
+        for name in told {
+            fix.push((
+                path("calls", &format!("{broker}->{name}"), ""),
+                json!({ "timeout": "10s" }),
+            ));
+        }
+        (broker, topic)
+    });
+    let is_told = |step: &Step| service(system, step).is_some_and(|name| told.contains(&name));
+    let event = json!({ "publish": topic, "to": broker });
+    fix.push((handler.path(), handler.with(event, is_told)));
+    let timeout = path("calls", &format!("{caller}->{broker}"), "timeout");
+    if document.get(&timeout).is_none() {
+        fix.push((timeout, json!("1s")));
+    }
+    // Policies of calls that nobody makes any more are refused.
+    let kind = node_kinds::of(&system.scenario.nodes[caller]);
+    let handlers = kind.handlers().into_iter().flatten();
+    let calls: Vec<_> = handlers.flat_map(|(_, own)| steps::calls(own)).collect();
+    let unused = told.iter().filter(|name| {
+        let replaced = handler.block.steps.iter();
+        let replaced = replaced.filter(|step| service(system, step) == Some(**name));
+        replaced.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
+    });
+    fix.extend(unused.map(|name| (path("calls", &format!("{caller}->{name}"), ""), Value::Null)));
+    fix
+}
+
+/// Calls that wait for each other though none needs what another has found.
+pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for handler in handlers(system) {
+        let is_call = |step: &Step| matches!(step, Step::Call(_) | Step::FanOut(_));
+        let row: Vec<_> = handler
+            .block
+            .steps
+            .iter()
+            .filter(|step| is_call(step))
+            .collect();
+        let callees: Vec<_> = row.iter().flat_map(|step| step.callees()).collect();
+        if row.len() < ROW {
+            continue;
+        }
+        let calls = |step: &&&Step| match step {
+            Step::FanOut(own) => own.calls as usize,
+            _ => 1,
+        };
+        let all: usize = row.iter().map(|step| calls(&step)).sum();
+        let together = match row.as_slice() {
+            [Step::FanOut(own), ..] if callees.iter().all(|callee| *callee == own.fan_out) => {
+                json!({ "fan_out": own.fan_out, "calls": all })
+            }
+            _ => json!({ "parallel": callees }),
+        };
+        let (caller, callee) = (&handler.node.name, callees[0]);
+        let mut fix = vec![(handler.path(), handler.with(together, is_call))];
+        let zones = |name: &str| node_kinds::of(&system.scenario.nodes[name]).hosting().zones;
+        let is_far = zones(caller) != zones(callee);
+        if is_far {
+            fix.push((path("nodes", caller, "zones"), json!(zones(callee))));
+        }
+        let near = if is_far {
+            format!(", next to {callee}")
+        } else {
+            String::new()
+        };
+        findings.push(Finding {
+            path: handler.path(),
+            problem: format!(
+                "{caller} makes {all} calls for one request, in {} rounds that wait for each other: their times add up",
+                row.len()
+            ),
+            remedy: format!("Make them at once{near} (a backend for frontend)"),
+            fix,
+            milder: Vec::new(),
+            trouble: trouble("slow", callee),
+        });
+    }
+    findings
+}
+
+/// Services that wait for each other, one behind the other.
+pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
+    let clients = system.calls().filter(|call| system.traits(call.from).sends);
+    let chains = clients.filter_map(|call| {
+        let chain = chain(system, call.to);
+        (chain.len() >= LONG).then_some(chain)
+    });
+    let mut findings: Vec<Finding> = Vec::new();
+    for chain in chains {
+        let names: Vec<_> = chain
+            .iter()
+            .map(|node| system.node(*node).name.as_str())
+            .collect();
+        let (before, after) = (names[LONG - 3], names[LONG - 2]);
+        let call = path("calls", &format!("{before}->{after}"), "");
+        if findings.iter().any(|known| known.path == call) {
+            continue;
+        }
+        findings.push(Finding {
+            problem: format!(
+                "{} wait for each other, one behind the other: their times add up, and each that fails fails all before it",
+                names.join(", ")
+            ),
+            remedy: format!("Let {before} answer without {after} where that fails"),
+            fix: vec![(format!("{call}.fallback"), json!("static"))],
+            milder: Vec::new(),
+            trouble: trouble("crash", names[names.len() - 1]),
+            path: call,
+        });
+    }
+    findings
+}
+
+/// The longest chain of services that begins with a node, in which each needs the next.
+fn chain(system: &System<'_>, first: u16) -> Vec<u16> {
+    let mut longest: Vec<Vec<u16>> = vec![Vec::new(); system.plan.shape.traits.len()];
+    for _ in 0..DEPTH {
+        let before = longest.clone();
+        for (node, _, kind) in system.nodes() {
+            if kind.handlers().is_none() {
+                continue;
+            }
+            let needed = system.calls().filter(|call| {
+                call.from == node && !call.settings.fallback && system.is_waited_for(call.route)
+            });
+            let below = needed
+                .map(|call| &before[call.to as usize])
+                .max_by_key(|chain| chain.len());
+            let below = below.into_iter().flatten().copied();
+            longest[node as usize] = [node].into_iter().chain(below).collect();
+        }
+    }
+    longest.swap_remove(first as usize)
+}

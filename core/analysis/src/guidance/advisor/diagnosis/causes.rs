@@ -1,0 +1,280 @@
+//! The causes of a failed check, in words. A fault is named only if the run gets better without it.
+
+use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::unit::Unit;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::node_kinds::contract::Promise;
+use netsplit_model::scenario::Document;
+use serde_json::Value;
+
+use super::check::Check;
+use super::symptoms::{FailedAttempts, Symptoms, queueing_time};
+use crate::experiment::drop_leftovers;
+use crate::guidance::advisor::system::{System, readable};
+use crate::guidance::simulator::{Sample, Simulator};
+
+/// The most causes of one kind.
+const MAX_PER_KIND: usize = 3;
+
+/// The most faults that are removed one at a time.
+const MAX_FAULTS: usize = 8;
+
+/// The causes of a check not passing on `seed`.
+pub(super) fn causes(
+    system: &System<'_>,
+    check: &Check,
+    baseline: &Sample,
+    seed: u32,
+    simulator: &Simulator<'_>,
+) -> Vec<String> {
+    let run = &baseline.runs[seed as usize - 1];
+    let mut causes = Vec::new();
+    if run.truncated.is_none() {
+        causes.extend(faults(system, check, run, seed, simulator));
+    }
+    let specific = if check.is_about_data() {
+        data(system, check, run)
+    } else if check.id().starts_with("cost") {
+        Vec::from_iter(most_expensive(system))
+    } else {
+        load(system, check, run)
+    };
+    causes.extend(specific);
+    if causes.is_empty() {
+        causes = load(system, check, run);
+    }
+    if causes.is_empty() {
+        causes
+            .push("not identified; no fault, failed call or saturated node explains it".to_owned());
+    }
+    causes
+}
+
+fn faults(
+    system: &System<'_>,
+    check: &Check,
+    run: &Summary,
+    seed: u32,
+    simulator: &Simulator<'_>,
+) -> Vec<String> {
+    let active = run.faults.iter().filter(|fault| fault.is_ever_active());
+    let mut origins: Vec<_> = active.map(|fault| fault.origin as usize).collect();
+    origins.sort_unstable();
+    origins.dedup();
+    if origins.is_empty() {
+        return Vec::new();
+    }
+    let helps = |removed: &[usize]| {
+        let document = without_faults(system.document, removed)?;
+        let sample = simulator.probe(&[document], seed).pop()??;
+        let other = sample
+            .runs
+            .first()
+            .filter(|other| other.truncated.is_none())?;
+        match (check.outcome(run)?, check.outcome(other)) {
+            (_, Some(Holds::Yes)) => Some("the check passes"),
+            (Holds::No, Some(Holds::Undecided) | None) => Some("the check does not fail"),
+            _ => (check.gap(other) < 0.5 * check.gap(run)).then_some("the result is much closer"),
+        }
+    };
+    let Some(without_all) = helps(&origins) else {
+        return Vec::new();
+    };
+    let singly = origins.iter().take(MAX_FAULTS).filter_map(|origin| {
+        let result = helps(&[*origin])?;
+        Some(format!(
+            "{}; without it {result}",
+            fault(system, run, *origin)
+        ))
+    });
+    let singly: Vec<_> = singly.take(MAX_PER_KIND).collect();
+    if !singly.is_empty() {
+        return singly;
+    }
+    let named = origins.iter().take(MAX_PER_KIND);
+    let named: Vec<_> = named.map(|origin| fault(system, run, *origin)).collect();
+    vec![format!(
+        "{}; without any of the {} faults {without_all}",
+        named.join(", "),
+        origins.len()
+    )]
+}
+
+fn without_faults(document: &Document, removed: &[usize]) -> Option<Document> {
+    let faults = document.get("faults")?.as_array()?.iter().enumerate();
+    let kept = faults.filter(|(index, _)| !removed.contains(index));
+    let kept: Value = kept.map(|(_, fault)| fault.clone()).collect();
+    let mut document = document.clone();
+    document.set("faults", kept).ok()?;
+    drop_leftovers(&mut document);
+    Some(document)
+}
+
+/// A fault of the scenario: its path, and its first occurrence.
+fn fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
+    let path = system.scenario.faults[origin].path(origin);
+    let spans = run.faults.iter();
+    let mut spans = spans.filter(|span| span.origin as usize == origin && span.is_ever_active());
+    let first = spans.next().map(|span| {
+        let [from, to] = [span.from, span.to].map(|time| Unit::Seconds.print(time));
+        format!("{}, from {from} to {to}", span.label)
+    });
+    let more = match spans.count() {
+        0 => String::new(),
+        more => format!(", and {more} more"),
+    };
+    format!(
+        "the fault {} ({}{more})",
+        path.as_str(),
+        first.unwrap_or_default()
+    )
+}
+
+/// The evidence of a verdict, the guarantees that nodes lack, and retried writes.
+fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
+    let id = check.id();
+    let is_about = |words: &[&str]| words.iter().any(|word| id.contains(word));
+    let is_about_loss = is_about(&["lost", "kept"]);
+    let is_about_reads = is_about(&[
+        "linearizable",
+        "sequential",
+        "read",
+        "stale",
+        "causal",
+        "monotonic",
+    ]);
+    let is_about_isolation = is_about(&["serializable", "anomalies", "rules-hold", "adds-up"]);
+    let mut causes = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        let weaknesses = kind
+            .weaknesses()
+            .into_iter()
+            .filter(|one| match one.promise {
+                Promise::Kept => is_about_loss || id == "linearizable" && !run.faults.is_empty(),
+                Promise::Fresh | Promise::InOrder => is_about_reads,
+                Promise::Spare => false,
+            });
+        let isolation = system.parameters(index)["isolation"].as_str();
+        let is_weak = |level: &&str| !level.starts_with("serializable") && is_about_isolation;
+        causes.extend(
+            isolation
+                .filter(is_weak)
+                .map(|level| format!("{} runs at the isolation level {level}", node.name)),
+        );
+        causes.extend(weaknesses.map(|one| format!("at {}, {}", node.name, one.why)));
+    }
+    for call in system.calls().filter(|_| !is_about_loss) {
+        let route = &run.routes[call.route as usize];
+        let retry = &call.settings.retry;
+        let is_careless =
+            retry.attempts > 1 && !retry.rules.idempotent_only && !call.settings.knows_repetitions;
+        let timeouts = route
+            .outcomes
+            .get(Outcome::Timeout as usize)
+            .copied()
+            .unwrap_or(0);
+        if is_careless && timeouts > 0 && system.writes(&call) {
+            causes.push(format!(
+                "{} retries writes that are not idempotent, and {} of its attempts timed out",
+                call.name,
+                Unit::Count.print(timeouts as f64)
+            ));
+        }
+    }
+    causes.truncate(MAX_PER_KIND);
+    let verdict = run.verdict(id);
+    let evidence = verdict.and_then(|own| {
+        own.evidence
+            .as_ref()
+            .filter(|evidence| !own.says.contains(&evidence.says))
+    });
+    causes.extend(evidence.map(|evidence| {
+        let at = Unit::Seconds.print(evidence.at);
+        format!("at {at}: {}", evidence.says.trim_end_matches('.'))
+    }));
+    causes
+}
+
+fn most_expensive(system: &System<'_>) -> Option<String> {
+    let prices = system.nodes().map(|(_, node, kind)| {
+        let hosting = kind.hosting();
+        (&node.name, hosting.price.0 * f64::from(hosting.processes()))
+    });
+    let (name, price) = prices.max_by(|one, other| one.1.total_cmp(&other.1))?;
+    Some(format!(
+        "{name} is the most expensive node, at {} a month",
+        Unit::Dollars.print(price)
+    ))
+}
+
+/// Failed attempts, saturated nodes, and the slowest node if time is the problem.
+fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
+    let symptoms = Symptoms::of(system, run);
+    let roots = symptoms.failed.iter().filter(|one| !one.is_propagated);
+    let roots: Vec<_> = roots.take(MAX_PER_KIND).collect();
+    let has = |outcome| roots.iter().any(|one| one.outcome == outcome);
+    let is_about_time = has(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
+    // The wait for a request that is never answered would count against its caller.
+    let is_slow =
+        !has(None) && (is_about_time || roots.is_empty() || !symptoms.saturated.is_empty());
+    let saturated = symptoms.saturated.iter().take(MAX_PER_KIND);
+    let mut causes: Vec<_> = saturated.map(|node| saturation(run, *node)).collect();
+    causes.extend(roots.iter().map(|one| attempts(system, run, one)));
+    let backlog = run.metric("backlog").and_then(|metric| metric.value);
+    let is_about_events = ["event_", "chain_", "backlog", "drained"]
+        .iter()
+        .any(|prefix| check.id().starts_with(prefix));
+    causes.extend(backlog.filter(|_| is_about_events).map(|events| {
+        format!(
+            "consumer lag: up to {} events wait for their subscribers",
+            Unit::Count.print(events)
+        )
+    }));
+    causes.extend(symptoms.slowest.filter(|_| is_slow).map(|(node, time)| {
+        let (name, time) = (&system.node(node).name, Unit::Seconds.print(time));
+        if system.traits(node).sends {
+            format!("requests of {name} spend a mean of {time} on the network and between attempts")
+        } else {
+            format!("{name} is the slowest node, with a mean of {time} per request outside queues and other nodes")
+        }
+    }));
+    causes
+}
+
+fn saturation(run: &Summary, node: u16) -> String {
+    let load = &run.nodes[node as usize];
+    let busy = load.utilisation.unwrap_or(0.0);
+    format!(
+        "{} is saturated{}: its utilisation is {}, up to {} requests queue, and the mean wait is {}",
+        load.node,
+        if busy < 0.9 { " at times" } else { "" },
+        Unit::Share.print(busy),
+        Unit::Count.print(f64::from(load.queue_max)),
+        Unit::Seconds.print(queueing_time(load)),
+    )
+}
+
+fn attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> String {
+    let call = system.call(failed.route);
+    let all = run.routes[failed.route as usize].attempts;
+    let [count, all] = [failed.count, all].map(|count| Unit::Count.print(count as f64));
+    let ending = match (failed.outcome, call.longest_attempt()) {
+        (None, _) => "were never answered, and the call has no timeout".to_owned(),
+        (Some(Outcome::Timeout), Some(limit)) => {
+            format!("ended in a timeout after {}", readable(limit))
+        }
+        (Some(outcome), _) => format!("ended as \"{}\"", outcome.word()),
+    };
+    let is_retryable = failed
+        .outcome
+        .is_some_and(|outcome| call.settings.retried.contain(outcome));
+    let retries = if is_retryable && call.settings.retry.attempts == 1 {
+        ", and the call has no retries"
+    } else {
+        ""
+    };
+    format!(
+        "{count} of {all} attempts on {} {ending}{retries}",
+        call.name
+    )
+}

@@ -1,0 +1,111 @@
+//! Candidate cures for the symptoms of a run, the most conventional first. Measurement decides which of them work.
+
+mod calls;
+mod nodes;
+
+use netsplit_base::summary::Summary;
+use serde_json::Value;
+
+use super::check::Check;
+use super::symptoms::Symptoms;
+use crate::guidance::advisor::system::System;
+use crate::guidance::advisor::{Advice, Change, apply_rules};
+
+/// The most failing calls, and the most saturated nodes, for which cures are proposed.
+const MAX_SYMPTOMS: usize = 3;
+
+/// A candidate change, and the lab that shows its pattern.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct Cure {
+    pub(super) change: Change,
+    pub(super) lab: &'static str,
+}
+
+impl Cure {
+    fn new(lab: &'static str, remedy: String, fix: Vec<(String, Value)>) -> Self {
+        let change = Change::new(remedy, fix);
+        Self { change, lab }
+    }
+
+    /// Earlier steps followed by this one, without those that it overwrites completely.
+    pub(super) fn after(self, steps: &[Self]) -> Vec<Self> {
+        let sets = |path: &String| self.change.fix.iter().any(|(own, _)| own == path);
+        let remains = |step: &&Self| !step.change.fix.iter().all(|(path, _)| sets(path));
+        let mut steps: Vec<_> = steps.iter().filter(remains).cloned().collect();
+        steps.push(self);
+        steps
+    }
+
+    /// Several cures as one; `None` for none.
+    pub(super) fn combined(steps: &[Self]) -> Option<Self> {
+        let lab = steps.first()?.lab;
+        let changes = || steps.iter().map(|step| &step.change);
+        let remedies: Vec<_> = changes().map(|change| change.remedy.as_str()).collect();
+        let fix = changes().flat_map(|change| change.fix.clone());
+        Some(Self::new(lab, remedies.join(". "), fix.collect()))
+    }
+}
+
+/// The candidates for a check that a run does not pass.
+pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> Vec<Cure> {
+    let symptoms = Symptoms::of(system, run);
+    let failed = || symptoms.failed.iter().take(MAX_SYMPTOMS);
+    let advice = apply_rules(system);
+    let as_cure = |one: &Advice| {
+        let remedy = format!("{} ({})", one.remedy, one.path);
+        Cure::new(one.lab, remedy, one.fix.clone())
+    };
+    let rules = || advice.iter().map(as_cure);
+    let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
+    let slowest = symptoms.slowest.map(|(node, _)| node);
+    let mut all = Vec::new();
+    if check.is_about_data() {
+        all.extend(nodes::guarantees(system));
+        all.extend(failed().flat_map(|one| calls::longer_timeouts(system, run, one)));
+        all.extend(rules());
+        all.extend(nodes::switches(system, true));
+        all.extend(nodes::leases(system));
+    }
+    if check.id().starts_with("cost") {
+        all.extend(nodes::scale_in(system));
+    }
+    all.extend(nodes::redundancy(system));
+    all.extend(rules());
+    // Capacity makes up for many mistakes, so it comes first only for a node that is saturated throughout.
+    let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
+    all.extend(
+        saturated()
+            .filter(is_overloaded)
+            .flat_map(|node| nodes::capacity(system, node)),
+    );
+    all.extend(failed().flat_map(|one| calls::for_failures(system, run, one)));
+    let limit = check.time_limit(run);
+    let suspects = || {
+        slowest
+            .into_iter()
+            .chain(nodes::hit_by_faults(system))
+            .take(MAX_SYMPTOMS)
+    };
+    let into = |node: u16| system.calls().filter(move |call| call.to == node);
+    let slow_calls = || suspects().flat_map(into).filter(|_| limit.is_some());
+    all.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
+    all.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
+    all.extend(nodes::partitions(system));
+    all.extend(nodes::switches(system, false));
+    // These give up requests, or parts of responses.
+    all.extend(saturated().filter_map(|node| nodes::load_shedding(system, node)));
+    let given_up = failed()
+        .map(|one| system.call(one.route))
+        .chain(slow_calls());
+    all.extend(given_up.filter_map(|call| calls::fallback(system, &call, limit)));
+    let mut distinct: Vec<Cure> = Vec::new();
+    for cure in all {
+        if distinct
+            .iter()
+            .all(|known| known.change.fix != cure.change.fix)
+        {
+            distinct.push(cure);
+        }
+    }
+    distinct
+}

@@ -1,0 +1,252 @@
+//! Cures that change nodes. They go by parameter names, and a candidate that the planner refuses is dropped.
+
+use netsplit_base::params::{Field, Issues, Kind, Path};
+use netsplit_base::time::Span;
+use netsplit_base::topology::NodeShape;
+use serde_json::{Value, json};
+
+use super::Cure;
+use crate::guidance::advisor::calls::deduplication;
+use crate::guidance::advisor::nodes::{below, remedy};
+use crate::guidance::advisor::system::{System, path, readable};
+
+/// The most single-parameter changes that are tried without a symptom to suggest them.
+const MAX_SWITCHES: usize = 32;
+
+fn set(node: &NodeShape, lab: &'static str, remedy: String, field: &str, value: Value) -> Cure {
+    Cure::new(lab, remedy, vec![(path("nodes", &node.name, field), value)])
+}
+
+/// More replicas, or more workers, in growing steps.
+pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
+    let (node, parameters) = (system.node(index), system.parameters(index));
+    let name = &node.name;
+    let mut cures = Vec::new();
+    if let Some(old) = parameters["replicas"].as_u64() {
+        for new in [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old, 10 * old] {
+            let remedy = format!("Scale {name} from {old} to {new} replicas");
+            cures.push(set(node, "scaling-cost", remedy, "replicas", json!(new)));
+        }
+    }
+    if let Some(old) = parameters["concurrency"].as_u64() {
+        for new in [2 * old, 4 * old, 16 * old] {
+            let remedy = format!("Raise the concurrency limit of {name} to {new}");
+            cures.push(set(node, "scaling-cost", remedy, "concurrency", json!(new)));
+        }
+    }
+    if let Some(old) = parameters["queue"].as_u64() {
+        let new = 10 * old.max(10);
+        let remedy = format!("Raise the queue limit of {name} to {new}");
+        cures.push(set(node, "backpressure", remedy, "queue", json!(new)));
+    }
+    cures
+}
+
+/// Fewer replicas, for an objective on cost.
+pub(super) fn scale_in(system: &System<'_>) -> Vec<Cure> {
+    let mut cures = Vec::new();
+    for (index, node, _) in system.nodes() {
+        let old = system.parameters(index)["replicas"].as_u64().unwrap_or(1);
+        for new in [old.saturating_sub(1), old * 3 / 4, old / 2]
+            .into_iter()
+            .filter(|new| *new > 0)
+        {
+            let remedy = format!("Scale {} in to {new} replicas", node.name);
+            cures.push(set(node, "scaling-cost", remedy, "replicas", json!(new)));
+        }
+    }
+    cures
+}
+
+/// A short queue, which trades availability for latency.
+pub(super) fn load_shedding(system: &System<'_>, index: u16) -> Option<Cure> {
+    let node = system.node(index);
+    let places = node.concurrency?;
+    let remedy = format!(
+        "Shed load at {}: queue at most {places} requests per process",
+        node.name
+    );
+    Some(set(node, "backpressure", remedy, "queue", json!(places)))
+}
+
+/// More events in flight to the subscribers of each topic.
+pub(super) fn partitions(system: &System<'_>) -> Vec<Cure> {
+    let mut cures = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        for topic in kind.topics() {
+            let old = system.parameters(index)["topics"][topic]["parallel"].as_u64();
+            cures.extend(old.map(|old| {
+                let remedy = format!("Deliver up to {} events of {topic} in parallel", 4 * old);
+                set(
+                    node,
+                    "sync-or-events",
+                    remedy,
+                    &format!("topics.{topic}.parallel"),
+                    json!(4 * old),
+                )
+            }));
+        }
+    }
+    cures
+}
+
+/// The nodes that have a process which a fault hits.
+pub(super) fn hit_by_faults(system: &System<'_>) -> Vec<u16> {
+    let is_hit = |node: &NodeShape| {
+        let mut hit = system.plan.faults.iter().flat_map(|fault| &fault.processes);
+        hit.any(|process| node.processes().contains(process))
+    };
+    let nodes = system.nodes().filter(|(_, node, _)| is_hit(node));
+    nodes.map(|(index, ..)| index).collect()
+}
+
+/// Replicas for the single points of failure that faults hit: all at once, since one that remains may hide any gain.
+pub(super) fn redundancy(system: &System<'_>) -> Option<Cure> {
+    let nodes = hit_by_faults(system).into_iter();
+    let cures: Vec<_> = nodes.filter_map(|node| replicate(system, node)).collect();
+    Cure::combined(&cures)
+}
+
+fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
+    let (node, parameters) = (system.node(index), system.parameters(index));
+    let name = &node.name;
+    let faults = system.expanded["faults"].as_array()?;
+    let zone = parameters["zones"]
+        .as_array()
+        .filter(|zones| zones.len() == 1);
+    let zone = zone.and_then(|zones| zones[0].as_str()).filter(|zone| {
+        faults
+            .iter()
+            .any(|fault| fault["target"] == format!("zone:{zone}"))
+    });
+    let mut fields = Vec::new();
+    let mut survivor = format!("leader:{name}");
+    let mut remedy = if node.members() > 1 {
+        zone.map(|_| format!("Spread {name}"))?
+    } else if parameters["replicas"].is_u64() {
+        let replicas = if zone.is_some() { 3 } else { 2 };
+        fields.push(("replicas".to_owned(), json!(replicas)));
+        survivor = format!("{name}/1");
+        format!("Run {replicas} replicas of {name}")
+    } else if parameters["replication"].is_object() {
+        fields.push((
+            "replication".to_owned(),
+            json!({ "mode": "raft", "replicas": 3 }),
+        ));
+        format!("Replicate {name} with Raft on 3 replicas")
+    } else if parameters["topics"].is_object() {
+        fields.push(("replicated".to_owned(), json!({})));
+        format!("Replicate the log of {name} on 3 brokers")
+    } else {
+        return None;
+    };
+    if let Some(zone) = zone {
+        let (region, _) = zone.split_once('/')?;
+        let others = ["a", "b", "c"].map(|letter| format!("{region}/{letter}"));
+        let others = others.into_iter().filter(|other| other != zone).take(2);
+        fields.push((
+            "zones".to_owned(),
+            [zone.to_owned()].into_iter().chain(others).collect(),
+        ));
+        remedy += " across three zones";
+    }
+    let mut fix = below(node, &fields);
+    // A node's name targets all its processes. The fault must go on hitting one, as it does in the original scenario.
+    let is_on_process = |fault: &Value| {
+        let stops = ["crash", "restart", "pause"]
+            .iter()
+            .any(|kind| fault["fault"] == *kind);
+        node.members() == 1 && fault["target"] == *name && stops
+    };
+    let on_process = faults
+        .iter()
+        .enumerate()
+        .filter(|(_, fault)| is_on_process(fault));
+    fix.extend(on_process.map(|(place, _)| (format!("faults.{place}.target"), json!(survivor))));
+    if fix.len() > fields.len() {
+        remedy = format!("{remedy} (the fault still hits one process, {survivor})");
+    }
+    Some(Cure::new("nines", remedy, fix))
+}
+
+/// The settings that give a node a guarantee that it lacks, one at a time and all together.
+pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
+    let mut cures = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        let own = kind.weaknesses().into_iter().map(|weakness| {
+            let remedy = format!("{} at {}", remedy(&weakness.fix), node.name);
+            Cure::new("consistency-spectrum", remedy, below(node, &weakness.fix))
+        });
+        let own: Vec<_> = own.collect();
+        let together = Cure::combined(&own);
+        cures.extend(own.into_iter().chain(together));
+        cures.extend(deduplication(system, index).map(|change| Cure {
+            change,
+            lab: "idempotency-keys",
+        }));
+    }
+    cures
+}
+
+/// Longer leases for lock services, to outlast a paused holder.
+pub(super) fn leases(system: &System<'_>) -> Vec<Cure> {
+    let longer = |index: u16, node: &NodeShape| {
+        let lease = system
+            .parameters(index)
+            .get("lease")
+            .filter(|_| system.traits(index).grants_locks)?;
+        let lease = Span::read(lease, &Path::root(), &mut Issues::default())? * 5;
+        let remedy = format!("Raise the lease of {} to {}", node.name, readable(lease));
+        Some(set(
+            node,
+            "double-spend",
+            remedy,
+            "lease",
+            json!(lease.to_string()),
+        ))
+    };
+    system
+        .nodes()
+        .filter_map(|(index, node, _)| longer(index, node))
+        .collect()
+}
+
+/// Each flag of a node that is off, such as fencing, and optionally each other value of a choice, such as an isolation level. Choices
+/// often trade correctness for speed, so they suit only checks of correctness.
+pub(super) fn switches(system: &System<'_>, with_choices: bool) -> Vec<Cure> {
+    let mut cures = Vec::new();
+    for (index, node, _) in system.nodes() {
+        let mut declared = Vec::new();
+        system.scenario.nodes[&node.name].list("", &mut declared);
+        for (field, param) in declared {
+            let field = field.trim_start_matches('.');
+            let parts = || field.split('.');
+            let old = parts().fold(system.parameters(index), |value, part| &value[part]);
+            if param.tag
+                || old.is_null()
+                || parts().any(|part| ["handlers", "queueing"].contains(&part))
+            {
+                continue;
+            }
+            let values: Vec<Value> = match param.kind {
+                Kind::Flag => vec![json!(true)],
+                Kind::Choice(words) if with_choices => {
+                    words.iter().map(|word| json!(word)).collect()
+                }
+                _ => continue,
+            };
+            cures.extend(values.into_iter().filter(|new| new != old).map(|new| {
+                let shown = new.as_str().map_or_else(|| new.to_string(), str::to_owned);
+                set(
+                    node,
+                    "",
+                    format!("Set {field} of {} to {shown}", node.name),
+                    field,
+                    new,
+                )
+            }));
+        }
+    }
+    cures.truncate(MAX_SWITCHES);
+    cures
+}

@@ -1,0 +1,239 @@
+//! Greedy search for a change with which a check passes.
+//!
+//! Candidates are screened on one seed on which the check fails. A candidate that passes there is confirmed on all seeds. One that only
+//! comes closer is kept, and the search continues from the symptoms of its run.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use netsplit_model::node_kinds;
+use netsplit_model::scenario::Document;
+
+use super::Failure;
+use super::check::Check;
+use super::cures::{self, Cure};
+use crate::guidance::advisor::system::System;
+use crate::guidance::effect::{Effect, Harm};
+use crate::guidance::simulator::{Sample, Simulator};
+
+/// The most changes that are combined.
+const MAX_STEPS: usize = 5;
+
+/// Candidates that run at once. It is fixed, so that the result does not depend on the number of threads.
+const BATCH: usize = 4;
+
+/// The part of the gap that may remain after a step.
+const PROGRESS: f64 = 0.9;
+
+/// The part of its availability that a design must keep. Correctness may cost more, for example in aborted transactions.
+const MIN_KEPT: f64 = 0.9;
+const MIN_KEPT_FOR_DATA: f64 = 0.5;
+
+/// The search for one check.
+pub(super) struct Search<'a> {
+    check: &'a Check,
+    baseline: &'a Sample,
+    failure: &'a Failure,
+    simulator: &'a Simulator<'a>,
+    /// The simulator's event count at which the search stops.
+    deadline: f64,
+    /// The designs that were tried, as text.
+    tried: BTreeSet<String>,
+}
+
+/// The result of a search.
+pub(super) struct Found {
+    /// The best combination of changes, if any helped.
+    pub(super) steps: Option<Cure>,
+    /// True if the check passes with it on every seed.
+    pub(super) passes: bool,
+    tried: usize,
+    is_exhausted: bool,
+}
+
+impl fmt::Display for Found {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            formatter,
+            "No cure was found (changes tried: {})",
+            self.tried
+        )?;
+        if self.is_exhausted {
+            write!(formatter, "; the search stopped at its simulation budget")?;
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(
+        check: &'a Check,
+        baseline: &'a Sample,
+        failure: &'a Failure,
+        simulator: &'a Simulator<'a>,
+    ) -> Self {
+        let part = if check.objective.is_some() { 1.0 } else { 0.25 };
+        Self {
+            check,
+            baseline,
+            failure,
+            simulator,
+            deadline: simulator.events() + part * simulator.budget(),
+            tried: BTreeSet::new(),
+        }
+    }
+
+    /// Looks for a cure that loses no requests or data, then for one that does. `known` cures of other checks are tried first.
+    pub(super) fn run(mut self, known: &[Cure]) -> Found {
+        let (mut steps, mut passes) = self.climb(known, Harm::Overhead);
+        if !passes {
+            let (lossy, lossy_passes) = self.climb(known, Harm::Loss);
+            if lossy_passes || steps.is_empty() {
+                (steps, passes) = (lossy, lossy_passes);
+            }
+        }
+        if passes {
+            self.prune(&mut steps);
+        }
+        Found {
+            steps: Cure::combined(&steps),
+            passes,
+            tried: self.tried.len(),
+            is_exhausted: self.is_exhausted(),
+        }
+    }
+
+    fn is_exhausted(&self) -> bool {
+        self.simulator.events() > self.deadline
+    }
+
+    /// The changes that come closest without doing more than the tolerated harm, and whether they pass on all seeds.
+    fn climb(&mut self, known: &[Cure], tolerated: Harm) -> (Vec<Cure>, bool) {
+        let mut steps = Vec::new();
+        let Some(mut seed) = self.check.first_miss(self.baseline) else {
+            return (steps, false);
+        };
+        let mut current = self.baseline.on_seed(seed);
+        for _ in 0..MAX_STEPS {
+            let Ok(system) = System::new(&current.document) else {
+                break;
+            };
+            let mut candidates = if steps.is_empty() {
+                known.to_vec()
+            } else {
+                Vec::new()
+            };
+            candidates.extend(cures::candidates(&system, self.check, &current.runs[0]));
+            let paths: Vec<_> = candidates
+                .into_iter()
+                .map(|cure| cure.after(&steps))
+                .collect();
+            let gap = self.check.gap(&current.runs[0]);
+            let Some((path, probe)) = self.best(&paths, seed, gap, tolerated) else {
+                break;
+            };
+            (steps, current) = (path, probe);
+            if self.check.gap(&current.runs[0]) > 0.0 {
+                continue;
+            }
+            let Ok(sample) = self.simulator.sample(&current.document) else {
+                break;
+            };
+            let Some(next) = self.check.first_miss(&sample) else {
+                return (steps, true);
+            };
+            (seed, current) = (next, sample.on_seed(next));
+        }
+        (steps, false)
+    }
+
+    /// The first path that passes on `seed`, preferring one without overhead, else the one that narrows the gap most.
+    fn best(
+        &mut self,
+        paths: &[Vec<Cure>],
+        seed: u32,
+        gap: f64,
+        tolerated: Harm,
+    ) -> Option<(Vec<Cure>, Sample)> {
+        let before = self.baseline.on_seed(seed);
+        let mut best: Option<((f64, Harm), &Vec<Cure>, Sample)> = None;
+        for batch in paths.chunks(BATCH) {
+            let designs = batch
+                .iter()
+                .filter_map(|path| Some((path, self.design(path)?)));
+            let (batch, designs): (Vec<_>, Vec<_>) = designs.unzip();
+            let probes = batch.into_iter().zip(self.simulator.probe(&designs, seed));
+            for (path, probe) in probes.filter_map(|(path, probe)| Some((path, probe?))) {
+                self.tried.insert(probe.document.text());
+                let score = (
+                    self.check.gap(&probe.runs[0]),
+                    Effect::of(&before, &probe, &[]).harm,
+                );
+                let is_progress = score.0 < PROGRESS * gap
+                    && score.1 <= tolerated
+                    && !self.passes_by_refusing(&before, &probe);
+                // A later candidate is a larger change, so it has to be clearly better.
+                let beats = |(other, ..): &((f64, Harm), _, _)| {
+                    score.0 < PROGRESS * other.0 || score.0 <= other.0 && score.1 < other.1
+                };
+                if is_progress && best.as_ref().is_none_or(beats) {
+                    best = Some((score, path, probe));
+                }
+            }
+            if self.is_exhausted() || best.as_ref().is_some_and(|((gap, _), ..)| *gap == 0.0) {
+                break;
+            }
+        }
+        best.map(|(_, path, probe)| (path.clone(), probe))
+    }
+
+    /// A design that fails its requests has low latency and no anomalies. That is no cure.
+    fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
+        let availability = |sample: &Sample| {
+            let metric = sample.runs[0].metric("availability");
+            metric.and_then(|metric| metric.value).unwrap_or(0.0)
+        };
+        let kept = if self.check.is_about_data() {
+            MIN_KEPT_FOR_DATA
+        } else {
+            MIN_KEPT
+        };
+        availability(after) < kept * availability(before)
+    }
+
+    /// Drops the steps that later ones made unnecessary.
+    fn prune(&self, steps: &mut Vec<Cure>) {
+        let harm = |steps: &[Cure]| {
+            let sample = self.simulator.sample(&self.design(steps)?).ok()?;
+            let passes = self.check.first_miss(&sample).is_none();
+            passes.then(|| Effect::of(self.baseline, &sample, &[]).harm)
+        };
+        for index in (0..steps.len().saturating_sub(1)).rev() {
+            let mut fewer = steps.clone();
+            fewer.remove(index);
+            if harm(&fewer).is_some_and(|own| Some(own) <= harm(steps)) {
+                *steps = fewer;
+            }
+        }
+    }
+
+    /// The baseline with these changes; `None` if it is invalid or weaker.
+    fn design(&self, steps: &[Cure]) -> Option<Document> {
+        let cure = Cure::combined(steps)?;
+        let advice = self.failure.advice(cure.change, cure.lab);
+        let design = advice.mend(&self.baseline.document).ok()?;
+        (missing_guarantees(&design)? <= missing_guarantees(&self.baseline.document)?)
+            .then_some(design)
+    }
+}
+
+/// A cure must not give up a guarantee such as durability, even if no fault of the scenario would show the loss.
+fn missing_guarantees(document: &Document) -> Option<usize> {
+    let scenario = document.scenario().ok()?;
+    let nodes = scenario.nodes.values();
+    Some(
+        nodes
+            .map(|node| node_kinds::of(node).weaknesses().len())
+            .sum(),
+    )
+}

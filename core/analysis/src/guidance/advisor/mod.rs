@@ -1,0 +1,279 @@
+//! The advisor: it reads a scenario and names what will hurt, each with why, a change that mends it, and the lab that shows it.
+//!
+//! Nothing of this is wrong by itself, and a lab may show it on purpose; so it is asked for, and never refused. What a change is worth
+//! in this very scenario is measured: see [`super::assess`].
+//!
+//! A rule is a function from the system to findings, a line in `RULES`, and a case in `mistakes.json`.
+
+mod calls;
+mod chains;
+pub(super) mod diagnosis;
+mod nodes;
+mod steps;
+mod system;
+#[cfg(test)]
+mod tests;
+mod words;
+
+use netsplit_base::params::Issues;
+use netsplit_model::scenario::Document;
+use serde::Serialize;
+use serde_json::Value;
+
+use system::System;
+
+/// A mistake, and what to do about it.
+#[derive(Clone, PartialEq, Debug, Serialize)]
+pub struct Advice {
+    /// Name of the rule: `no-timeout`.
+    pub rule: &'static str,
+    /// Place in the scenario, as a dotted path.
+    pub path: String,
+    /// The problem, and why it hurts.
+    pub problem: String,
+    /// The remedy, as a command.
+    pub remedy: String,
+    /// The change: values by their paths; `null` takes one away.
+    pub fix: Vec<(String, Value)>,
+    /// The lab that shows it.
+    pub lab: &'static str,
+    /// Source of the rule.
+    pub source: &'static str,
+    /// Less restrictive changes, to try in order if the first one does harm.
+    #[serde(skip)]
+    milder: Vec<Change>,
+    /// A fault that shows the problem where nothing goes wrong by itself, without its time.
+    #[serde(skip)]
+    pub(super) trouble: Value,
+    /// The metrics that tell of it first.
+    #[serde(skip)]
+    pub(super) tells: &'static [&'static str],
+}
+
+/// A change to a scenario.
+#[derive(Clone, PartialEq, Debug)]
+struct Change {
+    /// The change as a command.
+    remedy: String,
+    /// Values by their paths.
+    fix: Vec<(String, Value)>,
+}
+
+impl Change {
+    fn new(remedy: String, fix: Vec<(String, Value)>) -> Self {
+        Self { remedy, fix }
+    }
+}
+
+/// A mistake that the advisor knows.
+struct Rule {
+    name: &'static str,
+    lab: &'static str,
+    source: &'static str,
+    tells: &'static [&'static str],
+    find: fn(&System<'_>) -> Vec<Finding>,
+}
+
+/// The finding of a rule.
+struct Finding {
+    path: String,
+    problem: String,
+    remedy: String,
+    fix: Vec<(String, Value)>,
+    milder: Vec<Change>,
+    trouble: Value,
+}
+
+/// Every mistake that the advisor knows, the worst first.
+const RULES: [Rule; 17] = [
+    Rule {
+        name: "money-eventual",
+        lab: "flash-sale",
+        source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 9, \"Relying on Linearizability\"",
+        tells: &["stale_cost", "stale_reads", "writes_lost"],
+        find: nodes::money_eventual,
+    },
+    Rule {
+        name: "stale-reads",
+        lab: "quorum",
+        source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 5, \"Problems with Replication Lag\"",
+        tells: &["stale_reads"],
+        find: nodes::stale_reads,
+    },
+    Rule {
+        name: "writes-lost",
+        lab: "leader-follower",
+        source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 5, \"Handling Node Outages\"",
+        tells: &["writes_lost", "events_lost"],
+        find: nodes::writes_lost,
+    },
+    Rule {
+        name: "no-majority",
+        lab: "two-is-not-enough",
+        source: "Ongaro and Ousterhout 2014, \"In Search of an Understandable Consensus Algorithm\", section 2",
+        tells: &["availability"],
+        find: nodes::no_majority,
+    },
+    Rule {
+        name: "no-timeout",
+        lab: "circuit-breaker",
+        source: "Nygard 2018, \"Release It!\", section 5.1",
+        tells: &["availability", "p99"],
+        find: calls::no_timeout,
+    },
+    Rule {
+        name: "no-bulkhead",
+        lab: "bulkhead",
+        source: "Nygard 2018, \"Release It!\", section 5.3",
+        tells: &["availability", "p99"],
+        find: calls::no_bulkhead,
+    },
+    Rule {
+        name: "retry-twice",
+        lab: "retry-rules",
+        source: "RFC 9110, section 9.2.2",
+        tells: &["duplicates"],
+        find: calls::retry_twice,
+    },
+    Rule {
+        name: "retry-storm",
+        lab: "metastable-retry",
+        source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Retries\"",
+        tells: &["amplification", "peak"],
+        find: calls::retry_storm,
+    },
+    Rule {
+        name: "retry-waves",
+        lab: "retry-jitter",
+        source: "Brooker 2015, \"Exponential Backoff And Jitter\"",
+        tells: &["peak", "availability"],
+        find: calls::retry_waves,
+    },
+    Rule {
+        name: "retry-unlimited",
+        lab: "metastable-retry",
+        source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 21, \"Deciding to Retry\"",
+        tells: &["amplification", "peak"],
+        find: calls::retry_unlimited,
+    },
+    Rule {
+        name: "timeout-outlived",
+        lab: "timeouts-and-deadlines",
+        source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Latency and Deadlines\"",
+        tells: &["wasted"],
+        find: calls::timeout_outlived,
+    },
+    Rule {
+        name: "hedge-unlimited",
+        lab: "hedged-requests",
+        source: "Dean and Barroso 2013, \"The Tail at Scale\", CACM 56(2)",
+        tells: &["amplification", "peak"],
+        find: calls::hedge_unlimited,
+    },
+    Rule {
+        name: "endless-queue",
+        lab: "backpressure",
+        source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Queue Management\"",
+        tells: &["goodput", "p99"],
+        find: nodes::endless_queue,
+    },
+    Rule {
+        name: "shared-database",
+        lab: "shared-database",
+        source: "Newman 2015, \"Building Microservices\", chapter 4, \"The Shared Database\"",
+        tells: &["availability", "p99"],
+        find: nodes::shared_database,
+    },
+    Rule {
+        name: "calls-for-events",
+        lab: "sync-or-events",
+        source: "Hohpe and Woolf 2003, \"Enterprise Integration Patterns\", \"Publish-Subscribe Channel\"",
+        tells: &["availability", "p50", "p99"],
+        find: chains::calls_for_events,
+    },
+    Rule {
+        name: "calls-in-a-row",
+        lab: "chatty-services",
+        source: "Newman 2015, \"Pattern: Backends For Frontends\"",
+        tells: &["p50", "p99"],
+        find: chains::calls_in_a_row,
+    },
+    Rule {
+        name: "long-chain",
+        lab: "distributed-monolith",
+        source: "Treynor et al. 2017, \"The Calculus of Service Availability\", ACM Queue 15(2)",
+        tells: &["availability", "fallbacks"],
+        find: chains::long_chain,
+    },
+];
+
+/// Lists the problems of a scenario, the worst first.
+///
+/// # Errors
+/// Everything that is wrong with the scenario: then it cannot be judged.
+pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
+    Ok(apply_rules(&System::new(document)?))
+}
+
+fn apply_rules(system: &System<'_>) -> Vec<Advice> {
+    let of_rule = |rule: &Rule| {
+        let found = (rule.find)(system).into_iter();
+        let advice = |found: Finding| Advice {
+            rule: rule.name,
+            path: found.path,
+            problem: found.problem,
+            remedy: found.remedy,
+            fix: found.fix,
+            lab: rule.lab,
+            source: rule.source,
+            milder: found.milder,
+            trouble: found.trouble,
+            tells: rule.tells,
+        };
+        found.map(advice).collect::<Vec<_>>()
+    };
+    RULES.iter().flat_map(of_rule).collect()
+}
+
+impl Advice {
+    /// The scenario with the change, without controls, things to try and claims that speak of what is no more.
+    ///
+    /// # Errors
+    /// If the scenario has changed meanwhile, and a path leads nowhere.
+    pub fn mend(&self, document: &Document) -> Result<Document, Issues> {
+        let mut mended = document.clone();
+        for (path, value) in &self.fix {
+            mended.set(path, value.clone())?;
+        }
+        crate::experiment::drop_leftovers(&mut mended);
+        Ok(mended)
+    }
+
+    /// The same advice with each of its less restrictive changes.
+    pub(super) fn milder(&self) -> impl Iterator<Item = Self> {
+        self.milder.iter().map(|change| Self {
+            remedy: change.remedy.clone(),
+            fix: change.fix.clone(),
+            ..self.clone()
+        })
+    }
+}
+
+/// The most changes that are made one after the other: each may bring out what it hid.
+const CHANGES: usize = 200;
+
+/// The scenario with every change that is proposed, one after the other until nothing is left to propose. Nothing is measured, so the
+/// result may be worse than the original: [`super::fix`] applies only changes that do no harm.
+///
+/// # Errors
+/// Everything that is wrong with the scenario.
+pub fn mend(document: &Document) -> Result<Document, Issues> {
+    let mut mended = document.clone();
+    for _ in 0..CHANGES {
+        let Some(next) = advise(&mended)?.into_iter().next() else {
+            break;
+        };
+        mended = next.mend(&mended)?;
+    }
+    Ok(mended)
+}

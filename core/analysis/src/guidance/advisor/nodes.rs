@@ -1,0 +1,341 @@
+//! Mistakes in nodes: promises that stores do not keep, queues without end, a database for all.
+
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::plan::{Comparison, Goal, Load};
+use netsplit_model::node_kinds::contract::{Promise, Weakness};
+use serde_json::{Value, json};
+
+use super::system::{System, path, trouble};
+use super::{Change, Finding, words};
+
+/// Weaknesses of nodes, as findings, where `expects` says why somebody expects more.
+fn weak(
+    system: &System<'_>,
+    trouble_at: fn(&NodeShape) -> Value,
+    expects: impl Fn(&NodeShape, &Weakness) -> Option<String>,
+) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (_, node, kind) in system.nodes() {
+        for weakness in kind.weaknesses() {
+            let Some(expected) = expects(node, &weakness) else {
+                continue;
+            };
+            findings.push(Finding {
+                path: path("nodes", &node.name, ""),
+                problem: format!("{}{expected}", weakness.why),
+                remedy: remedy(&weakness.fix),
+                fix: below(node, &weakness.fix),
+                milder: Vec::new(),
+                trouble: trouble_at(node),
+            });
+        }
+    }
+    findings
+}
+
+/// Values by their paths, for values by their paths below a node.
+pub(super) fn below(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
+    let absolute =
+        |(field, value): &(String, Value)| (path("nodes", &node.name, field), value.clone());
+    fix.iter().map(absolute).collect()
+}
+
+/// A change in words, by the names of the parameters.
+pub(super) fn remedy(fix: &[(String, Value)]) -> String {
+    let change = |(path, value): &(String, Value)| {
+        let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
+        let value = value.get("mode").unwrap_or(value);
+        let value = value
+            .as_str()
+            .map_or_else(|| value.to_string(), str::to_owned);
+        format!("{name} {value}")
+    };
+    let changes: Vec<_> = fix.iter().map(change).collect();
+    format!("Set {}", changes.join(", "))
+}
+
+fn first_crashes(node: &NodeShape) -> Value {
+    trouble("crash", &first(node))
+}
+
+fn first_is_slow(node: &NodeShape) -> Value {
+    trouble("slow", &first(node))
+}
+
+/// The first process of a node.
+fn first(node: &NodeShape) -> String {
+    let number = if node.replicas > 1 { "/1" } else { "" };
+    format!("{}{number}", node.name)
+}
+
+/// An objective that asks for a promise without exceptions.
+fn asked_for(system: &System<'_>, promise: Promise) -> Option<String> {
+    let names: &[&str] = match promise {
+        Promise::Fresh => &[
+            "linearizable",
+            "read-your-writes",
+            "monotonic-reads",
+            "stale_reads",
+            "stale_cost",
+        ],
+        Promise::InOrder => &["linearizable"],
+        Promise::Kept => &[
+            "nothing-lost",
+            "no-event-lost",
+            "writes_lost",
+            "events_lost",
+        ],
+        Promise::Spare => &[],
+    };
+    let mut goals = system.plan.goals.iter();
+    let asks = |goal: &Goal| match goal {
+        Goal::Verdict(id) => names.contains(&id.as_str()),
+        Goal::Metric {
+            id,
+            comparison,
+            bound,
+        } => {
+            let is_strict = *comparison == Comparison::AtMost && *bound <= 0.0;
+            is_strict && names.contains(&id.as_str())
+        }
+    };
+    let (want, _) = goals.find(|(_, goal)| asks(goal))?;
+    Some(format!("; the objective \"{want}\" asks for more"))
+}
+
+pub(super) fn stale_reads(system: &System<'_>) -> Vec<Finding> {
+    weak(system, first_is_slow, |node, weakness| {
+        let is_meant = matches!(weakness.promise, Promise::Fresh | Promise::InOrder);
+        let known = precious(system, node).is_some();
+        asked_for(system, weakness.promise).filter(|_| is_meant && !known)
+    })
+}
+
+pub(super) fn writes_lost(system: &System<'_>) -> Vec<Finding> {
+    weak(system, first_crashes, |node, weakness| {
+        let known = precious(system, node).is_some();
+        asked_for(system, weakness.promise).filter(|_| weakness.promise == Promise::Kept && !known)
+    })
+}
+
+pub(super) fn no_majority(system: &System<'_>) -> Vec<Finding> {
+    weak(system, first_crashes, |_, weakness| {
+        (weakness.promise == Promise::Spare).then(String::new)
+    })
+}
+
+/// Evidence that a store keeps money or stock: its name, or the cost of a stale answer.
+fn precious(system: &System<'_>, node: &NodeShape) -> Option<String> {
+    let named = words::precious(&node.name).or_else(|| words::precious(&node.label));
+    if let Some(word) = named {
+        return Some(format!("this store keeps {word}"));
+    }
+    let place = system.plan.shape.topology.nodes.iter();
+    let place = place.take_while(|other| other.name != node.name).count() as u16;
+    let cost = system.arrivals(place).map(|((_, kind, _), _)| {
+        let cost = (kind.0 as usize)
+            .checked_sub(1)
+            .and_then(|kind| system.plan.stale_costs.get(kind));
+        cost.copied().unwrap_or(0.0)
+    });
+    let cost = cost.fold(0.0, f64::max);
+    (cost > 0.0).then(|| format!("a stale answer costs ${cost:.2}"))
+}
+
+pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        let weaknesses = kind.weaknesses();
+        let weakness = weaknesses.iter().find(|one| one.promise != Promise::Spare);
+        let is_store = system.traits(index).is_store;
+        let Some((weakness, why)) = weakness.filter(|_| is_store).zip(precious(system, node))
+        else {
+            continue;
+        };
+        // An odd number, so that each of them counts.
+        let replicas = (node.members() | 1).max(3);
+        let strong = json!({ "mode": "raft", "replicas": replicas });
+        findings.push(Finding {
+            path: path("nodes", &node.name, ""),
+            problem: format!(
+                "{why}, but {}; money and stock need strong consistency",
+                weakness.why
+            ),
+            remedy: format!("Let {replicas} replicas agree on every write (Raft)"),
+            fix: vec![(path("nodes", &node.name, "replication"), strong)],
+            milder: Vec::new(),
+            trouble: first_crashes(node),
+        });
+    }
+    findings
+}
+
+/// Queues without an end that anybody may fill: those who wait in one cannot be more than those who may call.
+pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
+    let crowds = crowds(system);
+    let nodes = system.nodes().filter_map(|(index, node, _)| {
+        let pool = &system.plan.settings[0].nodes[index as usize].pool;
+        let slots = pool.slots?;
+        let is_endless = pool.queue.is_none() && pool.codel.is_none() && crowds[index as usize];
+        is_endless.then(|| {
+            let change = |per_slot: u32| {
+                let places = slots.saturating_mul(per_slot).min(10_000_000);
+                let remedy = format!("Queue at most {places} requests per process, and reject the rest");
+                Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(places))])
+            };
+            let Change { remedy, fix } = change(5);
+            Finding {
+                path: path("nodes", &node.name, ""),
+                problem: format!(
+                    "the queue of {} has no end: under overload everybody waits until nobody wants the answer any more",
+                    node.name
+                ),
+                remedy,
+                fix,
+                milder: [50, 500].map(change).into(),
+                trouble: trouble("slow", &node.name),
+            }
+        })
+    });
+    nodes.collect()
+}
+
+/// For each node whether any number of requests may come at once: they do from clients that wait for nothing, until a node with slots
+/// stands between.
+fn crowds(system: &System<'_>) -> Vec<bool> {
+    let settings = &system.plan.settings[0].nodes;
+    let is_open = |node: u16| {
+        let workload = settings[node as usize].workload.as_ref();
+        workload.is_some_and(|own| matches!(own.load, Load::Open { .. }))
+    };
+    let mut crowds = vec![false; settings.len()];
+    for _ in 0..super::system::DEPTH {
+        for call in system.calls() {
+            let has_slots = system.slots(call.from).is_some();
+            let passes = is_open(call.from) || crowds[call.from as usize] && !has_slots;
+            crowds[call.to as usize] |= passes;
+        }
+    }
+    crowds
+}
+
+/// Several services of their own that all need one database.
+pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        let keeps = system.traits(index).is_store
+            || !kind.transactions().is_empty()
+            || words::is_database(&node.name)
+            || words::is_database(&node.label);
+        let leads_on = system
+            .plan
+            .shape
+            .routes
+            .iter()
+            .any(|route| route.from == index && route.to != index);
+        if !keeps || leads_on {
+            continue;
+        }
+        let callers: Vec<_> = system.calls().filter(|call| call.to == index).collect();
+        let serves = |from: u16| system.traits(from).takes_events;
+        let related = |one: u16, other: u16| {
+            let mut calls = system.plan.shape.routes.iter();
+            calls.any(|route| {
+                (route.from, route.to) == (one, other) || (route.to, route.from) == (one, other)
+            })
+        };
+        let apart = callers.iter().enumerate().all(|(place, one)| {
+            serves(one.from)
+                && callers[..place]
+                    .iter()
+                    .all(|other| !related(one.from, other.from))
+        });
+        let Some(own) = callers.last().filter(|_| callers.len() > 1 && apart) else {
+            continue;
+        };
+        let names: Vec<_> = callers
+            .iter()
+            .map(|call| system.node(call.from).name.as_str())
+            .collect();
+        let caller = &system.node(own.from).name;
+        findings.push(Finding {
+            path: path("nodes", &node.name, ""),
+            problem: format!(
+                "{} share one database: one slow query or change of {} stops all of them",
+                names.join(" and "),
+                node.name
+            ),
+            remedy: format!("Give {caller} a database of its own"),
+            fix: split(system, caller, &node.name),
+            milder: Vec::new(),
+            trouble: trouble("pause", &node.name),
+        });
+    }
+    findings
+}
+
+/// The changes that give a caller a copy of a node for itself, with the changes that the node's faults make.
+fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
+    let document = system.document;
+    let value = |path: &str| document.get(path).cloned().unwrap_or_default();
+    let (old, own) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
+    let mut copy = value(&path("nodes", node, ""));
+    if let Some(copy) = copy.as_object_mut() {
+        copy.remove("place");
+        copy.insert(
+            "label".to_owned(),
+            json!(format!(
+                "{} of {caller}",
+                system.scenario.nodes[node]
+                    .common
+                    .label
+                    .as_deref()
+                    .unwrap_or(node)
+            )),
+        );
+    }
+    let handlers = path("nodes", caller, "handlers");
+    let mut fix = vec![
+        (path("nodes", &own, ""), copy),
+        (handlers.clone(), renamed(&value(&handlers), node, &own)),
+        (
+            path("calls", &format!("{caller}->{own}"), ""),
+            value(&path("calls", &old, "")),
+        ),
+        (path("calls", &old, ""), Value::Null),
+    ];
+    fix.extend(faults(&value("faults"), node, &own).map(|faults| ("faults".to_owned(), faults)));
+    fix
+}
+
+/// Faults with those that change a parameter of one node also for another; `None` if there are none of these.
+fn faults(faults: &Value, node: &str, own: &str) -> Option<Value> {
+    let prefix = format!("nodes.{node}.");
+    let copy = |fault: &Value| {
+        let rest = fault.get("path")?.as_str()?.strip_prefix(&prefix)?;
+        let mut copy = fault.clone();
+        copy["path"] = json!(format!("nodes.{own}.{rest}"));
+        copy.as_object_mut()?.remove("name");
+        Some(copy)
+    };
+    let faults = faults.as_array()?;
+    let copies: Vec<_> = faults.iter().filter_map(copy).collect();
+    (!copies.is_empty()).then(|| faults.iter().cloned().chain(copies).collect())
+}
+
+/// A value in which every text that names a node names another.
+fn renamed(value: &Value, node: &str, other: &str) -> Value {
+    match value {
+        Value::String(text) if text == node => json!(other),
+        Value::Array(items) => items
+            .iter()
+            .map(|item| renamed(item, node, other))
+            .collect(),
+        Value::Object(fields) => {
+            let fields = fields.iter();
+            let fields = fields.map(|(name, value)| (name.clone(), renamed(value, node, other)));
+            Value::Object(fields.collect())
+        }
+        other => other.clone(),
+    }
+}

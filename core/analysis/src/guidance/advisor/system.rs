@@ -1,0 +1,485 @@
+//! The system that the rules judge: a scenario with its plan, and its traffic while nothing fails.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Field, Issues, Path};
+use netsplit_base::time::Span;
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::driver::Reach;
+use netsplit_engine::plan::{Load, MixSettings, Op, Plan, Program, RouteSettings, Traits};
+use netsplit_engine::vocabulary::{RequestKind, Verb};
+use netsplit_model::node_kinds;
+use netsplit_model::node_kinds::contract::{NodeKind, Site};
+use netsplit_model::scenario::{Deed, Document, Scenario, Step};
+use serde_json::{Value, json};
+
+use super::steps::{self, Operation};
+use crate::experiment;
+
+/// A scenario with its plan.
+pub(super) struct System<'a> {
+    pub(super) document: &'a Document,
+    pub(super) scenario: std::sync::Arc<Scenario>,
+    pub(super) plan: Plan,
+    /// The scenario as JSON, with all defaults filled in.
+    pub(super) expanded: Value,
+    /// The routes that follow call policies.
+    routes: Vec<u16>,
+    /// Requests a second that each node gets while nothing fails, by their type and what they do.
+    flows: BTreeMap<Flow, f64>,
+    /// For each node the most attempts that one request at it may become at the end of any chain of calls, and the node there.
+    attempts: Vec<(u32, u16)>,
+    /// For each node, if whatever it is asked for ends with the deadline that came with it.
+    bounded: Vec<bool>,
+}
+
+/// Requests of one sort at one node.
+pub(super) type Flow = (u16, RequestKind, Verb);
+
+/// A call of a scenario, with the policies that it has.
+pub(super) struct Call<'a> {
+    pub(super) route: u16,
+    pub(super) name: &'a str,
+    pub(super) from: u16,
+    pub(super) to: u16,
+    pub(super) settings: &'a RouteSettings,
+}
+
+/// Chains of calls that are looked at.
+pub(super) const DEPTH: usize = 16;
+
+impl<'a> System<'a> {
+    pub(super) fn new(document: &'a Document) -> Result<Self, Issues> {
+        let plan = experiment::plan(document)?;
+        let scenario = document.scenario()?;
+        let mut system = Self {
+            document,
+            expanded: scenario.write(),
+            scenario,
+            plan,
+            routes: Vec::new(),
+            flows: BTreeMap::new(),
+            attempts: Vec::new(),
+            bounded: Vec::new(),
+        };
+        let routes = 0..system.plan.shape.routes.len() as u16;
+        system.routes = routes.filter(|route| system.has_policies(*route)).collect();
+        system.flows = system.flow();
+        system.bounded = system.bound();
+        system.attempts = system.multiply();
+        Ok(system)
+    }
+
+    /// Every call that has policies, in the order of their names.
+    pub(super) fn calls(&self) -> impl Iterator<Item = Call<'_>> {
+        self.routes.iter().map(|route| self.call(*route))
+    }
+
+    /// False for protocol messages, such as saga commands. Databases, brokers and lock services refuse the `call` step, but the steps that
+    /// reach them do follow call policies.
+    fn has_policies(&self, route: u16) -> bool {
+        let call = self.call(route);
+        let is_reached_by_step = || {
+            let callee = &self.node(call.to).name;
+            let handlers = self.handlers(call.from).into_iter().flatten();
+            let mut calls = handlers.flat_map(|(_, steps)| steps::calls(steps));
+            calls.any(|(name, _)| name == callee)
+        };
+        call.from != call.to
+            && !self.traits(call.from).has_protocol
+            && (self.traits(call.to).refuses_calls.is_none() || is_reached_by_step())
+    }
+
+    fn kind(&self, node: u16) -> &dyn NodeKind {
+        node_kinds::of(&self.scenario.nodes[&self.node(node).name])
+    }
+
+    /// The handlers of a node, if the scenario describes them as steps.
+    pub(super) fn handlers(&self, node: u16) -> Option<&BTreeMap<String, Vec<Step>>> {
+        self.kind(node).handlers()
+    }
+
+    /// The parameters of a node, with all defaults filled in.
+    pub(super) fn parameters(&self, node: u16) -> &Value {
+        &self.expanded["nodes"][&self.node(node).name]
+    }
+
+    /// The name of the handler for a flow: that of its request type or topic, else that of its operation, else `any`.
+    pub(super) fn handler_for(&self, (node, kind, verb): Flow) -> Option<&String> {
+        let own = if verb == Verb::Event {
+            self.plan.shape.topic_name(kind)
+        } else {
+            let place = (kind.0 as usize).checked_sub(1);
+            let name = place.and_then(|place| self.plan.request_types.get(place));
+            name.map_or("", String::as_str)
+        };
+        let operation = if verb.mutates() { "write" } else { "read" };
+        let handlers = self.handlers(node)?;
+        let mut names = [own, operation, "any"].into_iter();
+        names.find_map(|name| Some(handlers.get_key_value(name)?.0))
+    }
+
+    pub(super) fn call(&self, route: u16) -> Call<'_> {
+        let place = route as usize;
+        let shape = &self.plan.shape;
+        Call {
+            route,
+            name: &shape.topology.routes[place].name,
+            from: shape.routes[place].from,
+            to: shape.routes[place].to,
+            settings: &self.plan.settings[0].routes[place],
+        }
+    }
+
+    pub(super) fn traits(&self, node: u16) -> &Traits {
+        &self.plan.shape.traits[node as usize]
+    }
+
+    pub(super) fn node(&self, node: u16) -> &NodeShape {
+        &self.plan.shape.topology.nodes[node as usize]
+    }
+
+    pub(super) fn nodes(&self) -> impl Iterator<Item = (u16, &NodeShape, &dyn NodeKind)> {
+        let nodes = self.plan.shape.topology.nodes.iter().enumerate();
+        nodes.filter_map(|(index, node)| {
+            let kind = node_kinds::of(self.scenario.nodes.get(&node.name)?);
+            Some((index as u16, node, kind))
+        })
+    }
+
+    /// Slots of all processes of a node; `None` if they are without limit.
+    pub(super) fn slots(&self, node: u16) -> Option<f64> {
+        let slots = self.plan.settings[0].nodes[node as usize].pool.slots?;
+        Some(f64::from(slots) * f64::from(self.node(node).members()))
+    }
+
+    /// The calls that the callee makes while its caller waits. A broker delivers later, so it has none.
+    pub(super) fn below(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+        let callee = Some(call.to).filter(|to| !self.traits(*to).calls_later);
+        self.calls().filter(move |below| Some(below.from) == callee)
+    }
+
+    /// True if repeating a call may repeat its effect.
+    pub(super) fn writes(&self, call: &Call<'_>) -> bool {
+        let callee = &self.node(call.to).name;
+        let Some(handlers) = self.handlers(call.from) else {
+            let site = Site::new(&self.scenario, &self.node(call.from).name, node_kinds::of);
+            let mut sent = self.arrivals(call.to).peekable();
+            let may_write = sent.peek().is_none() || sent.any(|((.., verb), _)| verb.mutates());
+            return may_write && self.kind(call.from).writes_to(site, callee);
+        };
+        let parameters = self.parameters(call.to);
+        handlers.iter().any(|(handler, steps)| {
+            let mut calls = steps::calls(steps).into_iter();
+            calls.any(|(name, operation)| {
+                name == callee
+                    && match operation {
+                        Operation::Forward => self.handles_writes(call.from, handler),
+                        Operation::Idempotent => false,
+                        Operation::Write => true,
+                        Operation::Publish => parameters["idempotent"] != true,
+                        Operation::Transaction(name) => {
+                            let statements = parameters["transactions"][name].as_array();
+                            let mut statements = statements.into_iter().flatten();
+                            statements.any(|statement| statement.get("write").is_some())
+                        }
+                    }
+            })
+        })
+    }
+
+    /// True if a handler may get writes. Some traffic is not estimated, such as that of an `else` branch or an outbox.
+    fn handles_writes(&self, node: u16, handler: &str) -> bool {
+        let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();
+        if flows.peek().is_none() {
+            let request = self.scenario.requests.get(handler);
+            return request.map_or(handler != "read", |own| own.does == Deed::Write);
+        }
+        let is_topic = self.plan.shape.topics.iter().any(|topic| topic == handler);
+        let is_handled = |flow| self.handler_for(flow).is_some_and(|name| name == handler);
+        is_topic || flows.any(|flow| flow.2.mutates() && is_handled(flow))
+    }
+
+    /// The most attempts that one request at a node may become at the end of any chain of calls, and the node there.
+    pub(super) fn attempts_below(&self, node: u16) -> (u32, u16) {
+        if self.traits(node).calls_later {
+            (1, node)
+        } else {
+            self.attempts[node as usize]
+        }
+    }
+
+    fn multiply(&self) -> Vec<(u32, u16)> {
+        let nodes = self.plan.shape.topology.nodes.len() as u16;
+        let mut most: Vec<_> = (0..nodes).map(|node| (1, node)).collect();
+        // Each round looks one call further. Calls lead in circles only by mistake; then a few tell enough.
+        for _ in 0..DEPTH {
+            let before = most.clone();
+            for call in self.calls() {
+                let (below, end) = if self.traits(call.to).calls_later {
+                    (1, call.to)
+                } else {
+                    before[call.to as usize]
+                };
+                let all = call.settings.retry.attempts.saturating_mul(below);
+                let known = &mut most[call.from as usize];
+                *known = (*known).max((all, end));
+            }
+        }
+        most
+    }
+
+    /// True if a caller ends a call in any case, because its own deadline does.
+    pub(super) fn ends(&self, call: &Call<'_>) -> bool {
+        call.longest_attempt().is_some() || self.bounded[call.from as usize]
+    }
+
+    /// Deadlines travel from the clients on, as far as each caller hands them on.
+    fn bound(&self) -> Vec<bool> {
+        let mut bounded = vec![false; self.plan.shape.topology.nodes.len()];
+        for _ in 0..DEPTH {
+            let before = bounded.clone();
+            for (node, bounded) in (0u16..).zip(&mut bounded) {
+                let mut to = self.calls().filter(|call| call.to == node).peekable();
+                let ends = |call: Call<'_>| {
+                    let ends = call.longest_attempt().is_some() || before[call.from as usize];
+                    call.settings.propagate && ends
+                };
+                *bounded = !self.traits(node).calls_later && to.peek().is_some() && to.all(ends);
+            }
+        }
+        bounded
+    }
+
+    /// Requests a second at the caller of a route that wait for a call on it, and the others.
+    pub(super) fn split_by(&self, route: u16) -> (f64, f64) {
+        let mut split = (0.0, 0.0);
+        for (flow, rate) in self.arrivals(self.call(route).from) {
+            let course = self.course(self.program(flow));
+            let waits = course
+                .iter()
+                .any(|op| waits(op) && op.routes().contains(&route));
+            *(if waits { &mut split.0 } else { &mut split.1 }) += rate;
+        }
+        split
+    }
+
+    /// True if anybody waits for calls on a route.
+    pub(super) fn is_waited_for(&self, route: u16) -> bool {
+        let from = self.call(route).from;
+        let settings = &self.plan.settings[0].nodes[from as usize];
+        let mut ops = settings.handlers.all().flat_map(Program::ops);
+        self.traits(from).sends || ops.any(|op| waits(op) && op.routes().contains(&route))
+    }
+
+    /// Requests a second that a node gets, by their sort.
+    pub(super) fn arrivals(&self, node: u16) -> impl Iterator<Item = (Flow, f64)> {
+        let own = self.flows.iter().filter(move |((to, ..), _)| *to == node);
+        own.map(|(flow, rate)| (*flow, *rate))
+    }
+
+    /// The program that a node runs for such a request.
+    pub(super) fn program(&self, (node, kind, verb): Flow) -> &Program {
+        let settings = &self.plan.settings[0].nodes[node as usize];
+        settings.handlers.of(verb, kind)
+    }
+
+    /// The instructions of a program that are carried out while nothing fails, and caches have nothing.
+    pub(super) fn course<'p>(&self, program: &'p Program) -> Vec<&'p Op> {
+        let mut course = Vec::new();
+        let mut place = 0;
+        // Jumps lead forwards, so there are no more steps than instructions.
+        for _ in 0..program.ops().len() {
+            let Some(op) = program.op(place) else { break };
+            let may_miss = matches!(op, Op::Consult(_))
+                || matches!(op, Op::Read(route) if self.traits(self.call(*route).to).is_aside);
+            let missed = program.on_failure(place).filter(|_| may_miss);
+            place = match (op, missed) {
+                (Op::Jump(next), _) => *next,
+                (_, Some(other)) => other.next,
+                (_, None) => place + 1,
+            };
+            course.push(op);
+        }
+        course
+    }
+
+    /// The traffic that the requests of clients cause, call by call.
+    fn flow(&self) -> BTreeMap<Flow, f64> {
+        let mut all = BTreeMap::new();
+        let mut front = self.sources();
+        for _ in 0..DEPTH {
+            let mut next = BTreeMap::new();
+            for (flow, rate) in &front {
+                *all.entry(*flow).or_insert(0.0) += rate;
+                for (to, times) in self.onwards(*flow) {
+                    *next.entry(to).or_insert(0.0) += rate * times;
+                }
+            }
+            front = next;
+        }
+        all
+    }
+
+    /// The requests that follow from one, each with how many of them there are.
+    fn onwards(&self, flow: Flow) -> Vec<(Flow, f64)> {
+        let (_, kind, verb) = flow;
+        // A subscriber handles an event as a write.
+        let (kind, verb) = if verb == Verb::Event {
+            (RequestKind::default(), Verb::Write)
+        } else {
+            (kind, verb)
+        };
+        let mut onwards = Vec::new();
+        for op in self.course(self.program(flow)) {
+            let routes = op.routes();
+            let each = 1.0 / routes.len().max(1) as f64;
+            let (kind, verb, times) = match op {
+                Op::Read(_) => (kind, Verb::Read, 1.0),
+                Op::CompareAndSet(_) => (kind, Verb::CompareAndSet, 1.0),
+                Op::Transaction { .. } | Op::Lock(_) | Op::Put { .. } => (kind, Verb::Write, 1.0),
+                Op::Publish { topic, .. } | Op::Enclose(topic) => {
+                    onwards.extend(self.subscribers(*topic).map(|flow| (flow, 1.0)));
+                    (*topic, Verb::Event, 1.0)
+                }
+                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, each),
+                // Both keys are read before they are written.
+                Op::Pass { reach, .. } if *reach == Reach::Two => {
+                    (kind, verb, each * if verb.mutates() { 4.0 } else { 2.0 })
+                }
+                Op::Calls(_) | Op::Async(_) | Op::Gather { .. } | Op::Pass { .. } => {
+                    (kind, verb, 1.0)
+                }
+                Op::Unlock(_)
+                | Op::HandOn(_)
+                | Op::Work(_)
+                | Op::Fail(_)
+                | Op::Raise
+                | Op::Act
+                | Op::Consult(_)
+                | Op::Jump(_) => continue,
+            };
+            let to = |route: &u16| ((self.call(*route).to, kind, verb), times);
+            onwards.extend(routes.iter().map(to));
+        }
+        onwards
+    }
+
+    /// The deliveries of an event: one flow for each subscriber to its topic.
+    fn subscribers(&self, topic: RequestKind) -> impl Iterator<Item = Flow> {
+        let shape = &self.plan.shape;
+        let name = shape.topic_name(topic);
+        let names = self
+            .nodes()
+            .flat_map(move |(.., kind)| kind.subscribers(name));
+        names.filter_map(move |name| Some((shape.node(name)?, topic, Verb::Event)))
+    }
+
+    /// The traffic that clients send.
+    fn sources(&self) -> BTreeMap<Flow, f64> {
+        let mut sources = BTreeMap::new();
+        let clients = self.plan.shape.client_routes.iter();
+        for (settings, route) in self.plan.settings[0].nodes.iter().zip(clients) {
+            let (Some(workload), Some(route)) = (&settings.workload, route) else {
+                continue;
+            };
+            let rate = match &workload.load {
+                Load::Open { curve, .. } => {
+                    let end = netsplit_base::time::Instant::ZERO + self.plan.duration;
+                    curve.expected(end) / self.plan.duration.as_secs()
+                }
+                // Nobody answers faster than this.
+                Load::Closed {
+                    users, think_mean, ..
+                } => f64::from(*users) / (think_mean + 0.01),
+            };
+            let to = self.call(*route).to;
+            for (kind, verb, share) in sorts(&workload.mix) {
+                *sources.entry((to, kind, verb)).or_insert(0.0) += rate * share;
+            }
+        }
+        sources
+    }
+}
+
+/// True if the handler goes on only when its calls have ended.
+fn waits(op: &Op) -> bool {
+    !matches!(
+        op,
+        Op::Async(_)
+            | Op::Unlock(_)
+            | Op::Put { waits: false, .. }
+            | Op::Publish { waits: false, .. }
+    )
+}
+
+/// The sorts of requests of a client, with their shares.
+fn sorts(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
+    let sorts = match mix {
+        MixSettings::Plain { reads, .. } => vec![
+            (RequestKind::default(), Verb::Read, *reads),
+            (RequestKind::default(), Verb::Write, 1.0 - reads),
+        ],
+        MixSettings::Types(types) => {
+            let before = [0.0].into_iter().chain(types.iter().map(|one| one.up_to));
+            let types = types.iter().zip(before);
+            types
+                .map(|(one, before)| (one.kind, one.verb, one.up_to - before))
+                .collect()
+        }
+    };
+    sorts
+        .into_iter()
+        .filter(|(.., share)| *share > 0.0)
+        .collect()
+}
+
+impl Call<'_> {
+    /// The path of a policy of the call.
+    pub(super) fn path(&self, policy: &str) -> String {
+        path("calls", self.name, policy)
+    }
+
+    /// Longest time that an attempt can take.
+    pub(super) fn longest_attempt(&self) -> Option<Span> {
+        let settings = self.settings;
+        match (settings.timeout, settings.deadline) {
+            (Some(timeout), Some(deadline)) => Some(timeout.min(deadline)),
+            (timeout, deadline) => timeout.or(deadline),
+        }
+    }
+
+    /// Longest time that the call can take with all its attempts, without the waits between them.
+    pub(super) fn longest(&self) -> Option<Span> {
+        let all = |attempt: Span| attempt * u64::from(self.settings.retry.attempts);
+        match (self.settings.deadline, self.settings.timeout.map(all)) {
+            (Some(deadline), Some(all)) => Some(deadline.min(all)),
+            (deadline, all) => deadline.or(all),
+        }
+    }
+}
+
+/// The path of a field of a named part; of the part itself if it is empty.
+pub(super) fn path(place: &str, name: &str, field: &str) -> String {
+    let part = Path::root().child(place).child(name);
+    match field {
+        "" => part.as_str().to_owned(),
+        field => format!("{}.{field}", part.as_str()),
+    }
+}
+
+/// A duration for a sentence, to three significant digits: `1.67 s`.
+pub(super) fn readable(span: Span) -> String {
+    Unit::Seconds.print(span.as_secs())
+}
+
+/// The host of a node falls silent: nobody hears that it is gone.
+pub(super) fn silence(target: &str) -> Value {
+    json!({ "fault": "crash", "scope": "host", "target": target })
+}
+
+/// A fault that hits a node, without its time.
+pub(super) fn trouble(kind: &str, target: &str) -> Value {
+    json!({ "fault": kind, "target": target })
+}

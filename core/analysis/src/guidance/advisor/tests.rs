@@ -1,0 +1,112 @@
+//! Each mistake is found, what resembles it is not, and its change makes better what the rule says.
+//!
+//! `mistakes.json` has a sound design, and for each rule the changes that make the mistake in it, and others after which it is none.
+
+use netsplit_model::presets;
+use serde_json::{Map, Value};
+
+use super::*;
+use crate::guidance::worth;
+
+/// Seeds on which both designs run.
+const SEEDS: u32 = 5;
+
+fn cases() -> Value {
+    serde_json::from_str(include_str!("mistakes.json")).unwrap()
+}
+
+fn sound() -> Document {
+    Document::from_value(cases()["sound"].clone()).unwrap()
+}
+
+fn changed(document: &Document, changes: &Value) -> Document {
+    let mut document = document.clone();
+    let changes: &Map<String, Value> = changes.as_object().unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    document
+}
+
+fn rules(document: &Document) -> Vec<&'static str> {
+    let advice = advise(document).unwrap_or_else(|issues| panic!("{issues}\n{}", document.text()));
+    advice.iter().map(|one| one.rule).collect()
+}
+
+#[test]
+fn every_rule_has_a_case_and_a_lab() {
+    let cases = cases();
+    let cases = cases["mistakes"].as_array().unwrap().iter();
+    let cases: Vec<_> = cases.map(|case| case["rule"].as_str().unwrap()).collect();
+    assert_eq!(cases, RULES.map(|rule| rule.name));
+    for rule in &RULES {
+        assert!(
+            presets::find(rule.lab).is_some(),
+            "there is no lab {}",
+            rule.lab
+        );
+    }
+}
+
+#[test]
+fn each_mistake_is_found_and_mended_and_what_resembles_it_is_none() {
+    assert_eq!(rules(&sound()), [""; 0]);
+    let (cases, mut wrongly) = (cases(), Vec::new());
+    for case in cases["mistakes"].as_array().unwrap() {
+        let rule = case["rule"].as_str().unwrap();
+        let wrong = changed(&sound(), &case["mistake"]);
+        let mended = advise(&wrong).unwrap()[0].mend(&wrong).unwrap();
+        let fine = changed(&wrong, &case["fine"]);
+        let found = [&wrong, &mended, &fine].map(rules);
+        if found != [vec![rule], Vec::new(), Vec::new()] {
+            wrongly.push((rule, found));
+        }
+    }
+    assert!(wrongly.is_empty(), "{wrongly:#?}");
+}
+
+#[test]
+fn each_change_makes_better_what_its_rule_says() {
+    let (cases, mut useless) = (cases(), Vec::new());
+    for case in cases["mistakes"].as_array().unwrap() {
+        let wrong = changed(&sound(), &case["mistake"]);
+        let advice = advise(&wrong).unwrap().swap_remove(0);
+        let found = worth(&wrong, &advice, |trial| {
+            (1..=SEEDS).map(|seed| trial.run(seed)).collect()
+        })
+        .unwrap();
+        let expected = case["better"].as_str().unwrap();
+        let mut better = found.iter().flat_map(|(_, difference)| &difference.better);
+        let said: Vec<_> = found
+            .iter()
+            .map(|(_, difference)| difference.to_string())
+            .collect();
+        if !better.any(|text| text.starts_with(expected)) {
+            useless.push((advice.rule, said));
+        }
+    }
+    assert!(useless.is_empty(), "{useless:#?}");
+}
+
+#[test]
+fn every_change_that_is_proposed_for_a_lab_can_be_made() {
+    let mut refused = Vec::new();
+    for preset in presets::all() {
+        let document = preset.document();
+        for advice in advise(&document).unwrap() {
+            let mended = advice.mend(&document);
+            let planned = mended.and_then(|mended| crate::experiment::plan(&mended));
+            refused.extend(
+                planned
+                    .err()
+                    .map(|issues| format!("{} {}: {issues}", preset.id, advice.rule)),
+            );
+        }
+        let left = mend(&document).map(|mended| rules(&mended));
+        match left {
+            Ok(left) if left.is_empty() => {}
+            left => refused.push(format!("{}: {left:?} is left", preset.id)),
+        }
+    }
+    assert!(refused.is_empty(), "{refused:#?}");
+}

@@ -1,0 +1,345 @@
+//! A design that follows from answers: a scenario that runs, with a sensible policy on every call.
+//!
+//! ```text
+//! users --> load balancers --> app --> [cache] --> database, or a router before shards
+//!                               |
+//!                               +--> an orchestrator before its participants, or orders whose events others hear of
+//! ```
+//!
+//! A server and the leader of the database crash in the middle of each run, so that its objectives say something.
+
+mod behind;
+#[cfg(test)]
+mod tests;
+
+use netsplit_base::params::Issues;
+use netsplit_model::scenario::Document;
+use serde_json::{Map, Value, json};
+
+use super::guide::{Answers, Decision, Guide};
+
+/// Servers crash and come back at these moments.
+const CRASHES: [&str; 2] = ["6s", "14s"];
+
+/// The design that the answers lead to, under a title.
+///
+/// # Errors
+/// If there is no such question, or no such answer to it.
+pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, Issues> {
+    let answers = guide.complete(given)?;
+    let choices = guide.decide(&answers).into_iter();
+    let choices = choices
+        .map(|(topic, choice)| (topic.id.as_str(), choice))
+        .collect();
+    let mut design = Design {
+        choices,
+        nodes: Map::new(),
+        calls: Map::new(),
+        workload: Map::new(),
+        faults: Vec::new(),
+    };
+    design.fill(&answers["place"]);
+    let requests = design.requests();
+    let objectives: Vec<_> = design
+        .objectives(&answers)
+        .into_iter()
+        .map(|want| json!({ "want": want }))
+        .collect();
+    let controls = design.controls();
+    Document::from_value(json!({
+        "v": 1,
+        "title": title,
+        "duration": "22s", "warm_up": "1s", "cool_down": "2s",
+        "nodes": design.nodes,
+        "calls": design.calls,
+        "network": { "latency": "lognormal(p50=0.5ms, p99=2ms)", "zones": "lognormal(p50=1ms, p99=4ms)", "wide": "40ms" },
+        "requests": requests,
+        "workload": design.workload,
+        "faults": design.faults,
+        "controls": controls,
+        "objectives": objectives,
+        "story": design.story(),
+    }))
+}
+
+/// A design that is being put together.
+struct Design<'a> {
+    choices: Vec<(&'a str, &'a Decision)>,
+    nodes: Map<String, Value>,
+    calls: Map<String, Value>,
+    workload: Map<String, Value>,
+    faults: Vec<Value>,
+}
+
+/// A part of the design with a database of its own.
+struct Cell {
+    /// End of its names.
+    suffix: String,
+    /// Zones of its processes.
+    zones: Vec<String>,
+    /// Regions of its users, each with the end of its clients' names.
+    users: Vec<(String, String)>,
+}
+
+impl Cell {
+    fn one(region: &str, suffix: &str) -> Self {
+        Self {
+            suffix: suffix.to_owned(),
+            zones: ["a", "b", "c"]
+                .map(|zone| format!("{region}/{zone}"))
+                .into(),
+            users: vec![(format!("{region}/a"), suffix.to_owned())],
+        }
+    }
+
+    /// One part for all regions.
+    fn spread(regions: &[&str]) -> Self {
+        Self {
+            suffix: String::new(),
+            zones: regions.iter().map(|region| format!("{region}/a")).collect(),
+            users: regions
+                .iter()
+                .map(|region| (format!("{region}/a"), format!("-{region}")))
+                .collect(),
+        }
+    }
+
+    fn name(&self, node: &str) -> String {
+        format!("{node}{}", self.suffix)
+    }
+
+    fn is_wide(&self) -> bool {
+        self.users.len() > 1
+    }
+}
+
+impl Design<'_> {
+    fn is(&self, topic: &str, choice: &str) -> bool {
+        self.choices
+            .iter()
+            .any(|(of, own)| *of == topic && own.id == choice)
+    }
+
+    /// The part of a scenario that the choice on a topic stands for.
+    fn part(&self, topic: &str) -> Option<&Value> {
+        let mut choices = self.choices.iter();
+        let (_, choice) = choices.find(|(of, _)| *of == topic)?;
+        choice.part.as_ref()
+    }
+
+    fn fill(&mut self, place: &str) {
+        let apart = self.is("partitioning", "regions") || self.is("partitioning", "home");
+        let cells = match place {
+            "one" => vec![Cell::one("home", "")],
+            _ if apart => vec![Cell::one("eu", "-eu"), Cell::one("us", "-us")],
+            _ => vec![Cell::spread(&["asia", "eu", "us"])],
+        };
+        for cell in &cells {
+            self.add_front(cell);
+            self.add_data(cell);
+            self.add_cache(cell);
+            self.add_saga(cell);
+            self.add_events(cell);
+        }
+        let app = format!("{}/1", cells[0].name("app"));
+        self.add_crash("server", CRASHES[0], &app);
+    }
+
+    fn add(&mut self, name: String, mut node: Value, label: &str) {
+        node["label"] = json!(label);
+        self.nodes.insert(name, node);
+    }
+
+    fn add_call(&mut self, from: &str, to: &str, policies: Value) {
+        self.calls.insert(format!("{from}->{to}"), policies);
+    }
+
+    fn add_crash(&mut self, name: &str, at: &str, target: &str) {
+        let crash =
+            json!({ "name": name, "fault": "crash", "at": at, "lasts": "4s", "target": target });
+        self.faults.push(crash);
+    }
+
+    /// Users, what stands between, and the application.
+    fn add_front(&mut self, cell: &Cell) {
+        let (app, balancer) = (cell.name("app"), cell.name("lb"));
+        let nearest = if cell.is_wide() {
+            "nearest"
+        } else {
+            "least-outstanding"
+        };
+        let direct = !self.is("discovery", "balancer");
+        let entry = if direct { &app } else { &balancer };
+        // A process that refuses connections costs a few requests, then nobody asks it for a while.
+        let careful = json!({
+            "timeout": "3s", "propagate": true, "balance": nearest, "eject": eject(3)
+        });
+        let rate = 90 / cell.users.len();
+        for (zone, suffix) in &cell.users {
+            let users = format!("users{suffix}");
+            self.add(
+                users.clone(),
+                json!({ "kind": "client", "zone": zone }),
+                &label("Users", suffix),
+            );
+            let sent: Vec<_> = self.types().into_iter().map(|(name, _)| name).collect();
+            let load = json!({ "loop": "open", "to": entry, "rate": format!("{rate}/s"), "mix": { "requests": sent } });
+            self.workload.insert(users.clone(), load);
+            let policies = if direct {
+                careful.clone()
+            } else {
+                // Healthy balancers pass on the failures of a lost server, so it takes more failures to eject one.
+                json!({ "timeout": "4s", "propagate": true, "balance": nearest, "eject": eject(4) })
+            };
+            self.add_call(&users, entry, policies);
+        }
+        if !direct {
+            let replicas = cell.zones.len();
+            let node = json!({ "kind": "balancer", "replicas": replicas, "zones": cell.zones });
+            self.add(
+                balancer.clone(),
+                node,
+                &label("Load balancers", &cell.suffix),
+            );
+            self.add_call(&balancer, &app, careful);
+        }
+        let replicas = if cell.is_wide() { 6 } else { 3 };
+        let node = json!({
+            "kind": "service", "replicas": replicas, "zones": cell.zones,
+            "concurrency": 64, "queue": 128, "handlers": self.handlers(cell)
+        });
+        self.add(app, node, &label("App", &cell.suffix));
+    }
+
+    /// The handlers of the application, by type of requests.
+    fn handlers(&self, cell: &Cell) -> Value {
+        let work = json!({ "work": "exp(4ms)" });
+        let data = json!({ "call": cell.name("db") });
+        let data = match self.part("cache") {
+            Some(_) => json!({ "cached": cell.name("cache"), "load": [data] }),
+            None => data,
+        };
+        let order = if self.is("transactions", "saga") {
+            "checkout"
+        } else {
+            "orders"
+        };
+        let order = json!({ "call": cell.name(order) });
+        let mut handlers = Map::new();
+        for (name, _) in self.types() {
+            let step = if name == "order" { &order } else { &data };
+            handlers.insert(name.to_owned(), json!([work, step]));
+        }
+        handlers.into()
+    }
+
+    /// Types of requests, each with its share.
+    fn types(&self) -> Vec<(&'static str, u32)> {
+        let mut types = vec![("look", 8), ("save", 2)];
+        if !self.is("transactions", "local") {
+            types.push(("order", 1));
+        }
+        types
+    }
+
+    fn requests(&self) -> Value {
+        let types = self.types().into_iter();
+        let types = types.map(|(name, share)| {
+            let does = if name == "look" { "read" } else { "write" };
+            let one = json!({ "does": does, "share": share, "keys": 300, "skew": 0.6 });
+            (name.to_owned(), one)
+        });
+        Value::Object(types.collect())
+    }
+
+    fn objectives(&self, answers: &Answers) -> Vec<&'static str> {
+        let wide = answers["place"] == "several";
+        let mut all = vec![
+            "availability >= 99%",
+            if wide { "p99 <= 1s" } else { "p99 <= 500ms" },
+        ];
+        all.push(match () {
+            () if self.is("consistency", "strong") => "linearizable",
+            () if self.is("replication", "leaders") => "converges",
+            () if self.is("replication", "followers") => "stale_reads <= 5%",
+            () => "stale_reads <= 0%",
+        });
+        if !self.is("replication", "leaders") {
+            all.push("nothing-lost");
+        }
+        if self.is("transactions", "saga") {
+            all.extend(["all-or-compensated", "money-conserved", "nothing-stuck"]);
+        }
+        if self.is("transactions", "outbox") {
+            all.extend(["rows-and-events", "no-event-lost"]);
+        }
+        all
+    }
+
+    /// Sliders for what a person would ask first.
+    fn controls(&self) -> Value {
+        let mut rates = self
+            .workload
+            .keys()
+            .map(|name| format!("workload.{name}.rate"));
+        let (path, also) = (rates.next(), rates.collect::<Vec<_>>());
+        let down = |name: &str, label: &str| {
+            let path = format!("faults.{name}.lasts");
+            json!({ "name": name, "label": label, "path": path, "from": "100ms", "to": "6s" })
+        };
+        json!([
+            { "name": "rate", "label": "Requests of each group of users", "path": path, "also": also, "from": "5/s", "to": "400/s" },
+            down("server", "A server is down for"),
+            down("database", "A replica of the data is down for"),
+        ])
+    }
+
+    /// What the loss of a zone does. Some kinds of nodes have one process; only a cache can be bypassed.
+    fn zone_loss(&self) -> String {
+        let single = self.nodes.iter().filter_map(|(name, node)| {
+            let zone = node["zone"].as_str()?;
+            let is_needed = node["kind"] != "client" && node["kind"] != "cache";
+            is_needed.then(|| format!("{name} ({zone})"))
+        });
+        match single.collect::<Vec<_>>().join(", ").as_str() {
+            "" => "It also survives the loss of any one zone.".to_owned(),
+            names => format!(
+                "It also survives the loss of a zone, except for requests that need a single point of failure in that zone: {names}."
+            ),
+        }
+    }
+
+    fn story(&self) -> Value {
+        let choices = self.choices.iter();
+        let choices: Vec<_> = choices
+            .map(|(_, choice)| format!("{}.", choice.says))
+            .collect();
+        let claim = format!(
+            "A starting point that survives the loss of a server and of its database leader. {} Change it where you have a reason.",
+            self.zone_loss()
+        );
+        json!({
+            "claim": claim,
+            "tries": [
+                { "says": "At 6 s a server crashes. Look who notices.", "at": "6500ms" },
+                { "says": "At 14 s the data loses a replica, the one that leads if any does.", "at": "14500ms" },
+                "Rename the parts, set your own load and times, and keep what holds."
+            ],
+            "watch": format!("Decided so far: {}", choices.join(" ")),
+        })
+    }
+}
+
+/// Outlier detection after so many consecutive failures. The ejection lasts long, since each return to a lost zone costs requests.
+fn eject(failures: u32) -> Value {
+    json!({ "failures": failures, "lasts": "30s", "most": "50%" })
+}
+
+/// A label with the region that the name ends with.
+fn label(title: &str, suffix: &str) -> String {
+    match suffix.trim_start_matches('-') {
+        "" => title.to_owned(),
+        "asia" => format!("{title}, Asia"),
+        region => format!("{title}, {}", region.to_uppercase()),
+    }
+}

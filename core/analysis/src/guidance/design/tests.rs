@@ -1,0 +1,72 @@
+//! Each design runs, has nothing that the advisor would change, and keeps its objectives.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::summary::Holds;
+
+use super::*;
+use crate::experiment;
+use crate::guidance::advisor;
+use crate::guidance::guide::{self, tests::all_answers};
+
+/// Seeds on which each place to begin keeps its objectives.
+const SEEDS: u32 = 20;
+
+/// Objectives that a design misses on a seed.
+fn missed(design: &Document, seed: u32) -> Vec<String> {
+    let plan = experiment::plan(design).unwrap_or_else(|issues| panic!("{issues}"));
+    let plan = std::sync::Arc::new(plan);
+    let summary = experiment::summarise_plan(&plan, seed);
+    let objectives = summary.objectives.into_iter();
+    let missed = objectives.filter(|one| one.holds != Holds::Yes);
+    missed
+        .map(|one| format!("{}: {}", one.want, one.says))
+        .collect()
+}
+
+#[test]
+fn whatever_is_answered_there_is_nothing_to_advise() {
+    let guide = guide::guide();
+    let mut found = BTreeSet::new();
+    for answers in all_answers(&guide) {
+        let design = design(&guide, "Mine", &answers).unwrap();
+        let (_, notices) = experiment::lint(&design)
+            .unwrap_or_else(|issues| panic!("{answers:?}: {issues}\n{}", design.pretty()));
+        found.extend(notices.iter().map(ToString::to_string));
+        let advice = advisor::advise(&design).unwrap();
+        found.extend(
+            advice
+                .iter()
+                .map(|one| format!("{} {}: {}", one.rule, one.path, one.problem)),
+        );
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn each_design_keeps_its_objectives() {
+    let guide = guide::guide();
+    // Many answers lead to the same design.
+    let all = all_answers(&guide).into_iter();
+    let designs: BTreeMap<_, _> = all
+        .map(|answers| (design(&guide, "Mine", &answers).unwrap().text(), answers))
+        .collect();
+    let missed = designs.into_iter().map(|(text, answers)| {
+        let missed = missed(&Document::parse(&text).unwrap(), 1);
+        (answers, missed)
+    });
+    let failures: Vec<_> = missed.filter(|(_, missed)| !missed.is_empty()).collect();
+    assert!(failures.is_empty(), "{failures:?}");
+}
+
+#[test]
+fn each_place_to_begin_keeps_its_objectives_on_many_seeds() {
+    let guide = guide::guide();
+    let mut failures = Vec::new();
+    for path in &guide.paths {
+        let design = design(&guide, &path.title, &path.answers).unwrap();
+        let all = (1..=SEEDS).map(|seed| (&path.id, seed, missed(&design, seed)));
+        failures.extend(all.filter(|(.., missed)| !missed.is_empty()));
+    }
+    assert!(failures.is_empty(), "{failures:?}");
+}

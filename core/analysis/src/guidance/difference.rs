@@ -1,0 +1,136 @@
+//! Effect of a change: both designs run on the same seeds, first the scenario as it is, then with a fault that brings the mistake out.
+//!
+//! [`super::effect`] decides which differences count.
+
+use netsplit_base::params::Issues;
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Plan;
+use netsplit_model::scenario::Document;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::advisor::Advice;
+use super::effect::Effect;
+use crate::experiment::seeds::{Answers, Design};
+
+/// A design before and after a change, under one condition.
+#[derive(Clone, Debug)]
+pub struct Trial {
+    condition: Option<String>,
+    /// The scenarios, before and after.
+    pub scenarios: [Document; 2],
+    designs: [Design; 2],
+}
+
+/// The answers of both designs on some seeds.
+pub type Runs = Vec<(Answers, Answers)>;
+
+/// The difference that a change makes.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Difference {
+    /// The fault that was added to the scenario; `None` if there was none.
+    pub condition: Option<String>,
+    /// Number of seeds on which both designs ran.
+    pub seeds: u32,
+    /// Metrics that get better: `p99 latency 41 ms instead of 2.1 s`.
+    pub better: Vec<String>,
+    /// Metrics that get worse.
+    pub worse: Vec<String>,
+}
+
+/// The difference that a change makes: in the scenario as it is, and, unless it gets better there already, with trouble that the mistake
+/// makes worse. `run` runs a trial on all seeds.
+///
+/// # Errors
+/// If the scenario has changed since the advice was given.
+pub fn worth(
+    document: &Document,
+    advice: &Advice,
+    run: impl Fn(&Trial) -> Runs,
+) -> Result<Vec<(Trial, Difference)>, Issues> {
+    let measured = |trial: Trial| {
+        let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
+        let goals = &trial.designs[0].plan().goals;
+        let effect = Effect::between(&before, &after, goals, advice.tells);
+        let difference = trial.difference(&effect, after.len() as u32);
+        (trial, difference)
+    };
+    let calm = measured(Trial::of(document, advice)?);
+    let troubled = calm.0.troubled(advice).filter(|_| calm.1.better.is_empty());
+    Ok([calm].into_iter().chain(troubled.map(measured)).collect())
+}
+
+/// Seeds on which a change can be measured within so many events: it takes up to four designs.
+pub fn affordable(plan: &Plan, events: f64) -> u32 {
+    const MOST: f64 = 10.0;
+    (events / 4.0 / plan.expected.events.max(1.0)).min(MOST) as u32
+}
+
+impl Trial {
+    fn new(scenarios: [Document; 2]) -> Result<Self, Issues> {
+        Ok(Self {
+            condition: None,
+            designs: [Design::new(&scenarios[0])?, Design::new(&scenarios[1])?],
+            scenarios,
+        })
+    }
+
+    /// The scenario as written, without and with the change.
+    pub(super) fn of(document: &Document, advice: &Advice) -> Result<Self, Issues> {
+        Self::new([document.clone(), advice.mend(document)?])
+    }
+
+    /// The same with the fault that exposes the mistake, for a quarter of the measured time; `None` if there is no such fault.
+    pub(super) fn troubled(&self, advice: &Advice) -> Option<Self> {
+        let (from, to) = self.designs[0].plan().window;
+        let lasts = to.since(from).scaled(0.25);
+        let mut fault = advice.trouble.as_object()?.clone();
+        fault.insert("at".to_owned(), json!(Span((from + lasts).0).to_string()));
+        fault.insert("lasts".to_owned(), json!(lasts.to_string()));
+        let mut scenarios = self.scenarios.clone();
+        for scenario in &mut scenarios {
+            scenario.intervene(Value::Object(fault.clone()));
+        }
+        let mut trial = Self::new(scenarios).ok()?;
+        let fault = trial.designs[0].plan().faults.last()?;
+        let lasts = Unit::Seconds.print(lasts.as_secs());
+        trial.condition = Some(format!("{} for {lasts}", fault.label));
+        Some(trial)
+    }
+
+    /// Runs both designs on a seed.
+    pub fn run(&self, seed: u32) -> (Answers, Answers) {
+        let [before, after] = &self.designs;
+        (before.run(seed), after.run(seed))
+    }
+
+    /// An effect that was measured in this trial, in words.
+    pub(super) fn difference(&self, effect: &Effect, seeds: u32) -> Difference {
+        Difference {
+            condition: self.condition.clone(),
+            seeds,
+            better: effect.better.clone(),
+            worse: effect.worse.clone(),
+        }
+    }
+}
+
+impl std::fmt::Display for Difference {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.condition {
+            Some(condition) => write!(formatter, "If {condition}: ")?,
+            None => write!(formatter, "As it is: ")?,
+        }
+        let (better, worse) = (self.better.join(", "), self.worse.join(", "));
+        match (better.as_str(), worse.as_str()) {
+            ("", "") => match self.seeds {
+                1 => write!(formatter, "no difference found on this seed"),
+                seeds => write!(formatter, "no difference found on these {seeds} seeds"),
+            },
+            (better, "") => write!(formatter, "{better}"),
+            ("", worse) => write!(formatter, "nothing gets better, and it costs: {worse}"),
+            (better, worse) => write!(formatter, "{better}; it costs: {worse}"),
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Applies the changes that measure no worse, one at a time.
+//!
+//! Changes interact, so each is measured on top of those already applied. It is also compared with the original scenario, so that
+//! regressions within the tolerance cannot add up.
+
+use netsplit_base::params::Issues;
+use netsplit_model::scenario::Document;
+
+use super::advisor::diagnosis::{Failure, diagnose};
+use super::advisor::{self, Advice};
+use super::assessment::{Assessment, assess, ranked};
+use super::effect::Effect;
+use super::simulator::Simulator;
+
+/// The most passes over the cures, and over the advice. A change may expose a mistake, or make another change safe.
+const MAX_PASSES: usize = 8;
+
+/// The result of [`fix`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Fixed {
+    /// The scenario with the applied changes.
+    pub document: Document,
+    /// The applied changes, in order.
+    pub applied: Vec<Assessment>,
+    /// The changes that were left out, each with a warning that says why.
+    pub skipped: Vec<Assessment>,
+    /// The checks that the resulting scenario does not pass.
+    pub failures: Vec<Failure>,
+}
+
+/// Applies cures for failed checks, then other advice by measured benefit. Without seeds nothing is measured, so nothing is applied.
+///
+/// # Errors
+/// Everything that is wrong with the scenario.
+pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issues> {
+    let mut fixed = Fixed {
+        document: original.clone(),
+        applied: Vec::new(),
+        skipped: Vec::new(),
+        failures: Vec::new(),
+    };
+    for _ in 0..MAX_PASSES {
+        let applied = fixed.applied.len();
+        fixed.skipped.clear();
+        fixed.apply_cure(original, simulator)?;
+        if fixed.applied.len() == applied {
+            break;
+        }
+    }
+    let skipped_cures = std::mem::take(&mut fixed.skipped);
+    let cured = fixed.applied.len();
+    for _ in 0..MAX_PASSES {
+        let applied = fixed.applied.len();
+        fixed.skipped.clear();
+        fixed.apply_advice(original, simulator)?;
+        if fixed.applied.len() == applied {
+            break;
+        }
+    }
+    if fixed.applied.len() > cured {
+        // Advice may have cured a check, but it cannot have broken one.
+        let sample = simulator.sample(&fixed.document)?;
+        fixed
+            .failures
+            .retain(|failure| !failure.is_passed_by(&sample));
+    }
+    let is_open = |cure: &Assessment| {
+        let mut failures = fixed.failures.iter();
+        failures.any(|failure| failure.path == cure.advice.path)
+    };
+    fixed
+        .skipped
+        .splice(0..0, skipped_cures.into_iter().filter(is_open));
+    Ok(fixed)
+}
+
+impl Fixed {
+    /// Applies the first safe cure.
+    fn apply_cure(&mut self, original: &Document, simulator: &Simulator<'_>) -> Result<(), Issues> {
+        self.failures = diagnose(&self.document, simulator)?;
+        let cures = self.failures.iter().filter_map(|one| one.cure.clone());
+        for cure in cures.collect::<Vec<_>>() {
+            let is_known = |known: &Assessment| known.advice.fix == cure.advice.fix;
+            if !self.skipped.iter().any(is_known) && self.apply(cure, original, simulator)? {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// One pass over the advice, by measured benefit.
+    fn apply_advice(
+        &mut self,
+        original: &Document,
+        simulator: &Simulator<'_>,
+    ) -> Result<(), Issues> {
+        let applied = self.applied.len();
+        for mut assessment in ranked(&self.document, simulator)? {
+            if self.applied.len() > applied {
+                let Advice { rule, path, .. } = &assessment.advice;
+                let mut current = advisor::advise(&self.document)?.into_iter();
+                let Some(advice) = current.find(|one| one.rule == *rule && one.path == *path)
+                else {
+                    continue;
+                };
+                assessment = assess(&self.document, &advice, simulator);
+            }
+            self.apply(assessment, original, simulator)?;
+        }
+        Ok(())
+    }
+
+    /// Applies a change if it is safe, and says whether it was.
+    fn apply(
+        &mut self,
+        change: Assessment,
+        original: &Document,
+        simulator: &Simulator<'_>,
+    ) -> Result<bool, Issues> {
+        if !change.rating.is_safe() {
+            self.skipped.push(change);
+            return Ok(false);
+        }
+        let changed = change.advice.mend(&self.document)?;
+        let effect = Effect::of(
+            &simulator.sample(original)?,
+            &simulator.sample(&changed)?,
+            &[],
+        );
+        let mut total = Assessment::new(&change.advice, &effect);
+        if let Some(why) = &total.warning {
+            total.warning = Some(format!("together with the applied fixes {why}"));
+            self.skipped.push(total);
+            return Ok(false);
+        }
+        self.document = changed;
+        self.applied.push(change);
+        Ok(true)
+    }
+}

@@ -1,0 +1,265 @@
+//! The guide: answers to a few questions lead to a decision on each topic, with its reason and the lab that shows it.
+//!
+//! ```text
+//! answers:    data = money          place = one ...
+//! topic       consistency           replication ...
+//! decisions   [strong, causal, ..]  the first whose conditions the answers meet
+//! ```
+//!
+//! Questions and decisions are the table `guide.json`.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{self, Issue, Issues, declare, listed, shorten};
+use netsplit_model::scenario::read_json;
+use serde_json::Value;
+
+declare! {
+    /// Questions, the decisions that answers lead to, and places to begin.
+    pub struct Guide {
+        /// The questions, in the order in which they are asked.
+        questions: Vec<Question>;
+        /// The decisions.
+        topics: Vec<Topic>;
+        /// Places to begin.
+        paths: Vec<GoldenPath>;
+    }
+}
+
+declare! {
+    /// A question with its answers. The first one holds where nobody has answered.
+    pub struct Question {
+        /// Name in answers.
+        id: String;
+        /// The question.
+        asks: String;
+        /// A sentence on why it matters.
+        help: String;
+        /// The answers to choose from.
+        options: Vec<Answer>;
+    }
+}
+
+declare! {
+    /// An answer to a question.
+    pub struct Answer {
+        /// Its name.
+        id: String;
+        /// The answer in words.
+        says: String;
+    }
+}
+
+declare! {
+    /// Something to decide.
+    pub struct Topic {
+        /// Its name.
+        id: String;
+        /// Title.
+        title: String;
+        /// The decisions. The first whose conditions are met is taken, and the last has none.
+        choices: Vec<Decision>;
+    }
+}
+
+declare! {
+    /// A decision.
+    pub struct Decision {
+        /// Its name, unique within the topic.
+        id: String;
+        /// The decision in words.
+        says: String;
+        /// Answers that lead to it, by question; all must be met.
+        when: BTreeMap<String, Vec<String>>;
+        /// The reason.
+        because: String;
+        /// The lab that shows it.
+        lab: String;
+        /// The part of a scenario that it stands for.
+        part: Option<Value> = None;
+    }
+}
+
+declare! {
+    /// A place to begin: answers that many people would give.
+    pub struct GoldenPath {
+        /// Its name.
+        id: String;
+        /// Title.
+        title: String;
+        /// Description, in a sentence or two.
+        about: String;
+        /// Answers that differ from the first of each question.
+        answers: BTreeMap<String, String>;
+    }
+}
+
+/// Answers by question.
+pub type Answers = BTreeMap<String, String>;
+
+fn read() -> Result<Guide, Issues> {
+    read_json(include_bytes!("../../guide.json")).and_then(|value| params::read(&value))
+}
+
+/// The guide.
+///
+/// # Panics
+/// Never: a test reads it.
+pub fn guide() -> Guide {
+    read().expect("a test reads the guide")
+}
+
+impl Guide {
+    /// The answers with the first one of each question that is not answered.
+    ///
+    /// # Errors
+    /// If there is no such question, or no such answer to it.
+    pub fn complete(&self, given: &Answers) -> Result<Answers, Issues> {
+        let mut issues = Issues::default();
+        let mut add = |id: &str, problem: String| {
+            issues.0.push(Issue {
+                path: shorten(id),
+                problem,
+            });
+        };
+        for (id, answer) in given {
+            let Some(question) = self.questions.iter().find(|one| one.id == *id) else {
+                let known = listed(self.questions.iter().map(|one| one.id.as_str()));
+                add(
+                    id,
+                    format!("there is no such question; allowed are {known}"),
+                );
+                continue;
+            };
+            let mut options = question.options.iter().map(|one| one.id.as_str());
+            if !options.clone().any(|known| known == answer) {
+                let (found, known) = (shorten(answer), listed(&mut options));
+                add(id, format!("found \"{found}\", allowed is one of {known}"));
+            }
+        }
+        let answer = |question: &Question| {
+            let usual = question.options.first().map(|one| one.id.clone());
+            let own = given.get(&question.id).cloned();
+            Some((question.id.clone(), own.or(usual)?))
+        };
+        issues.or(self.questions.iter().filter_map(answer).collect())
+    }
+
+    /// The decision on each topic, for complete answers.
+    pub fn decide(&self, answers: &Answers) -> Vec<(&Topic, &Decision)> {
+        let decision = |topic: &'_ Topic| topic.choices.iter().position(|one| one.follows(answers));
+        let topics = self.topics.iter();
+        topics
+            .filter_map(|topic| Some((topic, &topic.choices[decision(topic)?])))
+            .collect()
+    }
+
+    /// The place to begin of that name.
+    ///
+    /// # Errors
+    /// A sentence with the names of all of them.
+    pub fn path(&self, id: &str) -> Result<&GoldenPath, Issues> {
+        let found = self.paths.iter().find(|path| path.id == id);
+        found.ok_or_else(|| {
+            let known = listed(self.paths.iter().map(|path| path.id.as_str()));
+            let problem = format!("found \"{}\", allowed is one of {known}", shorten(id));
+            Issue::whole(problem).into()
+        })
+    }
+}
+
+impl Decision {
+    fn follows(&self, answers: &Answers) -> bool {
+        let met = |(question, allowed): (&String, &Vec<String>)| {
+            answers
+                .get(question)
+                .is_some_and(|answer| allowed.contains(answer))
+        };
+        self.when.iter().all(met)
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use std::collections::BTreeSet;
+
+    use netsplit_model::presets;
+
+    use super::*;
+
+    /// Every way to answer all questions.
+    pub(in crate::guidance) fn all_answers(guide: &Guide) -> Vec<Answers> {
+        let mut all = vec![Answers::new()];
+        for question in &guide.questions {
+            let with = |answers: &Answers| {
+                let option = |option: &Answer| {
+                    let mut answers = answers.clone();
+                    answers.insert(question.id.clone(), option.id.clone());
+                    answers
+                };
+                question.options.iter().map(option).collect::<Vec<_>>()
+            };
+            all = all.iter().flat_map(with).collect();
+        }
+        all
+    }
+
+    #[test]
+    fn all_answers_lead_to_a_decision_on_each_topic_and_each_decision_is_reached() {
+        let guide = read().unwrap_or_else(|issues| panic!("{issues}"));
+        let mut reached = BTreeSet::new();
+        for answers in all_answers(&guide) {
+            assert_eq!(guide.complete(&answers).unwrap(), answers);
+            let decisions = guide.decide(&answers);
+            assert_eq!(decisions.len(), guide.topics.len(), "{answers:?}");
+            reached.extend(decisions.iter().map(|(topic, one)| (&topic.id, &one.id)));
+        }
+        for topic in &guide.topics {
+            for choice in &topic.choices {
+                assert!(
+                    reached.contains(&(&topic.id, &choice.id)),
+                    "{} is never reached",
+                    choice.id
+                );
+                assert!(
+                    presets::find(&choice.lab).is_some(),
+                    "there is no lab {}",
+                    choice.lab
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn conditions_and_paths_name_questions_that_there_are() {
+        let guide = guide();
+        let known = |question: &str, answer: &str| {
+            let answers = Answers::from([(question.to_owned(), answer.to_owned())]);
+            assert!(guide.complete(&answers).is_ok(), "{question}: {answer}");
+        };
+        for choice in guide.topics.iter().flat_map(|topic| &topic.choices) {
+            for (question, answers) in &choice.when {
+                for answer in answers {
+                    known(question, answer);
+                }
+            }
+        }
+        for path in &guide.paths {
+            path.answers
+                .iter()
+                .for_each(|(question, answer)| known(question, answer));
+            assert_eq!(guide.path(&path.id).unwrap(), path);
+        }
+        let wrong = [("colour", "red"), ("data", "gold")];
+        let wrong = wrong.map(|(question, answer)| (question.to_owned(), answer.to_owned()));
+        let issues = guide.complete(&wrong.into()).unwrap_err();
+        assert_eq!(issues.0.len(), 2, "{issues}");
+        assert!(
+            guide
+                .path("gold")
+                .unwrap_err()
+                .to_string()
+                .contains("payments")
+        );
+    }
+}

@@ -1,0 +1,190 @@
+//! Runs scenarios for lint: every design on the same seeds, and no run twice.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use netsplit_base::params::Issues;
+use netsplit_base::summary::{Holds, Summary};
+use netsplit_engine::plan::Plan;
+use netsplit_model::scenario::Document;
+
+use crate::experiment::{self, seeds::Answers};
+
+/// Cached summaries beyond which the cache is emptied.
+const MAX_CACHED: usize = 4000;
+
+/// A scenario as text, and a seed.
+type RunKey = (String, u32);
+
+/// One run of one design.
+#[derive(Clone, Debug)]
+pub struct Job {
+    plan: Arc<Plan>,
+    seed: u32,
+}
+
+impl Job {
+    /// The design to run.
+    pub fn plan(&self) -> &Plan {
+        &self.plan
+    }
+
+    /// Simulates it.
+    pub fn run(&self) -> Summary {
+        experiment::summarise_plan(&self.plan, self.seed)
+    }
+}
+
+/// Runs designs on seeds 1 to `seeds`. The caller supplies the threads.
+pub struct Simulator<'a> {
+    seeds: u32,
+    budget: f64,
+    run: &'a dyn Fn(&[Job]) -> Vec<Summary>,
+    cache: RefCell<BTreeMap<RunKey, Rc<Summary>>>,
+    events: Cell<u64>,
+}
+
+/// A design and its runs.
+#[derive(Clone)]
+pub(super) struct Sample {
+    pub(super) document: Document,
+    pub(super) plan: Arc<Plan>,
+    /// One summary for each seed, in the order of the seeds.
+    pub(super) runs: Vec<Rc<Summary>>,
+}
+
+impl<'a> Simulator<'a> {
+    /// `run` returns the summaries of jobs, in their order. The search for a cure stops after about `budget` simulated events.
+    pub fn new(seeds: u32, budget: f64, run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
+        Self {
+            seeds,
+            budget,
+            run,
+            cache: RefCell::default(),
+            events: Cell::new(0),
+        }
+    }
+
+    /// The number of seeds; with 0 nothing is measured.
+    pub fn seeds(&self) -> u32 {
+        self.seeds
+    }
+
+    /// Events that the search for one cure may simulate.
+    pub(super) fn budget(&self) -> f64 {
+        self.budget
+    }
+
+    /// Events simulated so far.
+    pub(super) fn events(&self) -> f64 {
+        self.events.get() as f64
+    }
+
+    /// Runs a design on all seeds.
+    pub(super) fn sample(&self, document: &Document) -> Result<Sample, Issues> {
+        let mut sample = Sample::planned(document)?;
+        let jobs: Vec<_> = (1..=self.seeds).map(|seed| (&sample, seed)).collect();
+        sample.runs = self.summaries(&jobs);
+        Ok(sample)
+    }
+
+    /// Runs designs on one seed; `None` for each invalid design.
+    pub(super) fn probe(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
+        let planned = documents.iter().map(|one| Sample::planned(one).ok());
+        let mut samples: Vec<_> = planned.collect();
+        let jobs: Vec<_> = samples.iter().flatten().map(|one| (one, seed)).collect();
+        let summaries = self.summaries(&jobs);
+        for (sample, summary) in samples.iter_mut().flatten().zip(summaries) {
+            sample.runs.push(summary);
+        }
+        samples
+    }
+
+    fn summaries(&self, wanted: &[(&Sample, u32)]) -> Vec<Rc<Summary>> {
+        let mut cache = self.cache.borrow_mut();
+        if cache.len() > MAX_CACHED {
+            cache.clear();
+        }
+        let key = |(sample, seed): &(&Sample, u32)| (sample.document.text(), *seed);
+        let keys: Vec<_> = wanted.iter().map(key).collect();
+        let missing = keys.iter().zip(wanted);
+        let missing = missing.filter(|(key, _)| !cache.contains_key(*key));
+        let (missing, jobs): (Vec<_>, Vec<_>) = missing
+            .map(|(key, (sample, seed))| {
+                let (plan, seed) = (Arc::clone(&sample.plan), *seed);
+                (key.clone(), Job { plan, seed })
+            })
+            .unzip();
+        for (key, summary) in missing.into_iter().zip((self.run)(&jobs)) {
+            self.events.set(self.events.get() + summary.events);
+            cache.insert(key, Rc::new(without_series(summary)));
+        }
+        keys.iter().map(|key| Rc::clone(&cache[key])).collect()
+    }
+}
+
+/// Drops the bulk of a summary, which lint does not read.
+fn without_series(summary: Summary) -> Summary {
+    Summary {
+        topology: netsplit_base::topology::Topology::default(),
+        charts: Vec::new(),
+        curves: Vec::new(),
+        state_timelines: Vec::new(),
+        ..summary
+    }
+}
+
+/// The checks of a run: its objectives, then the verdicts that are not objectives. A truncated run passes none.
+pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
+    let objectives = run.objectives.iter();
+    let objectives = objectives.map(|one| (one.want.as_str(), one.holds, one.says.as_str()));
+    let is_objective = |id: &str| run.objectives.iter().any(|one| one.want == id);
+    let verdicts = run
+        .verdicts
+        .iter()
+        .filter(move |one| !is_objective(&one.id));
+    let verdicts = verdicts.map(|one| (one.id.as_str(), one.holds, one.says.as_str()));
+    objectives.chain(verdicts).map(|(name, holds, says)| {
+        let is_unproven = holds == Holds::Yes && run.truncated.is_some();
+        (
+            name,
+            if is_unproven { Holds::Undecided } else { holds },
+            says,
+        )
+    })
+}
+
+impl Sample {
+    fn planned(document: &Document) -> Result<Self, Issues> {
+        Ok(Self {
+            plan: Arc::new(experiment::plan(document)?),
+            document: document.clone(),
+            runs: Vec::new(),
+        })
+    }
+
+    /// The run on one seed, of a sample of all seeds.
+    pub(super) fn on_seed(&self, seed: u32) -> Self {
+        Self {
+            document: self.document.clone(),
+            plan: Arc::clone(&self.plan),
+            runs: vec![Rc::clone(&self.runs[seed as usize - 1])],
+        }
+    }
+
+    pub(super) fn is_truncated(&self) -> bool {
+        self.runs.iter().any(|run| run.truncated.is_some())
+    }
+
+    pub(super) fn answers(&self) -> Vec<Answers> {
+        let answers = |run: &Rc<Summary>| Answers {
+            metrics: run.metrics.clone(),
+            holds: checks(run)
+                .map(|(name, holds, _)| (name.to_owned(), holds))
+                .collect(),
+        };
+        self.runs.iter().map(answers).collect()
+    }
+}

@@ -1,0 +1,110 @@
+//! Causes and effects: the happened-before order of Lamport 1978, "Time, Clocks, and the Ordering of Events in a Distributed
+//! System".
+//!
+//! An event comes before all later events of its own chain, and the sending of a message comes before its receipt.
+//! A chain is a process; at a client it is one user, because users know nothing of each other.
+
+use netsplit_engine::vocabulary::NO_REQUEST;
+
+use super::causal_trace::{CausalTrace, End, Happened};
+
+/// Messages in a chain of causes, at most.
+const LONGEST: usize = 24;
+
+/// Causes and effects of a chosen event, as flags by the number of the event.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct Cone {
+    /// True for the causes of the chosen event that mattered, and for that event itself.
+    pub(super) past: Vec<bool>,
+    /// True for each effect of the chosen event, and for that event itself; for a message, from its receipt on.
+    pub(super) future: Vec<bool>,
+}
+
+impl CausalTrace {
+    /// Causes and effects of an event. Those of a message are what led to its sending, and what its receipt led to.
+    pub(super) fn cone(&self, event: u32) -> Cone {
+        Cone {
+            past: self.past(event),
+            future: self.future(self.effect_of(event)),
+        }
+    }
+
+    /// The receipt, if the event is the sending of a message that arrived; else the event itself.
+    fn effect_of(&self, event: u32) -> u32 {
+        let Happened::Sent(message) = self.events[event as usize].what else {
+            return event;
+        };
+        match self.messages[message as usize].end {
+            End::Received(_, receipt) => receipt,
+            End::Lost(_) | End::Flying(_) => event,
+        }
+    }
+
+    /// The chain of last arrivals: what the process of an event had received before it, why that was sent, and so on, back to the
+    /// request of a user. All that came before an event are thousands of others, of which these mattered.
+    fn past(&self, event: u32) -> Vec<bool> {
+        let mut causes = vec![false; self.events.len()];
+        causes[event as usize] = true;
+        let mut here = event;
+        for _ in 0..LONGEST {
+            let Some(cause) = self.cause(here) else { break };
+            causes[cause as usize] = true;
+            let Happened::Received(message) = self.events[cause as usize].what else {
+                break;
+            };
+            here = self.messages[message as usize].source;
+            causes[here as usize] = true;
+        }
+        causes
+    }
+
+    /// The cause of an event at its own process: the last message about the same request, or the beginning of that; else the
+    /// last message of all.
+    fn cause(&self, event: u32) -> Option<u32> {
+        let own = &self.events[event as usize];
+        let request = self.request_of(own.what);
+        if let Happened::Invoked(_) = own.what {
+            return None;
+        }
+        let mut last = None;
+        for index in (0..event).rev() {
+            let before = &self.events[index as usize];
+            let is_cause = matches!(before.what, Happened::Received(_) | Happened::Invoked(_));
+            if before.chain != own.chain || !is_cause {
+                continue;
+            }
+            last = last.or(Some(index));
+            if request == NO_REQUEST || self.request_of(before.what) == request {
+                return Some(index);
+            }
+        }
+        last
+    }
+
+    fn request_of(&self, what: Happened) -> u32 {
+        match what {
+            Happened::Sent(message) | Happened::Received(message) => {
+                self.messages[message as usize].request
+            }
+            Happened::Invoked(request) | Happened::Completed(request, _) => request,
+            Happened::Status(_) | Happened::Observed(_) => NO_REQUEST,
+        }
+    }
+
+    fn future(&self, event: u32) -> Vec<bool> {
+        let mut effects = vec![false; self.events.len()];
+        let mut chains = vec![false; self.chains as usize];
+        effects[event as usize] = true;
+        for index in event as usize..self.events.len() {
+            let here = &self.events[index];
+            if let Happened::Received(message) = here.what {
+                let source = self.messages[message as usize].source;
+                effects[index] |= effects[source as usize];
+            }
+            let chain = &mut chains[here.chain as usize];
+            effects[index] |= *chain;
+            *chain = effects[index];
+        }
+        effects
+    }
+}

@@ -1,0 +1,430 @@
+//! Excerpts of histories: the operations that show a verdict, some around them, and no more than a picture can hold.
+//!
+//! Moments are places in the order of events: what happened within a microsecond is as wide as what took an hour.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_checker::history::workload::{End, Step, Tree};
+use netsplit_checker::history::{Call, Completion, Moment, Operation, Value};
+use netsplit_checker::verdicts::evidence::{client, told};
+use netsplit_checker::verdicts::judge::{Judged, JudgedKeys, JudgedWorkload};
+use netsplit_checker::verdicts::workloads::Link;
+use serde::{Deserialize, Serialize};
+
+use super::{Bar, Lane};
+
+/// Most operations of the evidence.
+const PROOF: usize = 16;
+/// Most operations around them.
+const AROUND: usize = 7;
+/// Most operations where nothing is wrong.
+const FIRST: usize = 14;
+/// Most lines of a transaction.
+const LINES: usize = 4;
+
+/// Part of a history.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Excerpt {
+    /// The processes, those first whose transactions are in a circle; their moments are places in the order of events.
+    pub lanes: Vec<Lane>,
+    /// Number of places.
+    pub places: u32,
+    /// Operations that show the verdict.
+    pub proof: Vec<u32>,
+    /// The operation that does not fit to the others.
+    pub last: Option<u32>,
+    /// Reasons why one transaction comes before another.
+    pub circle: Vec<Because>,
+    /// Sentence on what is there and what is left out.
+    pub note: String,
+}
+
+/// Reason why one transaction comes before another.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Because {
+    /// The transaction that comes before.
+    pub from: u32,
+    /// The transaction that comes after.
+    pub to: u32,
+    /// Letters for the dependency, as in papers.
+    pub code: String,
+}
+
+/// An operation that is shown.
+struct Seen<'a> {
+    process: &'a str,
+    from: Moment,
+    to: Option<Moment>,
+    bar: Bar,
+}
+
+/// The part of a history that shows its verdict; its beginning, if nothing is wrong.
+pub fn excerpt(judged: &Judged) -> Excerpt {
+    match judged {
+        Judged::Keys(judged) => of_keys(judged),
+        Judged::Workload(judged) => of_workload(judged),
+    }
+}
+
+fn of_keys(judged: &JudgedKeys) -> Excerpt {
+    let history = &judged.history;
+    let violation = judged.finding.violation.as_ref();
+    let proof = violation.map_or(&[][..], |violation| &violation.operations);
+    let proof = &proof[proof.len().saturating_sub(PROOF)..];
+    let key = |index: &usize| history.operations[*index].key;
+    let keys: BTreeSet<u32> = proof.iter().map(key).collect();
+    let operations = history.operations.iter().enumerate();
+    let related =
+        operations.filter(|(_, operation)| keys.is_empty() || keys.contains(&operation.key));
+    let related: Vec<usize> = related.map(|(index, _)| index).collect();
+    let chosen = around(&related, proof);
+    let seen = chosen.iter().map(|index| {
+        let operation = &history.operations[*index];
+        let process = &history.processes[operation.process as usize];
+        Seen {
+            process,
+            from: operation.invoked,
+            to: operation.known(),
+            bar: bar(*index, operation, &client(process), judged, keys.len() > 1),
+        }
+    });
+    let place = match keys.len() {
+        1 if history.keys.len() > 1 => " on the same key",
+        _ if keys.len() < history.keys.len() && !keys.is_empty() => " on the same keys",
+        _ => "",
+    };
+    Excerpt {
+        last: violation.map(|violation| violation.last as u32),
+        ..arranged(seen.collect(), proof, related.len(), place, false)
+    }
+}
+
+fn of_workload(judged: &JudgedWorkload) -> Excerpt {
+    let fault = judged.judgement.evidence.first();
+    let circle = fault.map_or(&[][..], |fault| &fault.circle);
+    let place = |turn: &u32| judged.steps.partition_point(|step| step.turns.0 < *turn);
+    let turns = fault.into_iter().flat_map(|fault| &fault.turns);
+    let proof: Vec<usize> = turns.take(PROOF).map(place).collect();
+    let all: Vec<usize> = (0..judged.steps.len()).collect();
+    let seen = around(&all, &proof).into_iter().map(|index| {
+        let step = &judged.steps[index];
+        Seen {
+            process: &step.process,
+            from: Moment::nanos(u64::from(step.turns.0)),
+            to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
+            bar: bar_of_step(index, step, circle),
+        }
+    });
+    let because = |link: &Link| Because {
+        from: place(&link.from) as u32,
+        to: place(&link.to) as u32,
+        code: link.code.to_owned(),
+    };
+    Excerpt {
+        circle: circle.iter().map(because).collect(),
+        ..arranged(seen.collect(), &proof, all.len(), "", !circle.is_empty())
+    }
+}
+
+/// The operations of the evidence and the nearest ones around them, of those that are related; the first ones, if there is no evidence.
+fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
+    let places = proof
+        .iter()
+        .filter_map(|index| related.binary_search(index).ok());
+    let places: Vec<usize> = places.collect();
+    let most = if places.is_empty() {
+        FIRST
+    } else {
+        places.len() + AROUND
+    };
+    let most = most.min(related.len());
+    let mut chosen: BTreeSet<usize> = places.iter().copied().collect();
+    let mut distance = 1;
+    while chosen.len() < most && !places.is_empty() {
+        for place in &places {
+            let both = [place.checked_sub(distance), Some(place + distance)];
+            let both = both.into_iter().flatten();
+            for near in both.filter(|near| *near < related.len()) {
+                if chosen.len() < most {
+                    chosen.insert(near);
+                }
+            }
+        }
+        distance += 1;
+    }
+    if places.is_empty() {
+        chosen.extend(0..most);
+    }
+    chosen.into_iter().map(|place| related[place]).collect()
+}
+
+/// Puts operations into lanes, and gives each moment its place in the order of those that are there.
+fn arranged(
+    mut seen: Vec<Seen<'_>>,
+    proof: &[usize],
+    related: usize,
+    which: &str,
+    is_circle: bool,
+) -> Excerpt {
+    let proof: Vec<u32> = proof.iter().map(|index| *index as u32).collect();
+    let is_proof = |one: &Seen<'_>| proof.contains(&one.bar.request);
+    let is_aside = |one: &Seen<'_>| is_circle && !is_proof(one);
+    sort::by(&mut seen, |one, other| {
+        let ranks = is_aside(one).cmp(&is_aside(other));
+        let names = (one.process.len(), one.process).cmp(&(other.process.len(), other.process));
+        ranks.then(names)
+    });
+    // At the same moment an invocation comes before a completion.
+    let ends = |one: &Seen<'_>| [Some((one.from, false)), one.to.map(|to| (to, true))];
+    let mut moments: Vec<(Moment, bool)> = seen.iter().flat_map(ends).flatten().collect();
+    sort::ascending(&mut moments);
+    moments.dedup();
+    let place = |moment| moments.partition_point(|other| *other < moment) as f64;
+    let mut lanes: Vec<Lane> = Vec::new();
+    let shown = seen.len();
+    for one in seen {
+        let bar = Bar {
+            from: place((one.from, false)),
+            to: one.to.map(|to| place((to, true))),
+            ..one.bar
+        };
+        let node = client(one.process);
+        match lanes.iter_mut().find(|lane| lane.node == node) {
+            Some(lane) => lane.bars.push(bar),
+            None => lanes.push(Lane {
+                node,
+                user: None,
+                bars: vec![bar],
+            }),
+        }
+    }
+    for lane in &mut lanes {
+        sort::by(&mut lane.bars, |one, other| one.from.total_cmp(&other.from));
+    }
+    Excerpt {
+        lanes,
+        places: moments.len() as u32,
+        note: note(proof.len(), shown, related, which),
+        proof,
+        last: None,
+        circle: Vec::new(),
+    }
+}
+
+fn note(proof: usize, shown: usize, related: usize, which: &str) -> String {
+    let (others, all) = (shown - proof, related - proof);
+    let rest = match (proof, others) {
+        (0, _) if shown == related => "Every operation".to_owned(),
+        (0, _) => format!("The first {shown} of {related} operations"),
+        (_, 0) => "Only the operations that show it".to_owned(),
+        (_, _) if others == all => format!("All operations{which}; those that show it are bright"),
+        (_, _) => format!("Pale are the nearest {others} of {all} other operations{which}"),
+    };
+    format!("{rest}. The order of events is true, distances are not.")
+}
+
+/// An operation in its lane; its label names the key where there are several.
+fn bar(
+    index: usize,
+    operation: &Operation,
+    client: &str,
+    judged: &JudgedKeys,
+    names_key: bool,
+) -> Bar {
+    let key = &judged.history.keys[operation.key as usize];
+    let key = if names_key {
+        format!(" {}", short(key))
+    } else {
+        String::new()
+    };
+    let label = match (&operation.call, &operation.outcome) {
+        (Call::Read, Completion::Returned(value)) => {
+            format!("read{key} \u{2192} {}", short(value))
+        }
+        (Call::Read, _) => format!("read{key}"),
+        (Call::Write(value), _) => format!("write{key} {}", short(value)),
+        (Call::Append(value), _) => format!("append{key} {}", short(value)),
+        (call @ (Call::Acquire | Call::Release), _) => format!("{call}{key}"),
+        (Call::CompareAndSet { expected, new }, _) => {
+            format!("cas{key} {} \u{2192} {}", short(expected), short(new))
+        }
+    };
+    let (asked, told) = (&operation.call, told(&judged.options, operation));
+    let line = operation.source;
+    Bar {
+        request: index as u32,
+        key: operation.key,
+        from: 0.0,
+        to: None,
+        open: operation.known().is_none(),
+        says: format!("{client} asked for {asked} on line {line} and was told: {told}"),
+        label,
+        tone: match operation.outcome {
+            Completion::Failed | Completion::Mismatch => Tone::Bad,
+            Completion::Unknown => Tone::Busy,
+            Completion::Done | Completion::Returned(_) => Tone::Plain,
+        },
+    }
+}
+
+/// A value in a bar: text has no quotes there.
+fn short(value: &Value) -> String {
+    match value {
+        Value::Text(text) if !text.is_empty() => text.clone(),
+        other => other.to_string(),
+    }
+}
+
+fn bar_of_step(index: usize, step: &Step, circle: &[Link]) -> Bar {
+    let (client, line) = (client(&step.process), step.line);
+    let label = label(step, circle);
+    Bar {
+        request: index as u32,
+        key: 0,
+        from: 0.0,
+        to: None,
+        open: step.end == End::Unknown,
+        says: format!("{client}, line {line}: {}", label.replace('\n', ", ")),
+        label,
+        tone: match step.end {
+            End::Done => Tone::Plain,
+            End::Failed => Tone::Bad,
+            End::Unknown => Tone::Busy,
+        },
+    }
+}
+
+/// A line for each small operation of a transaction, those first that the circle is about; else one line.
+fn label(step: &Step, circle: &[Link]) -> String {
+    let value = if step.end == End::Done {
+        &step.told
+    } else {
+        &step.asked
+    };
+    if step.function != "txn" {
+        let is_answer = matches!(step.function.as_str(), "read" | "dequeue" | "drain");
+        let arrow = if is_answer && step.end == End::Done {
+            "\u{2192} "
+        } else {
+            ""
+        };
+        return format!("{} {arrow}{value}", step.function);
+    }
+    let parts = value.list().unwrap_or_default();
+    let is_about = |part: &&Tree| {
+        let key = part.list().and_then(|part| part.get(1));
+        let key = key.and_then(Tree::leaf).map(Value::to_string);
+        circle.iter().any(|link| Some(&link.key) == key.as_ref())
+    };
+    let mut lines: Vec<String> = parts.iter().filter(is_about).map(small).collect();
+    if lines.is_empty() {
+        lines = parts.iter().map(small).collect();
+    }
+    let more = parts.len() - lines.len().min(LINES);
+    lines.truncate(LINES);
+    if more > 0 {
+        lines.push(format!("\u{2026} {more} more"));
+    }
+    lines.join("\n")
+}
+
+/// A small operation of a transaction.
+fn small(part: &Tree) -> String {
+    match part.list() {
+        Some([word, key, value]) => match word.to_string().as_str() {
+            "r" => format!("read {key} \u{2192} {value}"),
+            "w" => format!("write {key} {value}"),
+            word => format!("{word} {key} {value}"),
+        },
+        _ => part.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_checker::verdicts::judge::{Question, judge};
+
+    use super::*;
+
+    fn excerpt_of(events: &[(u32, &str, &str, &str)]) -> Excerpt {
+        let lines = events.iter().map(|(process, kind, function, value)| {
+            format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")
+        });
+        let text: String = lines.collect();
+        excerpt(&judge(text.as_bytes(), &Question::default(), |_| {}).unwrap())
+    }
+
+    fn labels(excerpt: &Excerpt) -> Vec<(&str, Vec<&str>)> {
+        let lanes = excerpt.lanes.iter();
+        let labels = lanes.map(|lane| {
+            let bars = lane.bars.iter().map(|bar| bar.label.as_str());
+            (lane.node.as_str(), bars.collect())
+        });
+        labels.collect()
+    }
+
+    /// Operations of client 7 that follow one another.
+    fn others(count: usize) -> Vec<(u32, &'static str, &'static str, &'static str)> {
+        let one = [(7, "invoke", "read", "nil"), (7, "ok", "read", "2")];
+        std::iter::repeat_n(one, count).flatten().collect()
+    }
+
+    #[test]
+    fn the_evidence_comes_first_and_the_rest_is_counted() {
+        let mut events = vec![
+            (0, "invoke", "write", "1"),
+            (0, "ok", "write", "1"),
+            (0, "invoke", "write", "2"),
+            (0, "ok", "write", "2"),
+        ];
+        events.extend(others(20));
+        events.extend([(1, "invoke", "read", "nil"), (1, "ok", "read", "1")]);
+        let found = excerpt_of(&events);
+        let lanes = labels(&found);
+        assert_eq!(lanes[0].0, "client 0");
+        assert!(lanes[0].1.contains(&"write 2"), "{lanes:?}");
+        assert_eq!(lanes[1], ("client 1", vec!["read \u{2192} 1"]));
+        assert_eq!(found.proof, [0, 1, 22]);
+        assert_eq!(found.last, Some(22));
+        assert!(
+            found
+                .note
+                .starts_with("Pale are the nearest 7 of 20 other operations."),
+            "{}",
+            found.note
+        );
+    }
+
+    #[test]
+    fn without_evidence_it_is_the_beginning() {
+        let found = excerpt_of(&[(0, "invoke", "write", "1"), (1, "invoke", "read", "nil")]);
+        assert!(found.proof.is_empty());
+        assert!(found.note.starts_with("Every operation."), "{}", found.note);
+        assert_eq!(found.places, 2);
+        assert!(found.lanes[0].bars[0].open);
+    }
+
+    #[test]
+    fn a_circle_of_transactions_has_its_reasons() {
+        let found = excerpt_of(&[
+            (
+                0,
+                "invoke",
+                "txn",
+                "[[:r x nil] [:append y 1] [:append z 1]]",
+            ),
+            (1, "invoke", "txn", "[[:r y nil] [:append x 2]]"),
+            (0, "ok", "txn", "[[:r x []] [:append y 1] [:append z 1]]"),
+            (1, "ok", "txn", "[[:r y []] [:append x 2]]"),
+            (2, "invoke", "txn", "[[:r x nil] [:r y nil]]"),
+            (2, "ok", "txn", "[[:r x [2]] [:r y [1]]]"),
+        ]);
+        assert_eq!(found.proof, [0, 1]);
+        let codes = found.circle.iter().map(|because| because.code.as_str());
+        assert_eq!(codes.collect::<Vec<_>>(), ["rw", "rw"]);
+        let first = found.lanes[0].bars[0].label.as_str();
+        assert_eq!(first, "read x \u{2192} []\nappend y 1\n\u{2026} 1 more");
+    }
+}

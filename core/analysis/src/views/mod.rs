@@ -1,0 +1,59 @@
+//! Views of a stretch of a run: operations as bars, messages between processes, and causes and effects; and of single requests, where their time
+//! went.
+//!
+//! Everything is computed from the whole recording; only what lies in the stretch is returned, and never more than a page can
+//! draw. Notes say what is left out.
+
+mod causal_trace;
+mod causality;
+mod excerpt;
+mod lanes;
+mod operations;
+mod sample;
+mod space_time;
+mod stretch;
+#[cfg(test)]
+mod tests;
+mod why;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub use excerpt::{Because, Excerpt, excerpt};
+pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
+pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};
+pub use stretch::Stretch;
+pub use why::{
+    EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group, Groups, Part,
+    Row, Spent, WantedRequests, Waterfall, Why,
+};
+
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+
+use causal_trace::CausalTrace;
+use lanes::Assigned;
+#[doc(hidden)]
+pub use lanes::Lanes;
+
+/// Looks at stretches of one run. Data that every stretch needs is computed once, on first use.
+#[derive(Debug)]
+pub struct Viewer {
+    plan: Arc<Plan>,
+    recording: Arc<Recording>,
+    causal_trace: Option<CausalTrace>,
+    /// Lanes of the operations of a source, on one key or on all keys.
+    lanes: BTreeMap<(Option<u32>, Option<u32>), Assigned>,
+}
+
+impl Viewer {
+    /// A viewer of a recording of that plan.
+    pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
+        Self {
+            plan,
+            recording,
+            causal_trace: None,
+            lanes: BTreeMap::new(),
+        }
+    }
+}

@@ -1,0 +1,291 @@
+//! The critical path of a request: from its end back to its beginning, each moment belongs to what the request waited for then.
+//!
+//! ```text
+//! app    |-work-|-----------------------|-work-|
+//! db            ~~|--queue--|--work--|~~
+//! mail          ~~|-work-|~~                       nobody waited for it: db took longer
+//! ```
+//!
+//! So its pieces fill the whole latency, without a gap, and count nothing twice.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Recording, Step, What};
+use netsplit_engine::vocabulary::{Outcome, Status};
+
+use super::journey::{Attempt, Call, Journey, Task, journeys};
+use super::{Place, Spent};
+
+/// A stretch of a request's time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Piece {
+    pub(super) spent: Spent,
+    pub(super) place: Place,
+    pub(super) time: Span,
+}
+
+/// Requests of a run that were followed.
+pub(super) struct Followed<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) recording: &'a Recording,
+    journeys: BTreeMap<u32, Journey>,
+    outages: Vec<Vec<Outage>>,
+}
+
+impl<'a> Followed<'a> {
+    /// Those whose steps these are; the recording is that of the whole run.
+    pub(super) fn new(plan: &'a Plan, recording: &'a Recording, steps: &[Step]) -> Self {
+        Self {
+            plan,
+            recording,
+            journeys: journeys(&plan.shape, steps, recording.end),
+            outages: outages(plan, recording),
+        }
+    }
+
+    /// A request, if it was followed.
+    pub(super) fn journey(&self, request: u32) -> Option<&Journey> {
+        self.journeys.get(&request)
+    }
+
+    /// When a request was meant to be sent, and when it ended, or the run.
+    pub(super) fn span(&self, request: u32) -> (Instant, Instant) {
+        let request = &self.recording.operations[request as usize];
+        (request.arrived, request.completed.min(self.recording.end))
+    }
+
+    /// The critical path of a request, piece by piece, in no order.
+    pub(super) fn pieces(&self, request: u32) -> Vec<Piece> {
+        let Some(journey) = self.journey(request) else {
+            return Vec::new();
+        };
+        let mut path = self.path(journey);
+        if let Some(call) = journey.calls.first() {
+            let client = self.plan.shape.routes[call.route as usize].from;
+            let client = self.plan.shape.topology.nodes[client as usize].first;
+            let (from, to) = self.span(request);
+            path.call(call, client, from, to);
+        }
+        path.pieces
+    }
+
+    /// The critical path of one attempt of a call, from when it was sent until a moment.
+    pub(super) fn attempt_pieces(
+        &self,
+        journey: &Journey,
+        call: &Call,
+        attempt: &Attempt,
+        to: Instant,
+    ) -> Vec<Piece> {
+        let shape = &self.plan.shape;
+        let caller = shape.topology.nodes[shape.routes[call.route as usize].from as usize].first;
+        let mut path = self.path(journey);
+        path.attempt(call, attempt, caller, (attempt.sent, to));
+        path.pieces
+    }
+
+    /// The time between two moments for which a process did not run.
+    pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
+        let outages = self.outages[process as usize].iter();
+        Span(
+            outages
+                .map(|outage| (outage.to.min(to) - outage.from.max(from)).0)
+                .sum(),
+        )
+    }
+
+    fn path<'b>(&'b self, journey: &'b Journey) -> Path<'b> {
+        Path {
+            journey,
+            outages: &self.outages,
+            pieces: Vec::new(),
+        }
+    }
+}
+
+/// Time during which a process did not run.
+#[derive(Clone, Copy, Debug)]
+struct Outage {
+    from: Instant,
+    to: Instant,
+    status: Status,
+}
+
+/// The outages of each process, by its index.
+fn outages(plan: &Plan, recording: &Recording) -> Vec<Vec<Outage>> {
+    let mut all: Vec<Vec<Outage>> = vec![Vec::new(); plan.shape.processes.len()];
+    for entry in &recording.entries {
+        let What::Status { process, status } = entry.what else {
+            continue;
+        };
+        let (own, from) = (&mut all[process as usize], entry.at);
+        if let Some(last) = own.last_mut() {
+            last.to = last.to.min(from);
+        }
+        if status != Status::Up {
+            let to = Instant::NEVER;
+            own.push(Outage { from, to, status });
+        }
+    }
+    all
+}
+
+struct Path<'a> {
+    journey: &'a Journey,
+    outages: &'a [Vec<Outage>],
+    pieces: Vec<Piece>,
+}
+
+impl Path<'_> {
+    fn add(&mut self, spent: Spent, place: Place, from: Instant, to: Instant) {
+        if from < to {
+            let time = to - from;
+            self.pieces.push(Piece { spent, place, time });
+        }
+    }
+
+    /// Time that a process lets pass. While it does not run that is why.
+    fn wait_at(&mut self, spent: Spent, process: u32, from: Instant, to: Instant) {
+        let (place, mut since) = (Place::Process(process), from);
+        for outage in &self.outages[process as usize] {
+            let (begins, ends) = (outage.from.max(since), outage.to.min(to));
+            if begins < ends {
+                self.add(spent, place, since, begins);
+                self.add(Spent::Standstill, place, begins, ends);
+                since = ends;
+            }
+        }
+        self.add(spent, place, since, to);
+    }
+
+    /// A message travels. A process that stands still takes what has come when it goes on.
+    fn travel(&mut self, route: u16, receiver: u32, from: Instant, to: Instant) {
+        let mut outages = self.outages[receiver as usize].iter();
+        let kept = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
+        let arrives = kept.map_or(to, |outage| outage.from.clamp(from, to));
+        self.add(Spent::Travel, Place::Call(route), from, arrives);
+        self.add(Spent::Standstill, Place::Process(receiver), arrives, to);
+    }
+
+    /// A call that was waited for until then: its last attempt, and all that came before.
+    fn call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
+        let last = call.awaited(to);
+        let sent = last.map_or(to, |attempt| attempt.sent.max(from));
+        if let Some(attempt) = last {
+            self.attempt(call, attempt, caller, (sent, to));
+        }
+        self.in_vain(call, from, sent);
+    }
+
+    /// Waits and attempts that did not bring the answer.
+    fn in_vain(&mut self, call: &Call, from: Instant, to: Instant) {
+        let (by_call, mut until) = (Place::Call(call.route), to);
+        while from < until {
+            let (wait, attempt) = (call.wait_before(until), call.attempt_before(until));
+            debug_assert!(
+                wait.is_some() || attempt.is_some(),
+                "a call waits for nothing"
+            );
+            let (spent, place, since) = match (wait, attempt) {
+                (Some(wait), _) => (wait.spent, by_call, wait.from),
+                (None, Some(Attempt { sent, to, .. })) => {
+                    (Spent::InVain, to.map_or(by_call, Place::Process), *sent)
+                }
+                (None, None) => (Spent::Gate, by_call, from),
+            };
+            self.add(spent, place, since.max(from), until);
+            until = since;
+        }
+    }
+
+    fn attempt(
+        &mut self,
+        call: &Call,
+        attempt: &Attempt,
+        caller: u32,
+        (from, to): (Instant, Instant),
+    ) {
+        let (route, place) = (call.route, attempt.to.map(Place::Process));
+        let place = place.unwrap_or(Place::Call(route));
+        let task = attempt.task.map(|place| &self.journey.tasks[place]);
+        let is_answered = attempt.over <= to && attempt.outcome != Some(Outcome::Timeout);
+        match task.filter(|task| task.entered <= to) {
+            Some(task) => {
+                let left = task.left.min(to);
+                self.travel(route, task.process, from, task.entered);
+                if let Some(crash) = self.crash(task, left) {
+                    self.task(task, crash);
+                    self.add(Spent::Standstill, place, crash, to);
+                } else {
+                    self.task(task, left);
+                    self.travel(route, caller, left, to);
+                }
+            }
+            // It was refused at once.
+            None if is_answered => self.travel(route, caller, from, to),
+            None => self.add(Spent::InVain, place, from, to),
+        }
+    }
+
+    /// When the process of a task crashed, if it did before the task was done.
+    fn crash(&self, task: &Task, before: Instant) -> Option<Instant> {
+        let mut outages = self.outages[task.process as usize].iter();
+        let crash = outages.find(|outage| {
+            outage.status != Status::Paused && outage.from >= task.entered && outage.from < before
+        });
+        crash.map(|outage| outage.from)
+    }
+
+    /// A task: from its answer back, always what ended last.
+    fn task(&mut self, task: &Task, to: Instant) {
+        let (process, begun) = (task.process, task.begun.min(to));
+        let mut until = to;
+        while begun < until {
+            let work = task.last_work(until);
+            let call = task.last_call(self.journey, until);
+            let worked = work.map_or(begun, |(_, ended)| ended.min(until));
+            let called = call.map_or(begun, |call| call.to.min(until));
+            let ended = worked.max(called).max(begun);
+            self.wait_at(Spent::Inside, process, ended, until);
+            until = match (work, call) {
+                (Some((began, _)), _) if worked == ended => {
+                    self.add(
+                        Spent::Work,
+                        Place::Process(process),
+                        began.max(begun),
+                        ended,
+                    );
+                    began
+                }
+                (_, Some(call)) if called == ended => {
+                    let began = call.from.max(begun);
+                    // It went on without the answer, unless it was waited for no longer itself.
+                    if call.to > ended && (ended < to || task.left <= to) {
+                        self.in_vain(call, began, ended);
+                    } else {
+                        self.call(call, process, began, ended);
+                    }
+                    began
+                }
+                _ => begun,
+            };
+        }
+        self.wait_at(Spent::Queue, process, task.entered, begun);
+    }
+}
+
+impl Task {
+    /// The piece of work that it did last before a moment.
+    fn last_work(&self, before: Instant) -> Option<(Instant, Instant)> {
+        self.works.iter().copied().rfind(|(from, _)| *from < before)
+    }
+
+    /// Of the calls that began before a moment, the one that ended last, then or earlier; else one that was still waited for.
+    fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
+        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
+        let began = calls.filter(|call| call.from < before);
+        began.max_by_key(|call| (call.to.min(before), call.to <= before))
+    }
+}

@@ -1,0 +1,112 @@
+//! The delivery of each event to each subscriber, from the observations of a run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Shape;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{EventId, Observed, RequestKind};
+use netsplit_machines::events::EventChange;
+
+/// An event on its way to one subscriber.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Delivery {
+    /// The client's request that caused the event.
+    pub(super) request: u32,
+    /// The route from the broker to the subscriber.
+    pub(super) route: u16,
+    /// When the broker had stored the event.
+    pub(super) published: Instant,
+    /// When the broker sent it first, and last before it was handled.
+    pub(super) sent: Option<(Instant, Instant)>,
+    /// When a handler first completed it.
+    pub(super) handled: Option<Instant>,
+    /// True if the broker no longer has it for this subscriber.
+    pub(super) is_closed: bool,
+}
+
+/// Deliveries by broker node, event number and subscriber node.
+type Deliveries = BTreeMap<(u16, u32, u16), Delivery>;
+
+/// Every delivery of a run, in the order of publication.
+pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
+    let changes = recording
+        .observations
+        .iter()
+        .filter_map(|seen| match seen.what {
+            Observed::Event { event, change } => Some((seen, event, change)),
+            _ => None,
+        });
+    let mut routes: BTreeMap<RequestKind, BTreeSet<u16>> = BTreeMap::new();
+    for (_, event, change) in changes.clone() {
+        if let Some(route) = route(change) {
+            routes.entry(event.topic()).or_default().insert(route);
+        }
+    }
+    let mut all = Deliveries::new();
+    for (seen, event, change) in changes {
+        if change == EventChange::Led {
+            // A new leader of a broker does not have the events after this one.
+            let broker = shape.processes[seen.process as usize].node;
+            let lost =
+                all.range_mut((broker, event.number() + 1, 0)..=(broker, u32::MAX, u16::MAX));
+            lost.for_each(|(_, delivery)| delivery.is_closed = true);
+        }
+        let subscribed = routes.get(&event.topic()).into_iter().flatten();
+        for to in subscribed.filter(|to| route(change).is_none_or(|own| own == **to)) {
+            apply(&mut all, shape, *to, (seen, event, change));
+        }
+    }
+    let mut all: Vec<_> = all.into_values().collect();
+    netsplit_base::sort::by_key(&mut all, |delivery| delivery.published);
+    all
+}
+
+/// The route to the subscriber that a change names.
+fn route(change: EventChange) -> Option<u16> {
+    match change {
+        EventChange::Delivered { to }
+        | EventChange::Acknowledged { to }
+        | EventChange::Dead { to }
+        | EventChange::Dropped { to }
+        | EventChange::Expired { to } => Some(to),
+        EventChange::Published { .. } | EventChange::Handled | EventChange::Led => None,
+    }
+}
+
+/// Applies a change to the delivery of its event on one route.
+fn apply(
+    all: &mut Deliveries,
+    shape: &Shape,
+    route: u16,
+    (seen, event, change): (&Observation, EventId, EventChange),
+) {
+    let (ends, at) = (&shape.routes[route as usize], seen.at);
+    let key = (ends.from, event.number(), ends.to);
+    if let EventChange::Published { request } = change {
+        all.entry(key).or_insert(Delivery {
+            request,
+            route,
+            published: at,
+            sent: None,
+            handled: None,
+            is_closed: false,
+        });
+    }
+    let Some(own) = all.get_mut(&key).filter(|own| own.handled.is_none()) else {
+        return;
+    };
+    match change {
+        EventChange::Delivered { .. } => {
+            own.sent = Some((own.sent.map_or(at, |(first, _)| first), at));
+        }
+        EventChange::Handled => {
+            own.handled = (shape.processes[seen.process as usize].node == ends.to).then_some(at);
+        }
+        EventChange::Acknowledged { .. }
+        | EventChange::Dead { .. }
+        | EventChange::Dropped { .. }
+        | EventChange::Expired { .. } => own.is_closed = true,
+        EventChange::Published { .. } | EventChange::Led => {}
+    }
+}

@@ -1,0 +1,203 @@
+//! Slow requests beside usual ones: the mean of each part, and the largest difference.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::sort;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Shape;
+use netsplit_engine::recording::Step;
+
+use super::critical::Followed;
+use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why};
+use crate::views::Viewer;
+
+/// Parts that are told apart; the others are one.
+const PARTS: usize = 8;
+
+/// Share of a part's difference from which on one process of several is named.
+const GUILTY: f64 = 0.6;
+
+/// Share of the difference that is nearly all of it.
+const NEARLY_ALL: f64 = 0.95;
+
+/// Share of the usual latency up to which a difference is hardly one.
+const HARDLY: f64 = 0.05;
+
+/// Mean seconds that slow and usual requests spent on something.
+#[derive(Clone, Copy, Debug, Default)]
+struct Means {
+    slow: f64,
+    usual: f64,
+}
+
+impl Means {
+    /// Seconds that slow requests spent more.
+    fn more(self) -> f64 {
+        self.slow - self.usual
+    }
+
+    /// The larger of both.
+    fn largest(self) -> f64 {
+        self.slow.max(self.usual)
+    }
+}
+
+/// Time that requests spent, by its way and its place.
+type Parts = BTreeMap<(Spent, Place), Means>;
+
+impl Viewer {
+    /// Where the time of slow requests went; `steps` are those of all requests in both groups.
+    pub fn why(&self, groups: &Groups, steps: &[Step]) -> Why {
+        self.latency(&Followed::new(&self.plan, &self.recording, steps), groups)
+    }
+
+    /// The same, with the causes of failed requests and the delays of events.
+    pub fn explain(&self, groups: &Groups, steps: &[Step]) -> Explanation {
+        let followed = Followed::new(&self.plan, &self.recording, steps);
+        Explanation {
+            latency: self.latency(&followed, groups),
+            failures: groups.failed.explain(&followed),
+            events: groups.events.explain(&followed),
+        }
+    }
+
+    fn latency(&self, followed: &Followed<'_>, groups: &Groups) -> Why {
+        let by_place = parts(followed, groups);
+        let by_node = of_nodes(&by_place, &self.plan.shape);
+        let [slow, usual] = [&groups.slow, &groups.usual].map(|group| summed_up(followed, group));
+        let says = if slow.mean - usual.mean > usual.mean * HARDLY {
+            self.difference(&by_place, &by_node, slow.mean - usual.mean)
+        } else {
+            "Slow requests take hardly longer than usual ones.".to_owned()
+        };
+        Why {
+            slow,
+            usual,
+            parts: self.told(&by_node),
+            says,
+            shows: groups.wanted.says(),
+            shown: groups
+                .shown
+                .iter()
+                .filter_map(|request| self.waterfall(followed, *request))
+                .collect(),
+        }
+    }
+
+    /// The largest parts in words, and all others as one.
+    fn told(&self, parts: &Parts) -> Vec<Part> {
+        let mut parts: Vec<_> = parts.iter().collect();
+        sort::by(&mut parts, |one, other| {
+            other.1.largest().total_cmp(&one.1.largest())
+        });
+        let others = parts.split_off(parts.len().min(PARTS));
+        sort::by(&mut parts, |one, other| other.1.slow.total_cmp(&one.1.slow));
+        let mut told: Vec<Part> = parts
+            .into_iter()
+            .map(|((spent, place), means)| Part {
+                spent: *spent,
+                says: spent.says(*place, &self.plan.shape),
+                slow: means.slow,
+                usual: means.usual,
+            })
+            .collect();
+        if !others.is_empty() {
+            told.push(Part {
+                spent: Spent::Rest,
+                says: REST.to_owned(),
+                slow: others.iter().map(|(_, means)| means.slow).sum(),
+                usual: others.iter().map(|(_, means)| means.usual).sum(),
+            });
+        }
+        told
+    }
+
+    /// The largest difference in a sentence, with the process that is to blame if one is.
+    fn difference(&self, by_place: &Parts, by_node: &Parts, longer: f64) -> String {
+        let Some((&(spent, node), means)) = largest(by_node.iter()) else {
+            return String::new();
+        };
+        let shape = &self.plan.shape;
+        let what = spent.says(node, shape);
+        let at_node = by_place.iter();
+        let at_node =
+            at_node.filter(|((own, place), _)| *own == spent && place.of_node(shape) == node);
+        let most = match largest(at_node) {
+            Some(((_, Place::Process(process)), own)) if own.more() > means.more() * GUILTY => {
+                let process = &shape.topology.processes[*process as usize].label;
+                let is_named = what.ends_with(process.as_str());
+                (!is_named).then(|| format!(", most of it at {process}"))
+            }
+            _ => None,
+        };
+        let most = most.unwrap_or_default();
+        let [all, part] = [longer, means.more()].map(|seconds| Unit::Seconds.print(seconds));
+        if means.more() > longer * NEARLY_ALL {
+            return format!("Slow requests take {all} longer. Nearly all of that is {what}{most}.");
+        }
+        format!("Of the {all} that slow requests take longer, {part} are {what}{most}.")
+    }
+}
+
+/// The part with the largest difference.
+fn largest<'a>(
+    parts: impl Iterator<Item = (&'a (Spent, Place), &'a Means)>,
+) -> Option<(&'a (Spent, Place), &'a Means)> {
+    parts.max_by(|one, other| one.1.more().total_cmp(&other.1.more()))
+}
+
+/// Mean time of both groups, by process and by call.
+fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
+    let mut parts = Parts::new();
+    let slow = |means: &mut Means, seconds| means.slow = seconds;
+    let usual = |means: &mut Means, seconds| means.usual = seconds;
+    for (group, set) in [
+        (&groups.slow, slow as fn(&mut Means, f64)),
+        (&groups.usual, usual),
+    ] {
+        let mut sums: BTreeMap<(Spent, Place), u128> = BTreeMap::new();
+        for piece in group.iter().flat_map(|request| followed.pieces(*request)) {
+            *sums.entry((piece.spent, piece.place)).or_default() += u128::from(piece.time.0);
+        }
+        for (of, sum) in sums {
+            set(parts.entry(of).or_default(), mean(sum, group.len()));
+        }
+    }
+    parts
+}
+
+/// The same by node.
+fn of_nodes(by_place: &Parts, shape: &Shape) -> Parts {
+    let mut by_node = Parts::new();
+    for ((spent, place), own) in by_place {
+        let means = by_node.entry((*spent, place.of_node(shape))).or_default();
+        means.slow += own.slow;
+        means.usual += own.usual;
+    }
+    by_node
+}
+
+fn summed_up(followed: &Followed<'_>, requests: &[u32]) -> Group {
+    let latency = |request: &u32| {
+        let (from, to) = followed.span(*request);
+        to - from
+    };
+    let sum = requests
+        .iter()
+        .map(|request| u128::from(latency(request).0))
+        .sum();
+    Group {
+        requests: requests.len() as u32,
+        from: requests
+            .iter()
+            .map(latency)
+            .min()
+            .unwrap_or_default()
+            .as_secs(),
+        mean: mean(sum, requests.len()),
+    }
+}
+
+fn mean(sum: u128, count: usize) -> f64 {
+    sum as f64 / count.max(1) as f64 / 1e9
+}

@@ -1,0 +1,346 @@
+//! The delay of events, from the publish call to the end of the subscriber's handler.
+//!
+//! ```text
+//! publish --broker--> stored --backlog--> first delivery --redelivery--> last delivery --handler--> handled
+//! ```
+//!
+//! The metrics `event_p99` and `event_mean` start at "stored". An event counts once for each subscriber.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::{Plan, Shape};
+use netsplit_engine::recording::Recording;
+use serde::{Deserialize, Serialize};
+
+use super::critical::Followed;
+use super::deliveries::{self, Delivery};
+use super::groups::stratified;
+use super::journey::{Attempt, Call, Journey};
+use super::{Place, Spent};
+
+/// The most deliveries that are ranked; of more, a sample.
+const MAX_RANKED: usize = 40_000;
+
+/// The most typical deliveries that are followed.
+const MAX_TYPICAL: usize = 400;
+
+/// Where the events of the measured window were delayed.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct EventDelays {
+    /// Events that were handled.
+    pub handled: u32,
+    /// Events that still wait at the end of the run. Each counts with its delay so far.
+    pub pending: u32,
+    /// Events that were lost, expired or dead-lettered. They have no delay.
+    pub dropped: u32,
+    /// Mean delay of the slowest 1 %, in seconds.
+    pub slow: f64,
+    /// Mean delay of those around the median, in seconds.
+    pub usual: f64,
+    /// The parts of both means, in the order of their stages.
+    pub parts: Vec<EventPart>,
+    /// The counts, the delays and the largest part, in words.
+    pub says: String,
+}
+
+/// A part of the delay of events.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct EventPart {
+    /// The stage that it belongs to.
+    pub stage: EventStage,
+    /// Description in a few words: `backlog of mail`.
+    pub says: String,
+    /// Mean time of the slow events, in seconds.
+    pub slow: f64,
+    /// Mean time of the typical events, in seconds.
+    pub usual: f64,
+}
+
+/// A stage in the delivery of an event.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum EventStage {
+    /// From the publish call until the broker has stored the event, and later downtime of a broker without replicas.
+    Broker,
+    /// Until the first delivery (consumer lag).
+    Backlog,
+    /// Deliveries that failed, and the pauses after them.
+    Redelivery,
+    /// The delivery that succeeded: network, queue, work and calls of the handler.
+    Handler,
+}
+
+/// A part before it is put in words. Nodes are named by their first process.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Delay {
+    Publish(Place),
+    BrokerDown(Place),
+    Backlog(Place),
+    Redelivery(Place),
+    Handler(Spent, Place),
+}
+
+impl Delay {
+    fn describe(self, shape: &Shape) -> (EventStage, String) {
+        match self {
+            Self::Publish(broker) => (
+                EventStage::Broker,
+                format!("broker: publishing to {}", broker.name(shape)),
+            ),
+            Self::BrokerDown(broker) => (
+                EventStage::Broker,
+                format!("broker: {} down or paused", broker.name(shape)),
+            ),
+            Self::Backlog(subscriber) => (
+                EventStage::Backlog,
+                format!("backlog of {}", subscriber.name(shape)),
+            ),
+            Self::Redelivery(subscriber) => (
+                EventStage::Redelivery,
+                format!("redelivery to {}", subscriber.name(shape)),
+            ),
+            Self::Handler(spent, place) => (
+                EventStage::Handler,
+                format!("handler: {}", spent.says(place, shape)),
+            ),
+        }
+    }
+}
+
+/// The deliveries whose requests are followed.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(super) struct EventSample {
+    handled: u32,
+    pending: u32,
+    dropped: u32,
+    /// Candidates for the slowest 1 %. The time to publish is known only once their requests have been followed.
+    candidates: Vec<Delivery>,
+    /// Size of the slowest 1 %.
+    slow: usize,
+    usual: Vec<Delivery>,
+}
+
+impl EventSample {
+    /// Slow and typical deliveries of the events that were published in a time range.
+    pub(super) fn of(plan: &Plan, recording: &Recording, (from, to): (Instant, Instant)) -> Self {
+        let mut all = deliveries::all(&plan.shape, recording);
+        all.retain(|one| (from..to).contains(&one.published));
+        let total = all.len();
+        all.retain(|one| one.handled.is_some() || !one.is_closed);
+        let handled = all.iter().filter(|one| one.handled.is_some()).count();
+        let mut ranked = stratified(&all, MAX_RANKED);
+        let count = ranked.len();
+        let (slow, around) = ((count / 100 + 1).min(count), count.div_ceil(10));
+        let end = |one: &Delivery| one.handled.unwrap_or(recording.end);
+        sort::by_key(&mut ranked, |one| end(one) - one.published);
+        let usual = stratified(&ranked[(count - around) / 2..][..around], MAX_TYPICAL);
+        let mut candidates = ranked.split_off(count - slow);
+        // The age of its request bounds the time that an event took to publish.
+        let arrived = |one: &Delivery| {
+            recording
+                .operations
+                .get(one.request as usize)
+                .map_or(one.published, |own| own.arrived)
+        };
+        sort::by_key(&mut ranked, |one| end(one) - arrived(one));
+        candidates.extend(ranked.iter().rev().take(slow));
+        Self {
+            handled: handled as u32,
+            pending: (all.len() - handled) as u32,
+            dropped: (total - all.len()) as u32,
+            candidates,
+            slow,
+            usual,
+        }
+    }
+
+    /// The requests that caused them.
+    pub(super) fn requests(&self) -> Vec<u32> {
+        self.candidates
+            .iter()
+            .chain(&self.usual)
+            .map(|one| one.request)
+            .collect()
+    }
+
+    /// Splits their delays into parts; `None` if there are no events.
+    pub(super) fn explain(&self, followed: &Followed<'_>) -> Option<EventDelays> {
+        if self.handled + self.pending + self.dropped == 0 {
+            return None;
+        }
+        let [mut slow, usual] = [&self.candidates, &self.usual].map(|group| {
+            group
+                .iter()
+                .map(|one| followed.delays(one))
+                .collect::<Vec<_>>()
+        });
+        sort::by_key(&mut slow, |delays| {
+            delays.iter().map(|(_, time)| time.0).sum::<u64>()
+        });
+        let slow = &slow[slow.len() - self.slow..];
+        let mut means: BTreeMap<Delay, [f64; 2]> = BTreeMap::new();
+        for (column, group) in [slow, &usual].into_iter().enumerate() {
+            for (delay, time) in group
+                .iter()
+                .flatten()
+                .filter(|(_, time)| *time > Span::ZERO)
+            {
+                means.entry(*delay).or_default()[column] += time.as_secs() / group.len() as f64;
+            }
+        }
+        let part = |(delay, [slow, usual]): (Delay, [f64; 2])| {
+            let (stage, says) = delay.describe(&followed.plan.shape);
+            EventPart {
+                stage,
+                says,
+                slow,
+                usual,
+            }
+        };
+        let parts: Vec<_> = means.into_iter().map(part).collect();
+        let mut delays = EventDelays {
+            handled: self.handled,
+            pending: self.pending,
+            dropped: self.dropped,
+            slow: parts.iter().fold(0.0, |sum, part| sum + part.slow),
+            usual: parts.iter().fold(0.0, |sum, part| sum + part.usual),
+            parts,
+            says: String::new(),
+        };
+        delays.says = delays.in_words();
+        Some(delays)
+    }
+}
+
+impl EventDelays {
+    fn in_words(&self) -> String {
+        let [handled, pending, dropped] = [self.handled, self.pending, self.dropped]
+            .map(|count| Unit::Count.print(f64::from(count)));
+        let counts = format!(
+            "Deliveries: {handled} handled, {pending} pending at the end, {dropped} lost or dead-lettered."
+        );
+        let Some(largest) = self
+            .parts
+            .iter()
+            .max_by(|one, other| one.slow.total_cmp(&other.slow))
+        else {
+            return counts;
+        };
+        let [slow, usual, part] =
+            [self.slow, self.usual, largest.slow].map(|seconds| Unit::Seconds.print(seconds));
+        format!(
+            "From publish to handled, the slowest 1 % of events take {slow} and typical ones {usual}. The largest part of the slowest is {part} ({}). {counts}",
+            largest.says
+        )
+    }
+}
+
+impl Followed<'_> {
+    /// The parts of one delivery's delay, which add up to it.
+    fn delays(&self, delivery: &Delivery) -> Vec<(Delay, Span)> {
+        let shape = &self.plan.shape;
+        let route = &shape.routes[delivery.route as usize];
+        let [broker, subscriber] =
+            [route.from, route.to].map(|node| &shape.topology.nodes[node as usize]);
+        let [at_broker, at_subscriber] =
+            [broker, subscriber].map(|node| Place::Process(node.first));
+        let (published, end) = (
+            delivery.published,
+            delivery.handled.unwrap_or(self.recording.end),
+        );
+        let (first, last) = delivery.sent.unwrap_or((end, end));
+        let journey = self.journey(delivery.request);
+        let began =
+            journey.and_then(|journey| publish_began(shape, journey, route.from, published));
+        let mut delays = vec![(
+            Delay::Publish(at_broker),
+            published - began.unwrap_or(published),
+        )];
+        let handling = journey.and_then(|journey| Some((journey, handling(journey, delivery)?)));
+        let handler_began = if let Some((journey, (call, attempt))) = handling {
+            let pieces = self.attempt_pieces(journey, call, attempt, end).into_iter();
+            delays.extend(pieces.map(|piece| {
+                (
+                    Delay::Handler(piece.spent, piece.place.of_node(shape)),
+                    piece.time,
+                )
+            }));
+            attempt.sent
+        } else if delivery.handled.is_some() {
+            delays.push((Delay::Handler(Spent::Rest, at_subscriber), end - last));
+            last
+        } else {
+            end
+        };
+        for (delay, from, to) in [
+            (Delay::Backlog(at_subscriber), published, first),
+            (Delay::Redelivery(at_subscriber), first, handler_began),
+        ] {
+            let down = if broker.replicas == 1 {
+                self.downtime(broker.first, from, to)
+            } else {
+                Span::ZERO
+            };
+            delays.extend([
+                (Delay::BrokerDown(at_broker), down),
+                (delay, to - from - down),
+            ]);
+        }
+        delays
+    }
+}
+
+/// The attempt whose handler completed an event, or that is in flight at the end of the run.
+fn handling<'a>(journey: &'a Journey, delivery: &Delivery) -> Option<(&'a Call, &'a Attempt)> {
+    let (first, last) = delivery.sent?;
+    let calls = journey
+        .background()
+        .filter(|call| call.route == delivery.route && (first..=last).contains(&call.from));
+    let mut attempts =
+        calls.flat_map(|call| call.attempts.iter().map(move |attempt| (call, attempt)));
+    attempts.find(|(call, attempt)| match delivery.handled {
+        Some(at) => attempt
+            .task
+            .is_some_and(|task| journey.tasks[task].left == at),
+        None => call.from == last && attempt.over == Instant::NEVER,
+    })
+}
+
+/// When a request began to publish the event that a broker stored at a moment.
+///
+/// That is the call which the broker answered at that moment. If there is none, the event was acknowledged early or came with the
+/// acknowledgement of another event: then it is the last call to the broker, or the last end of a handler, whichever is later.
+fn publish_began(
+    shape: &Shape,
+    journey: &Journey,
+    broker: u16,
+    stored: Instant,
+) -> Option<Instant> {
+    let tasks = journey.calls.iter().flat_map(|call| {
+        let tasks = call.attempts.iter().filter_map(|attempt| attempt.task);
+        tasks.map(move |task| {
+            (
+                call,
+                &shape.routes[call.route as usize],
+                &journey.tasks[task],
+            )
+        })
+    });
+    let publishes = tasks
+        .clone()
+        .filter(|(_, route, task)| route.to == broker && task.entered <= stored);
+    let answered = publishes.clone().find(|(.., task)| task.left == stored);
+    answered.map(|(call, ..)| call.from).or_else(|| {
+        let handlers = tasks.filter(|(_, route, task)| route.from == broker && task.left <= stored);
+        publishes
+            .map(|(call, ..)| call.from)
+            .chain(handlers.map(|(.., task)| task.left))
+            .max()
+    })
+}

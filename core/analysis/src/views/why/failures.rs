@@ -1,0 +1,281 @@
+//! Failed requests by root cause.
+//!
+//! A handler that fails because of a call reports a plain error, so the client's outcome says little. Each failure is followed down
+//! the calls to the place where it began. A timeout is attributed to the largest part of the attempt's critical path.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Shape;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Outcome;
+use serde::{Deserialize, Serialize};
+
+use super::critical::Followed;
+use super::groups::stratified;
+use super::journey::{Attempt, Call, Journey, Task};
+use super::{Place, Spent};
+
+/// The most failed requests that are followed.
+const MAX_FOLLOWED: usize = 1000;
+
+/// The failed requests of the measured window, including those that never ended.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Failures {
+    /// Requests in the measured window.
+    pub requests: u32,
+    /// Those that failed.
+    pub failed: u32,
+    /// Those that were followed to their cause. If they are fewer, shares are estimates.
+    pub followed: u32,
+    /// The causes, the most frequent first.
+    pub causes: Vec<FailureCause>,
+    /// The number of failures and the main cause, in words.
+    pub says: String,
+}
+
+/// One root cause of failed requests.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FailureCause {
+    /// Name of the node where the failure began, or of the call (`app->db`) that timed out or was stopped by a policy.
+    pub at: String,
+    /// The outcome there, such as `timeout` or `rejected`; `unfinished` if the run ended first.
+    pub outcome: String,
+    /// Share of the failed requests, from 0 to 1.
+    pub share: f64,
+    /// Description in a few words: `rejected at db`.
+    pub says: String,
+    /// Number of one such request.
+    pub example: u32,
+}
+
+/// The failed requests that are followed.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(super) struct FailureSample {
+    requests: u32,
+    failed: u32,
+    followed: Vec<u32>,
+}
+
+/// Where and how a failure began.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Root {
+    place: Place,
+    /// `None` if the run ended first.
+    outcome: Option<Outcome>,
+    /// For a response that did not come in time, the largest part of that time.
+    mostly: Option<(Spent, Place)>,
+}
+
+impl FailureSample {
+    /// A sample of the failures among these requests.
+    pub(super) fn of(recording: &Recording, measured: Range<u32>) -> Self {
+        let requests = measured.len() as u32;
+        let failed = measured.filter(|number| !recording.operations[*number as usize].is_success());
+        let failed: Vec<_> = failed.collect();
+        Self {
+            requests,
+            failed: failed.len() as u32,
+            followed: stratified(&failed, MAX_FOLLOWED),
+        }
+    }
+
+    pub(super) fn requests(&self) -> &[u32] {
+        &self.followed
+    }
+
+    /// Groups the failures by root cause.
+    pub(super) fn explain(&self, followed: &Followed<'_>) -> Failures {
+        let shape = &followed.plan.shape;
+        let mut by_cause: BTreeMap<Root, Vec<(u32, Place)>> = BTreeMap::new();
+        for request in &self.followed {
+            let root = followed.root(*request);
+            let place = root.place.of_node(shape);
+            by_cause
+                .entry(Root { place, ..root })
+                .or_default()
+                .push((*request, root.place));
+        }
+        let cause = |(root, requests): (Root, Vec<(u32, Place)>)| FailureCause {
+            at: match root.place {
+                Place::Process(process) => {
+                    let node = shape.processes[process as usize].node;
+                    shape.topology.nodes[node as usize].name.clone()
+                }
+                Place::Call(route) => shape.topology.routes[route as usize].name.clone(),
+            },
+            outcome: root.word().to_owned(),
+            share: requests.len() as f64 / self.followed.len() as f64,
+            says: root.says(&requests.iter().map(|(_, place)| *place).collect(), shape),
+            example: requests[0].0,
+        };
+        let mut causes: Vec<_> = by_cause.into_iter().map(cause).collect();
+        sort::by(&mut causes, |one, other| other.share.total_cmp(&one.share));
+        Failures {
+            requests: self.requests,
+            failed: self.failed,
+            followed: self.followed.len() as u32,
+            says: self.says(causes.first()),
+            causes,
+        }
+    }
+
+    fn says(&self, main: Option<&FailureCause>) -> String {
+        let count = |number: usize| Unit::Count.print(number as f64);
+        let (all, failed) = (count(self.requests as usize), count(self.failed as usize));
+        let Some(main) = main else {
+            return format!("None of {all} requests failed.");
+        };
+        let ratio = Unit::Share.print(f64::from(self.failed) / f64::from(self.requests));
+        let mut says = vec![format!(
+            "{failed} of {all} requests failed ({ratio}). Main cause: {}.",
+            main.says
+        )];
+        if self.followed.len() < self.failed as usize {
+            says.push(format!(
+                "Shares are estimated from {} of them.",
+                count(self.followed.len())
+            ));
+        }
+        says.join(" ")
+    }
+}
+
+impl Root {
+    fn word(self) -> &'static str {
+        self.outcome.map_or("unfinished", Outcome::word)
+    }
+
+    /// The cause in words. A process is named if it is the only one of `places`.
+    fn says(self, places: &BTreeSet<Place>, shape: &Shape) -> String {
+        let (outcome, name) = (self.word(), self.place.name(shape));
+        let what = match places.first() {
+            Some(Place::Process(process)) if places.len() == 1 => {
+                format!(
+                    "{outcome} at {}",
+                    shape.topology.processes[*process as usize].label
+                )
+            }
+            Some(Place::Process(_)) | None => format!("{outcome} at {name}"),
+            Some(Place::Call(_)) => format!("{outcome} on the call from {name}"),
+        };
+        match self.mostly {
+            None => what,
+            Some((Spent::InVain, place)) => format!(
+                "{what}, without a useful response from {}",
+                place.name(shape)
+            ),
+            Some((spent, place)) => format!("{what}, mostly {}", spent.says(place, shape)),
+        }
+    }
+}
+
+impl Followed<'_> {
+    /// The root cause of a failed request.
+    fn root(&self, request: u32) -> Root {
+        let own = &self.recording.operations[request as usize];
+        let whole = self
+            .journey(request)
+            .and_then(|journey| Some((journey, journey.calls.first()?)));
+        let Some((journey, mut call)) = whole else {
+            let client = self.plan.shape.topology.nodes[own.client as usize].first;
+            return Root {
+                place: Place::Process(client),
+                outcome: own.outcome,
+                mostly: None,
+            };
+        };
+        loop {
+            let place = Place::Call(call.route);
+            let Some(attempt) = call.decisive() else {
+                // It ended while it waited for a permit, or never did.
+                let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
+                return Root {
+                    place,
+                    outcome,
+                    mostly: Some((Spent::Gate, place)),
+                };
+            };
+            let outcome = attempt.outcome;
+            if attempt.to.is_some() && matches!(outcome, None | Some(Outcome::Timeout)) {
+                return Root {
+                    place,
+                    outcome,
+                    mostly: self.largest_part(journey, call, attempt),
+                };
+            }
+            let task = attempt.task.map(|task| &journey.tasks[task]);
+            match task.and_then(|task| task.failed_call(journey)) {
+                Some(inner) => call = inner,
+                None => {
+                    return Root {
+                        place: attempt.to.map_or(place, Place::Process),
+                        outcome,
+                        mostly: None,
+                    };
+                }
+            }
+        }
+    }
+
+    /// The largest part of an attempt's time, by node.
+    fn largest_part(
+        &self,
+        journey: &Journey,
+        call: &Call,
+        attempt: &Attempt,
+    ) -> Option<(Spent, Place)> {
+        let to = attempt.over.min(self.recording.end);
+        let mut times: BTreeMap<(Spent, Place), Span> = BTreeMap::new();
+        for piece in self.attempt_pieces(journey, call, attempt, to) {
+            let spent = match (piece.spent, piece.place) {
+                (Spent::InVain, Place::Process(process))
+                    if self.downtime(process, attempt.sent, to) > Span::ZERO =>
+                {
+                    Spent::Standstill
+                }
+                (spent, _) => spent,
+            };
+            let time = times
+                .entry((spent, piece.place.of_node(&self.plan.shape)))
+                .or_default();
+            *time = *time + piece.time;
+        }
+        times
+            .into_iter()
+            .max_by_key(|(_, time)| *time)
+            .map(|(part, _)| part)
+    }
+}
+
+impl Call {
+    /// The attempt that decided its outcome: the last to end, or one that is still in flight.
+    fn decisive(&self) -> Option<&Attempt> {
+        let attempts = self.attempts.iter();
+        attempts
+            .filter(|attempt| attempt.outcome != Some(Outcome::Cancelled))
+            .max_by_key(|attempt| attempt.over)
+    }
+
+    fn has_failed(&self) -> bool {
+        let failed = |attempt: &Attempt| attempt.outcome.is_some_and(Outcome::is_failure);
+        self.to != Instant::NEVER && self.decisive().is_none_or(failed)
+    }
+}
+
+impl Task {
+    /// The call that made it fail: the first to fail among those of its last step. `None` if it failed by itself.
+    fn failed_call<'a>(&self, journey: &'a Journey) -> Option<&'a Call> {
+        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
+        let began = calls.clone().next_back()?.from;
+        let last_step = calls.filter(|call| call.from == began);
+        let ended_it = last_step.clone().any(|call| call.to == self.left);
+        let failed = last_step.filter(|call| ended_it && call.has_failed());
+        failed.min_by_key(|call| call.to)
+    }
+}

@@ -1,0 +1,287 @@
+//! Why a latency is what it is: where the time of single requests went, and what slow ones have that others have not.
+//!
+//! A run that was made again, following some of its requests, has their [steps](netsplit_engine::recording::Step). They make
+//! journeys, whose critical path fills the latency; groups of them are compared, and single ones shown as waterfalls. The same journeys
+//! explain failed requests and the delays of events.
+
+mod critical;
+mod deliveries;
+mod difference;
+mod events;
+mod failures;
+mod groups;
+mod journey;
+#[cfg(test)]
+mod tests;
+mod waterfall;
+
+use serde::{Deserialize, Serialize};
+
+pub use events::{EventDelays, EventPart, EventStage};
+pub use failures::{FailureCause, Failures};
+pub use groups::Groups;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Shape;
+
+/// Why requests were slow, why they failed, and why events were late.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// Where the time of slow requests went.
+    pub latency: Why,
+    /// Where requests failed.
+    pub failures: Failures,
+    /// Where events were delayed; `None` if none was published in the measured window.
+    pub events: Option<EventDelays>,
+}
+
+/// Where the time of slow requests went, beside that of usual ones.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Why {
+    /// The slowest hundredth of the requests.
+    pub slow: Group,
+    /// Those around the median.
+    pub usual: Group,
+    /// Parts of their time, most of the slow ones' first. Each group's times add up to its mean latency.
+    pub parts: Vec<Part>,
+    /// The largest difference, in a sentence.
+    pub says: String,
+    /// The requests that are shown one by one, in a few words: `The slowest requests`.
+    pub shows: String,
+    /// Those requests, the slowest first.
+    pub shown: Vec<Waterfall>,
+}
+
+/// Requests that are shown one by one.
+#[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WantedRequests {
+    /// The slowest of the measured window.
+    #[default]
+    Slowest,
+    /// Some of the measured window that took at least one time and less than another, in seconds.
+    Took {
+        /// The shortest time.
+        from: f64,
+        /// The time that all of them are below.
+        to: f64,
+    },
+    /// The slowest that were on their way at a moment, in seconds.
+    At(f64),
+    /// A single one, by its number.
+    One(u32),
+}
+
+impl WantedRequests {
+    /// The words for them.
+    fn says(self) -> String {
+        match self {
+            Self::Slowest => "The slowest requests".to_owned(),
+            Self::Took { from, to } => {
+                let [from, to] = [from, to].map(|time| Unit::Seconds.print(time));
+                format!("Requests that took {from} to {to}")
+            }
+            Self::At(at) => format!("The slowest requests at {at:.3} s"),
+            Self::One(number) => format!("Request {number}"),
+        }
+    }
+}
+
+/// Requests of similar latency.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Group {
+    /// Number of them.
+    pub requests: u32,
+    /// The shortest latency among them, in seconds; of the slow ones p99.
+    pub from: f64,
+    /// Their mean latency, in seconds.
+    pub mean: f64,
+}
+
+/// A part of the time that requests took.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Part {
+    /// The way in which they spent it.
+    pub spent: Spent,
+    /// Description in a few words: `waiting for a slot at db`.
+    pub says: String,
+    /// Mean time of the slow ones, in seconds.
+    pub slow: f64,
+    /// Mean time of the usual ones, in seconds.
+    pub usual: f64,
+}
+
+/// Ways in which a request spends time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Spent {
+    /// It waits for a slot of a process.
+    Queue,
+    /// A process works on it.
+    Work,
+    /// A process has begun, and waits for its disk, for locks or for its replicas.
+    Inside,
+    /// Messages are on their way.
+    Travel,
+    /// A gate lets it wait: a bulkhead, a pool of connections, a limit.
+    Gate,
+    /// A caller waits before it tries again.
+    Backoff,
+    /// An attempt is under way that another one follows, or that reaches nobody.
+    InVain,
+    /// A process stands still or is down.
+    Standstill,
+    /// Several ways, each of them small.
+    Rest,
+}
+
+/// One request, with all that was done for it.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Waterfall {
+    /// Its number.
+    pub request: u32,
+    /// Start, in seconds.
+    pub from: f64,
+    /// End, in seconds; of one that did not end, that of the run.
+    pub to: f64,
+    /// True unless it has succeeded.
+    pub failed: bool,
+    /// Description in a sentence.
+    pub says: String,
+    /// The rows, each below what it was done for.
+    pub rows: Vec<Row>,
+    /// Number of rows that are left out.
+    pub more: u32,
+}
+
+/// An attempt, or a stretch of its time.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Row {
+    /// Number of rows that it is nested in.
+    pub depth: u32,
+    /// Start, in seconds.
+    pub from: f64,
+    /// End, in seconds; none if it did not end.
+    pub to: Option<f64>,
+    /// Description in a few words: `db/2, attempt 3`, `waits for a slot`.
+    pub says: String,
+    /// The way in which time was spent; none for a whole attempt.
+    pub spent: Option<Spent>,
+    /// End in a word: `success`, `timeout`.
+    pub outcome: String,
+    /// Good if an attempt was answered with what was asked for, bad if it failed, plain for all else.
+    pub tone: Tone,
+}
+
+impl Waterfall {
+    /// Seconds from its start to a moment.
+    pub fn since(&self, moment: f64) -> f64 {
+        between(self.from, moment)
+    }
+}
+
+impl Row {
+    /// Seconds that it lasted, if it ended.
+    pub fn lasts(&self) -> Option<f64> {
+        self.to.map(|to| between(self.from, to))
+    }
+}
+
+/// Seconds between two moments, to the nanosecond.
+fn between(from: f64, to: f64) -> f64 {
+    (Instant::from_secs(to) - Instant::from_secs(from)).as_secs()
+}
+
+/// Process or call that a stretch of time belongs to.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Place {
+    /// A process.
+    Process(u32),
+    /// A call, by its route.
+    Call(u16),
+}
+
+/// Description of the parts that are too small to be listed.
+const REST: &str = "everything else";
+
+impl Spent {
+    /// Description of a request meanwhile, in a few words.
+    fn does(self, place: Place, shape: &Shape) -> String {
+        let words = match self {
+            Self::Queue => "waits for a slot",
+            Self::Work => "works",
+            Self::Inside => return format!("waits for {}", place.awaits(shape)),
+            Self::Travel => "is on the way",
+            Self::Gate => "waits for a permit",
+            Self::Backoff => "waits before the next attempt",
+            Self::InVain => "in vain",
+            Self::Standstill => "is down",
+            Self::Rest => "all else",
+        };
+        words.to_owned()
+    }
+
+    /// The same as a part of a latency, with the name of the place.
+    fn says(self, place: Place, shape: &Shape) -> String {
+        let (awaited, place) = (place.awaits(shape), place.name(shape));
+        match self {
+            Self::Queue => format!("waiting for a slot at {place}"),
+            Self::Work => format!("work at {place}"),
+            Self::Inside => format!("waiting for {awaited} of {place}"),
+            Self::Travel => format!("on the way from {place}"),
+            Self::Gate => format!("waiting for a permit ({place})"),
+            Self::Backoff => format!("waiting before a retry ({place})"),
+            Self::InVain => format!("attempts in vain at {place}"),
+            Self::Standstill => format!("{place} standing still or down"),
+            Self::Rest => REST.to_owned(),
+        }
+    }
+}
+
+impl Place {
+    /// What a request waits for here while it neither works nor waits for a call.
+    fn awaits(self, shape: &Shape) -> &'static str {
+        let node = match self {
+            Self::Process(process) => shape.processes[process as usize].node,
+            Self::Call(route) => shape.routes[route as usize].from,
+        } as usize;
+        if shape.traits[node].grants_locks {
+            "a lock"
+        } else if shape.topology.nodes[node].kind == "orchestrator" {
+            "the participants and the log"
+        } else {
+            "disks, replicas or locks"
+        }
+    }
+
+    /// The node that a process belongs to, named by its first one.
+    fn of_node(self, shape: &Shape) -> Self {
+        match self {
+            Self::Process(process) => {
+                let node = shape.processes[process as usize].node;
+                Self::Process(shape.topology.nodes[node as usize].first)
+            }
+            Self::Call(_) => self,
+        }
+    }
+
+    /// The name of the node or the call.
+    fn name(self, shape: &Shape) -> String {
+        let topology = &shape.topology;
+        match self {
+            Self::Process(process) => {
+                let node = shape.processes[process as usize].node;
+                topology.nodes[node as usize].label.clone()
+            }
+            Self::Call(route) => {
+                let route = &topology.routes[route as usize];
+                let [from, to] =
+                    [route.from, route.to].map(|node| &topology.nodes[node as usize].label);
+                format!("{from} to {to}")
+            }
+        }
+    }
+}

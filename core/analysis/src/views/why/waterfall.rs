@@ -1,0 +1,189 @@
+//! One request as a waterfall: every attempt, and below it what it waited for, in the order of time.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Shape;
+use netsplit_engine::recording::Step;
+
+use super::critical::Followed;
+use super::journey::{Attempt, Call, Journey, Task};
+use super::{Place, Row, Spent, Waterfall};
+use crate::views::Viewer;
+
+/// Most rows: a request may call thousands.
+const ROWS: usize = 80;
+
+impl Viewer {
+    /// One request whose steps these are; none if it was not followed.
+    pub fn request(&self, request: u32, steps: &[Step]) -> Option<Waterfall> {
+        let followed = Followed::new(&self.plan, &self.recording, steps);
+        self.waterfall(&followed, request)
+    }
+
+    pub(super) fn waterfall(&self, followed: &Followed<'_>, request: u32) -> Option<Waterfall> {
+        let journey = followed.journey(request)?;
+        let mut rows = Listing {
+            shape: &self.plan.shape,
+            journey,
+            rows: Vec::new(),
+        };
+        rows.call(journey.calls.first()?, 0);
+        journey.background().for_each(|call| rows.background(call));
+        let mut rows = rows.rows;
+        let more = rows.len().saturating_sub(ROWS) as u32;
+        rows.truncate(ROWS);
+        let (from, to) = followed.span(request);
+        Some(Waterfall {
+            request,
+            from: from.as_secs(),
+            to: to.as_secs(),
+            failed: !self.recording.operations[request as usize].is_success(),
+            says: self.bar(None, request).says,
+            rows,
+            more,
+        })
+    }
+}
+
+/// Writes the rows of a request.
+struct Listing<'a> {
+    shape: &'a Shape,
+    journey: &'a Journey,
+    rows: Vec<Row>,
+}
+
+/// Something that happened within a call or a task.
+enum Part<'a> {
+    Time(Spent, Instant),
+    Attempt(&'a Attempt),
+    Call(&'a Call),
+}
+
+impl Listing<'_> {
+    /// A call that the request did not wait for. It may end after the request.
+    fn background(&mut self, call: &Call) {
+        self.rows.push(Row {
+            depth: 0,
+            from: call.from.as_secs(),
+            to: ended(call.to),
+            says: format!("background: {}", Place::Call(call.route).name(self.shape)),
+            spent: None,
+            outcome: String::new(),
+            tone: Tone::Plain,
+        });
+        self.call(call, 1);
+    }
+
+    /// The attempts of a call, and the waits between them.
+    fn call(&mut self, call: &Call, depth: u32) {
+        let waits = call
+            .waits
+            .iter()
+            .map(|wait| (wait.from, Part::Time(wait.spent, wait.to)));
+        let attempts = call
+            .attempts
+            .iter()
+            .map(|one| (one.sent, Part::Attempt(one)));
+        self.all(
+            waits.chain(attempts).collect(),
+            depth,
+            Place::Call(call.route),
+        );
+    }
+
+    /// Waits, work and calls of a task.
+    fn task(&mut self, task: &Task, depth: u32) {
+        let begun = task.begun.min(task.left);
+        let mut parts = vec![(task.entered, Part::Time(Spent::Queue, begun))];
+        parts.extend(
+            task.works
+                .iter()
+                .map(|(from, to)| (*from, Part::Time(Spent::Work, *to))),
+        );
+        let calls = task.calls.iter().map(|place| &self.journey.calls[*place]);
+        parts.extend(calls.map(|call| (call.from, Part::Call(call))));
+        parts.sort_by_key(|(from, _)| *from);
+        parts.extend(idle(&parts, begun, task.left));
+        self.all(parts, depth, Place::Process(task.process));
+    }
+
+    fn all(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32, place: Place) {
+        parts.sort_by_key(|(from, _)| *from);
+        for (from, part) in parts {
+            match part {
+                Part::Time(_, to) if to == from => {}
+                Part::Time(spent, to) => self.rows.push(Row {
+                    depth,
+                    from: from.as_secs(),
+                    to: ended(to),
+                    says: spent.does(place, self.shape),
+                    spent: Some(spent),
+                    outcome: String::new(),
+                    tone: Tone::Plain,
+                }),
+                Part::Attempt(attempt) => self.attempt(attempt, depth),
+                Part::Call(call) => self.call(call, depth),
+            }
+        }
+    }
+
+    fn attempt(&mut self, attempt: &Attempt, depth: u32) {
+        let to = attempt
+            .to
+            .map(|to| self.shape.topology.processes[to as usize].label.as_str());
+        let to = to.unwrap_or("not sent");
+        let says = match attempt.number {
+            1 => to.to_owned(),
+            number => format!("{to}, attempt {number}"),
+        };
+        self.rows.push(Row {
+            depth,
+            from: attempt.sent.as_secs(),
+            to: ended(attempt.over),
+            says,
+            spent: None,
+            outcome: attempt
+                .outcome
+                .map_or("no end", |outcome| outcome.word())
+                .to_owned(),
+            tone: match attempt.outcome {
+                None => Tone::Busy,
+                Some(outcome) if outcome.is_success() => Tone::Good,
+                Some(outcome) if outcome.is_failure() => Tone::Bad,
+                Some(_) => Tone::Plain,
+            },
+        });
+        if let Some(task) = attempt.task {
+            self.task(&self.journey.tasks[task], depth + 1);
+        }
+    }
+}
+
+/// The stretches between two moments in which a process neither worked nor waited for a call; the parts are in order.
+fn idle<'a>(
+    parts: &[(Instant, Part<'a>)],
+    begun: Instant,
+    left: Instant,
+) -> Vec<(Instant, Part<'a>)> {
+    let mut idle = Vec::new();
+    let mut since = begun;
+    for (from, part) in parts {
+        if since < *from && since != Instant::NEVER {
+            idle.push((since, Part::Time(Spent::Inside, *from)));
+        }
+        let to = match part {
+            Part::Time(_, to) => *to,
+            Part::Call(call) => call.to,
+            Part::Attempt(attempt) => attempt.over,
+        };
+        since = since.max(to);
+    }
+    if since < left {
+        idle.push((since, Part::Time(Spent::Inside, left)));
+    }
+    idle
+}
+
+fn ended(moment: Instant) -> Option<f64> {
+    (moment != Instant::NEVER).then(|| moment.as_secs())
+}

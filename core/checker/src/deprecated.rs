@@ -1,0 +1,5 @@
+//! Released names of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
+
+pub(crate) mod history {
+    pub use crate::history::Completion as Outcome;
+}

@@ -1,0 +1,200 @@
+//! Formats: reads a history in any notation that is supported.
+
+use netsplit_base::params::{Issue, shorten};
+
+use super::event::{Entry, Fields, HistoryEvent};
+use super::keys::{self, Keys};
+use super::{History, LARGEST, at_line, edn_maps, jepsen_log, json, pairing};
+
+/// Options of the reader, for properties that a file does not state itself.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ReadOptions {
+    /// Place of the keys.
+    pub keys: Keys,
+    /// Field that holds the value of a successful read, where that is not `value`.
+    pub read_value: Option<String>,
+}
+
+/// A history that was read.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReadHistory {
+    /// The history.
+    pub history: History,
+    /// Place where its keys were found; never [`Keys::Detect`].
+    pub keys: Keys,
+    /// True if an operation is invoked with a list of lists, as a transaction is.
+    pub has_nested_lists: bool,
+}
+
+/// Reads a history with the default options.
+///
+/// # Errors
+/// The first thing that is wrong: the line, what was found, and what is allowed.
+pub fn read(bytes: &[u8]) -> Result<History, Issue> {
+    read_with(bytes, &ReadOptions::default()).map(|read| read.history)
+}
+
+/// Reads a history with options.
+///
+/// # Errors
+/// The first thing that is wrong: the line, what was found, and what is allowed.
+pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
+    let text = text(bytes)?;
+    let entries = match format(text)? {
+        Format::Json => json::entries(text, options, Fields::entry)?,
+        Format::EdnMaps => edn_maps::entries(text, options, Fields::entry)?,
+        Format::JepsenLog => jepsen_log::entries(text, options)?,
+    };
+    history(entries, options)
+}
+
+/// Options for histories whose checkers know where keys and values are.
+static PLAIN: ReadOptions = ReadOptions {
+    keys: Keys::Detect,
+    read_value: None,
+};
+
+/// Reads the events of a history, each made of its fields.
+///
+/// # Errors
+/// The first thing that is wrong: the line, what was found, and what is allowed.
+pub(super) fn events<T>(
+    bytes: &[u8],
+    of: fn(Fields<'static>) -> Result<Option<T>, Issue>,
+) -> Result<Vec<T>, Issue> {
+    let text = text(bytes)?;
+    match format(text)? {
+        Format::Json => json::entries(text, &PLAIN, of),
+        Format::EdnMaps => edn_maps::entries(text, &PLAIN, of),
+        Format::JepsenLog => Err(Issue::whole(
+            "found lines of a jepsen.log, allowed are JSON objects or EDN operation maps: history.edn or history.json",
+        )),
+    }
+}
+
+fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Issue> {
+    let (mut events, mut records) = (Vec::new(), Vec::new());
+    for entry in entries {
+        let (line, is_mixed) = match &entry {
+            Entry::Event(event) => (event.line, !records.is_empty()),
+            Entry::Record(record) => (record.invocation.line, !events.is_empty()),
+        };
+        if is_mixed {
+            let problem = "found an event among records of whole operations or the other way round, allowed is one of both";
+            return Err(at_line(line, problem));
+        }
+        match entry {
+            Entry::Event(event) => events.push(event),
+            Entry::Record(record) => records.push(record),
+        }
+    }
+    if let Some(first) = records.first() {
+        let keys = keys::of_records(first.invocation.line, options.keys)?;
+        if keys == Keys::None {
+            for record in &mut records {
+                record.invocation.key = None;
+            }
+        }
+        let history = pairing::history_of_records(records)?;
+        return Ok(ReadHistory {
+            history,
+            keys,
+            has_nested_lists: false,
+        });
+    }
+    if events.is_empty() {
+        return Err(Issue::whole(
+            "The history has no operation; required is at least one invocation.",
+        ));
+    }
+    let keys = keys::place(&mut events, options.keys)?;
+    let has_nested_lists = events.iter().any(HistoryEvent::asks_nested_lists);
+    let history = pairing::history(events)?;
+    Ok(ReadHistory {
+        history,
+        keys,
+        has_nested_lists,
+    })
+}
+
+/// First bytes of files that are not text, each with a name for such files.
+const PACKED: [(&[u8], &str); 8] = [
+    (b"\x1f\x8b", "a file compressed by gzip"),
+    (b"\x28\xb5\x2f\xfd", "a file compressed by Zstandard"),
+    (b"\xfd7zXZ\0", "a file compressed by xz"),
+    (b"BZh", "a file compressed by bzip2"),
+    (b"PK\x03\x04", "a ZIP archive"),
+    (b"JEPSEN", "a test of Jepsen in its binary format"),
+    (b"\xff\xfe", "text in UTF-16"),
+    (b"\xfe\xff", "text in UTF-16"),
+];
+
+fn text(bytes: &[u8]) -> Result<&str, Issue> {
+    if bytes.len() > LARGEST {
+        return Err(Issue::whole(format!(
+            "The history has {} bytes; allowed are at most {LARGEST}.",
+            bytes.len()
+        )));
+    }
+    if let Some((_, name)) = PACKED.iter().find(|(mark, _)| bytes.starts_with(mark)) {
+        return Err(at_line(
+            1,
+            format!("found {name}, allowed is text in UTF-8"),
+        ));
+    }
+    let text = std::str::from_utf8(bytes).map_err(|problem| not_text(bytes, problem))?;
+    Ok(text.strip_prefix('\u{feff}').unwrap_or(text))
+}
+
+/// Notation of a file.
+#[derive(Clone, Copy)]
+enum Format {
+    Json,
+    EdnMaps,
+    JepsenLog,
+}
+
+/// Looks at the first thing that is neither blank nor a comment: a character or two tell the formats apart.
+fn format(text: &str) -> Result<Format, Issue> {
+    let (line, start) = start(text);
+    let mut marks = start.chars().filter(|c| !c.is_whitespace());
+    match (marks.next(), marks.next(), marks.next()) {
+        (None, ..) => Err(Issue::whole(format!(
+            "The history is empty; allowed are {FORMATS}."
+        ))),
+        (Some('{'), Some('"'), _) | (Some('['), Some('{'), Some('"')) => Ok(Format::Json),
+        (Some('{' | '[' | '(' | '#' | '^'), ..) => Ok(Format::EdnMaps),
+        _ if jepsen_log::looks_like(text) => Ok(Format::JepsenLog),
+        _ => Err(at_line(
+            line,
+            format!(
+                "found \"{}\", allowed are {FORMATS}",
+                shorten(start.lines().next().unwrap_or_default())
+            ),
+        )),
+    }
+}
+
+const FORMATS: &str = "JSON objects, EDN operation maps or lines of a jepsen.log";
+
+/// Number of the first line with content, and the text from there on.
+fn start(text: &str) -> (u32, &str) {
+    let (mut line, mut rest) = (1, text);
+    loop {
+        let (first, others) = rest.split_once('\n').unwrap_or((rest, ""));
+        let words = first.trim_start();
+        if !words.is_empty() && !words.starts_with(';') || others.is_empty() {
+            let rest = rest.trim_start();
+            return (line, if rest.starts_with(';') { "" } else { rest });
+        }
+        (line, rest) = (line + 1, others);
+    }
+}
+
+fn not_text(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
+    let before = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
+    at_line(
+        before.count() as u32,
+        "found bytes that are not UTF-8, allowed is text",
+    )
+}

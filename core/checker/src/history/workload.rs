@@ -1,0 +1,236 @@
+//! Histories of any operations: of sets, counters, banks, queues and transactions, as tests under Jepsen write them.
+//!
+//! ```text
+//! {:process 0, :type :invoke, :f :txn, :value [[:append 3 1] [:r 4 nil]]}
+//! {:process 0, :type :ok,     :f :txn, :value [[:append 3 1] [:r 4 [7]]]}
+//! ```
+//!
+//! An operation is an invocation and, later, a completion of the same process, as in histories of registers. What its value means is for
+//! the checker of the workload to say. Operations that do not overlap need not name a process.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use netsplit_base::params::{Issue, shorten};
+
+use super::edn::Form;
+use super::event::{Fields, Kind};
+use super::{Value, at_line, format};
+
+/// The process of events that name none.
+pub(super) const UNNAMED: &str = "without a name";
+
+/// An operation and what became of it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Step {
+    /// Line of its invocation.
+    pub line: u32,
+    /// Name of its process.
+    pub process: String,
+    /// Its function: `txn`, `add`, `read`.
+    pub function: String,
+    /// The value of its invocation.
+    pub asked: Tree,
+    /// The value of its completion; that of its invocation, if it did not end.
+    pub told: Tree,
+    /// How it ended.
+    pub end: End,
+    /// Number of events before its invocation, and before its completion.
+    pub turns: (u32, u32),
+}
+
+/// How an operation ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum End {
+    /// It happened.
+    Done,
+    /// It did not happen.
+    Failed,
+    /// Nobody knows.
+    Unknown,
+}
+
+/// A value with its parts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Tree {
+    /// A value without parts.
+    Leaf(Value),
+    /// A vector, a list or a set.
+    List(Vec<Tree>),
+    /// Names and their values.
+    Map(Vec<(Value, Tree)>),
+}
+
+impl Tree {
+    /// The value, if it has no parts.
+    pub fn leaf(&self) -> Option<&Value> {
+        match self {
+            Self::Leaf(value) => Some(value),
+            Self::List(_) | Self::Map(_) => None,
+        }
+    }
+
+    /// The whole number.
+    pub fn number(&self) -> Option<i64> {
+        match self {
+            Self::Leaf(Value::Int(number)) => Some(*number),
+            Self::Leaf(_) | Self::List(_) | Self::Map(_) => None,
+        }
+    }
+
+    /// The parts of a list; nil has none.
+    pub fn list(&self) -> Option<&[Self]> {
+        match self {
+            Self::List(items) => Some(items),
+            Self::Leaf(Value::Nil) => Some(&[]),
+            Self::Leaf(_) | Self::Map(_) => None,
+        }
+    }
+}
+
+impl From<Form> for Tree {
+    fn from(form: Form) -> Self {
+        match form {
+            Form::List(items) | Form::Set(items) => {
+                Self::List(items.into_iter().map(Self::from).collect())
+            }
+            Form::Map(pairs) => Self::Map(
+                pairs
+                    .into_iter()
+                    .map(|(name, value)| (Value::from(name), Self::from(value)))
+                    .collect(),
+            ),
+            // A word means the same as a keyword of EDN and as a text of JSON.
+            Form::Keyword(name) => Self::Leaf(Value::Text(name)),
+            other => Self::Leaf(Value::from(other)),
+        }
+    }
+}
+
+/// Parts of a list that are printed before and after those that are left out.
+const ENDS: (usize, usize) = (2, 3);
+
+impl fmt::Display for Tree {
+    /// The value in a sentence: a long list without its middle.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (items, [start, gap, end]) = match self {
+            Self::Leaf(Value::Text(word)) => return f.write_str(&shorten(word)),
+            Self::Leaf(value) => return value.fmt(f),
+            Self::List(items) => (items.iter().map(Self::to_string).collect(), ["[", " ", "]"]),
+            Self::Map(pairs) => {
+                let pairs = pairs.iter().map(|(name, value)| {
+                    let name = name.to_string();
+                    format!("{} {value}", name.trim_start_matches(':'))
+                });
+                (pairs.collect::<Vec<_>>(), ["{", ", ", "}"])
+            }
+        };
+        let (first, last) = ENDS;
+        let inside = if items.len() > first + last + 1 {
+            let (first, last) = (&items[..first], &items[items.len() - last..]);
+            [&first.join(gap), "\u{2026}", &last.join(gap)].join(gap)
+        } else {
+            items.join(gap)
+        };
+        write!(f, "{start}{inside}{end}")
+    }
+}
+
+/// Reads the operations of a history, in the order of their invocations.
+///
+/// # Errors
+/// The first thing that is wrong: the line, what was found, and what is allowed.
+pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
+    let mut events = format::events(bytes, Fields::plain)?;
+    if events.iter().all(|event| event.index.is_some()) {
+        events.sort_by_key(|event| event.index);
+    } else if events.iter().all(|event| event.time.is_some()) {
+        events.sort_by_key(|event| event.time);
+        events = overlap_ties(events);
+    }
+    let mut steps: Vec<Step> = Vec::new();
+    let mut open: BTreeMap<String, usize> = BTreeMap::new();
+    for (turn, event) in (0..).zip(events) {
+        let end = match event.kind {
+            Kind::Invoke => {
+                let overlaps = open.insert(event.process.clone(), steps.len()).is_some();
+                if overlaps && event.process == UNNAMED {
+                    let problem = "found no process, required is one where operations overlap";
+                    return Err(at_line(event.line, problem));
+                }
+                steps.push(Step::begun(event, turn));
+                continue;
+            }
+            Kind::Ok => End::Done,
+            Kind::Fail => End::Failed,
+            Kind::Info => End::Unknown,
+        };
+        let Some(place) = open.remove(&event.process) else {
+            let process = shorten(&event.process);
+            let problem = format!(
+                "found a completion of process {process}, which has nothing in flight; allowed is the completion of its last invocation"
+            );
+            return Err(at_line(event.line, problem));
+        };
+        let step = &mut steps[place];
+        step.end = end;
+        if end != End::Unknown {
+            step.turns.1 = turn;
+        }
+        if let Some(value) = event.value {
+            step.told = value.into();
+        }
+    }
+    Ok(steps)
+}
+
+/// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.
+fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
+    let ties = || events.chunk_by(|one, other| one.time == other.time);
+    if ties().count() == events.len() {
+        return events;
+    }
+    let mut ranks = Vec::with_capacity(events.len());
+    for tie in ties() {
+        let mut spans = BTreeMap::new();
+        for (place, event) in tie.iter().enumerate() {
+            spans.entry(&event.process).or_insert((place, place)).1 = place;
+        }
+        for (place, event) in tie.iter().enumerate() {
+            let (first, last) = spans[&event.process];
+            ranks.push(match event.kind {
+                Kind::Invoke => u8::from(place != first),
+                Kind::Ok | Kind::Fail | Kind::Info => 1 + u8::from(place == last),
+            });
+        }
+    }
+    let mut ranked: Vec<_> = ranks.into_iter().zip(events).collect();
+    ranked.sort_by_key(|(rank, event)| (event.time, *rank));
+    ranked.into_iter().map(|(_, event)| event).collect()
+}
+
+/// An event of any function.
+pub(super) struct PlainEvent {
+    pub(super) line: u32,
+    pub(super) process: String,
+    pub(super) kind: Kind,
+    pub(super) function: String,
+    pub(super) value: Option<Form>,
+    pub(super) time: Option<u64>,
+    pub(super) index: Option<u64>,
+}
+
+impl Step {
+    fn begun(event: PlainEvent, turn: u32) -> Self {
+        let asked = event.value.map_or(Tree::Leaf(Value::Nil), Tree::from);
+        Self {
+            line: event.line,
+            process: event.process,
+            function: event.function,
+            told: asked.clone(),
+            asked,
+            end: End::Unknown,
+            turns: (turn, u32::MAX),
+        }
+    }
+}

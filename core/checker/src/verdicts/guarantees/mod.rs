@@ -1,0 +1,258 @@
+//! Promises of stores that are weaker than linearizability: sequential and causal consistency, and the guarantees of a session.
+//!
+//! ```text
+//! linearizable -> sequential -> causal -> read your writes, monotonic reads, monotonic writes, writes follow reads
+//! ```
+//!
+//! Each promises all that stands to its right. None but the first knows of time: what counts is what each client did one after the other,
+//! and what it found. So keys are judged together, not each for itself.
+//!
+//! Causal consistency is causal memory: each client has an order of its own in which it explains what it found, and all of them keep what clients did and
+//! found before. If every write has a value of its own, that is decided exactly (`past`), and so are the guarantees of a session (`sessions`); if not,
+//! the history is refused. Sequential consistency is one order for all, which has to be searched for (`order`).
+//!
+//! Sources: Ahamad, Neiger, Burns, Kohli and Hutto 1995, "Causal memory"; Lamport 1979, "How to make a multiprocessor computer that correctly executes
+//! multiprocess programs"; and those of the modules.
+
+mod deeds;
+mod order;
+mod past;
+mod sessions;
+mod shown;
+#[cfg(test)]
+mod tests;
+
+use std::str::FromStr;
+
+use netsplit_base::params::{Issue, choose};
+use netsplit_base::sort;
+use netsplit_base::summary::Holds;
+
+use super::linearizability::{self, Finding, Options, Violation};
+use super::minimal::{self, Oracle};
+use crate::history::History;
+use deeds::{Deeds, Source};
+use order::Found;
+use past::Past;
+
+/// Promise of a store on operations on its keys.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub enum Guarantee {
+    /// One order, which respects time, explains what everybody found.
+    #[default]
+    Linearizable,
+    /// One order explains it, which keeps that of each client.
+    Sequential,
+    /// Nobody finds an effect without its causes.
+    Causal,
+    /// Every client finds what it wrote, or something newer.
+    ReadYourWrites,
+    /// No client finds something older than before.
+    MonotonicReads,
+    /// The writes of each client are seen in their order.
+    MonotonicWrites,
+    /// A write is seen after what its client had found before.
+    WritesFollowReads,
+}
+
+/// All promises and their names, the strongest first.
+pub const GUARANTEES: [(Guarantee, &str); 7] = [
+    (Guarantee::Linearizable, "linearizable"),
+    (Guarantee::Sequential, "sequential"),
+    (Guarantee::Causal, "causal"),
+    (Guarantee::ReadYourWrites, "read-your-writes"),
+    (Guarantee::MonotonicReads, "monotonic-reads"),
+    (Guarantee::MonotonicWrites, "monotonic-writes"),
+    (Guarantee::WritesFollowReads, "writes-follow-reads"),
+];
+
+impl FromStr for Guarantee {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        choose(text, &GUARANTEES.map(|(guarantee, name)| (name, guarantee)))
+    }
+}
+
+impl Guarantee {
+    /// Its name on the command line.
+    pub fn name(self) -> &'static str {
+        let found = GUARANTEES.iter().find(|(guarantee, _)| *guarantee == self);
+        found.map_or("", |(_, name)| name)
+    }
+
+    /// The verdict in a few words: on a history that keeps it, or on one that does not.
+    pub fn verdict(self, holds: bool) -> &'static str {
+        let (well, badly) = match self {
+            Self::Linearizable => ("Linearizable", "Not linearizable"),
+            Self::Sequential => ("Sequentially consistent", "Not sequentially consistent"),
+            Self::Causal => ("Causally consistent", "Not causally consistent"),
+            Self::ReadYourWrites => ("Clients read their writes", "A client misses its own write"),
+            Self::MonotonicReads => ("Reads are monotonic", "Reads are not monotonic"),
+            Self::MonotonicWrites => ("Writes are monotonic", "Writes are not monotonic"),
+            Self::WritesFollowReads => ("Writes follow reads", "Writes do not follow reads"),
+        };
+        if holds { well } else { badly }
+    }
+}
+
+/// Checks a history by a promise.
+///
+/// # Errors
+/// An operation that the model does not have, or that the promise cannot be judged with: with its line, and what is allowed.
+pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Result<Finding, Issue> {
+    if guarantee == Guarantee::Linearizable {
+        return linearizability::check(history, options);
+    }
+    linearizability::allowed(history, options)?;
+    let deeds = Deeds::new(history, options, guarantee)?;
+    let sources = deeds.sources(history, guarantee);
+    let sources = if guarantee == Guarantee::Sequential {
+        sources.ok()
+    } else {
+        Some(sources?)
+    };
+    let mut judge = Judge {
+        guarantee,
+        deeds: &deeds,
+        sources,
+        steps: options.steps,
+        budget: options.steps,
+        minimal: true,
+    };
+    let holds = judge.holds(&vec![true; deeds.list.len()]);
+    let is_partial = deeds.list.iter().any(|deed| deed.missed.is_some());
+    Ok(match holds {
+        Holds::No => judge.violated(history),
+        Holds::Yes => Finding {
+            holds,
+            says: shown::kept(history, guarantee, is_partial),
+            violation: None,
+        },
+        Holds::Undecided => Finding {
+            holds,
+            says: "Undecided: the limit of steps was reached.".to_owned(),
+            violation: None,
+        },
+    })
+}
+
+/// Most steps of one search while the evidence is made smaller, and the budget of all of them as a multiple of that.
+const STEPS: (u64, u64) = (500_000, 40);
+
+/// Knows if deeds contradict a promise.
+struct Judge<'d> {
+    guarantee: Guarantee,
+    deeds: &'d Deeds,
+    /// Whose value each deed found, if every write has a value of its own.
+    sources: Option<Vec<Option<Source>>>,
+    /// Limit of steps of one search, and of all.
+    steps: u64,
+    budget: u64,
+    minimal: bool,
+}
+
+impl Judge<'_> {
+    /// Says if the promise is kept by the deeds that count, whatever became of the others.
+    fn holds(&mut self, counts: &[bool]) -> Holds {
+        match self.by_values(counts) {
+            Some(true) => Holds::Yes,
+            Some(false) => Holds::No,
+            None if self.guarantee == Guarantee::Sequential => self.in_one_order(counts),
+            None => Holds::Undecided,
+        }
+    }
+
+    /// The answer that values give, where they tell who wrote them.
+    fn by_values(&self, counts: &[bool]) -> Option<bool> {
+        let sources = self.sources.as_ref()?;
+        let mut past = Past::new(&self.deeds.list, sources, counts)?;
+        match self.guarantee {
+            // What is sound may still have no order.
+            Guarantee::Linearizable | Guarantee::Sequential => {
+                (!past.is_sound(|_| true)).then_some(false)
+            }
+            Guarantee::Causal => Some(is_causal(&mut past, self.deeds)),
+            session => Some(past.is_sound(|_| false) && !sessions::is_broken(session, &past)),
+        }
+    }
+
+    fn in_one_order(&mut self, counts: &[bool]) -> Holds {
+        let mut steps = self.steps.min(self.budget);
+        let before = steps;
+        let found = order::search(self.deeds, counts, &mut steps);
+        self.budget -= before - steps;
+        match found {
+            Found::Order => Holds::Yes,
+            Found::Nothing => Holds::No,
+            Found::Undecided => Holds::Undecided,
+        }
+    }
+
+    /// The finding on a history that breaks the promise: the operations that show it, and no more.
+    fn violated(&mut self, history: &History) -> Finding {
+        (self.steps, self.budget) = (STEPS.0, STEPS.0 * STEPS.1);
+        let deeds = &self.deeds.list;
+        let operation = |place: usize| &history.operations[deeds[place].operation as usize];
+        let end = |place: &usize| {
+            let operation = operation(*place);
+            operation.known().unwrap_or(operation.invoked)
+        };
+        let mut ended: Vec<usize> = (0..deeds.len()).collect();
+        sort::by_key(&mut ended, end);
+        let first = minimal::first(0, ended.len() - 1, |middle| {
+            self.is_violation(&ended[..=middle], &[])
+        });
+        let mut needed = minimal::needed(self, ended[first], &ended[..first]);
+        sort::ascending(&mut needed);
+        let index = |place: usize| deeds[place].operation as usize;
+        let operations: Vec<usize> = needed.into_iter().map(index).collect();
+        let last = index(ended[first]);
+        let says = shown::broken(history, &operations, last);
+        Finding {
+            holds: Holds::No,
+            says: format!("{}: {says}", self.guarantee.verdict(false)),
+            violation: Some(Violation {
+                operations,
+                last,
+                minimal: self.minimal,
+                says,
+            }),
+        }
+    }
+}
+
+impl Oracle for Judge<'_> {
+    fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
+        let mut counts = vec![false; self.deeds.list.len()];
+        for place in needed.iter().chain(rest) {
+            counts[*place] = true;
+        }
+        let holds = self.holds(&counts);
+        self.minimal &= holds != Holds::Undecided;
+        holds == Holds::No
+    }
+
+    fn is_exhausted(&self) -> bool {
+        self.budget == 0
+    }
+}
+
+/// True if each client can explain what it found, in an order that keeps causes before effects.
+fn is_causal(past: &mut Past<'_>, deeds: &Deeds) -> bool {
+    if !past.is_sound(|_| false) {
+        return false;
+    }
+    let causes = past.clocks();
+    // One order that may explain what all of them found is one for each.
+    if past.is_sound(|_| true) {
+        return true;
+    }
+    let mut clients: Vec<u32> = deeds.list.iter().map(|deed| deed.process).collect();
+    sort::ascending(&mut clients);
+    clients.dedup();
+    clients.into_iter().all(|client| {
+        past.reset(&causes);
+        past.is_sound(|deed| deed.process == client)
+    })
+}

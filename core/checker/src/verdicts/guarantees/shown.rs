@@ -1,0 +1,89 @@
+//! The sentences: what is kept, or who did what, in the order of each client.
+
+use netsplit_base::sort;
+
+use super::Guarantee;
+use crate::history::{Call, Completion, History, Operation, Value};
+use crate::verdicts::evidence::client;
+
+/// The sentence for a history that keeps a promise. It is partial if failed compare-and-sets have told something.
+pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
+    let how = match guarantee {
+        Guarantee::Linearizable | Guarantee::Sequential => {
+            "one order, which keeps that of each client, explains what everybody found"
+        }
+        Guarantee::Causal => "nobody found an effect without its causes",
+        Guarantee::ReadYourWrites => "nobody found an older value than it had written",
+        Guarantee::MonotonicReads => "nobody found an older value than it had found before",
+        Guarantee::MonotonicWrites => "nobody saw the writes of a client in another order",
+        Guarantee::WritesFollowReads => {
+            "nobody saw a write and missed what its client had found before"
+        }
+    };
+    let count = match history.operations.len() {
+        1 => "1 operation".to_owned(),
+        count => format!("{count} operations"),
+    };
+    let rest = if is_partial && guarantee != Guarantee::Sequential {
+        " What failed compare-and-sets saw was not judged."
+    } else {
+        ""
+    };
+    format!("{}: in {count}, {how}.{rest}", guarantee.verdict(true))
+}
+
+/// Most operations that a sentence names.
+const MOST: usize = 10;
+
+/// The sentence for operations that break a promise: who did what, and whoever shows it last.
+pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> String {
+    let process = |index: &usize| history.operations[*index].process;
+    let named = &operations[operations.len().saturating_sub(MOST)..];
+    let mut clients: Vec<u32> = Vec::new();
+    for client in named.iter().map(process) {
+        if !clients.contains(&client) {
+            clients.push(client);
+        }
+    }
+    sort::by_key(&mut clients, |client| *client == process(&last));
+    let told = clients.iter().map(|own| {
+        let deeds = named.iter().filter(|index| process(index) == *own);
+        let deeds: Vec<String> = deeds
+            .map(|index| deed(history, &history.operations[*index]))
+            .collect();
+        let name = client(&history.processes[*own as usize]);
+        format!("{name} {}", deeds.join(", then "))
+    });
+    let mut told: Vec<String> = told.collect();
+    if let [_, .., shows] = &mut told[..] {
+        shows.insert_str(0, "but ");
+    }
+    let end = match operations.len() {
+        1 => ", and nobody had written that value".to_owned(),
+        2..=MOST => String::new(),
+        count => format!("; {count} operations show it together"),
+    };
+    format!("{}{end}.", told.join("; "))
+}
+
+/// An operation in words, with its place in the file.
+fn deed(history: &History, operation: &Operation) -> String {
+    let key = &history.keys[operation.key as usize];
+    let of_key = |word: &str| match key {
+        Value::Nil => String::new(),
+        key => format!(" {word} {key}"),
+    };
+    let what = match (&operation.call, &operation.outcome) {
+        (Call::Read, Completion::Returned(value)) => format!("read {value}{}", of_key("from")),
+        (Call::Read, _) => format!("read{}", of_key("from")),
+        (Call::Write(value) | Call::Append(value), _) => format!("wrote {value}{}", of_key("to")),
+        (call @ (Call::Acquire | Call::Release), _) => format!("{call}{}", of_key("of")),
+        (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
+            format!("did not find {expected}{}", of_key("in"))
+        }
+        (Call::CompareAndSet { expected, new }, _) => {
+            format!("replaced {expected} by {new}{}", of_key("in"))
+        }
+    };
+    format!("{what} (line {})", operation.source)
+}

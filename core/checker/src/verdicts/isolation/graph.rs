@@ -1,0 +1,173 @@
+//! A graph of dependencies, and which transactions are on a circle of it.
+
+use netsplit_base::sort;
+
+use super::{Dependency, Edge};
+
+/// Dependencies, sorted by the transactions that they go from and to.
+#[derive(Debug)]
+pub(super) struct Graph {
+    edges: Vec<Edge>,
+    /// For each transaction the place of its first edge, and the end of the last.
+    first: Vec<u32>,
+    /// Number of nodes that are transactions; those after them are junctions.
+    transactions: u32,
+}
+
+/// For each transaction the number of the largest set in which each reaches each.
+#[derive(Debug)]
+pub(super) struct Components {
+    of: Vec<u32>,
+    /// For each set whether it has more than one transaction.
+    is_circle: Vec<bool>,
+}
+
+impl Components {
+    /// True if a transaction is on a circle.
+    pub(super) fn contains(&self, node: u32) -> bool {
+        self.is_circle[self.of[node as usize] as usize]
+    }
+
+    /// True if an edge is on a circle.
+    pub(super) fn contains_edge(&self, edge: &Edge) -> bool {
+        self.of[edge.from as usize] == self.of[edge.to as usize]
+    }
+}
+
+/// A transaction that no search has reached.
+const UNSEEN: u32 = u32::MAX;
+
+impl Graph {
+    /// The dependencies of some kinds between so many transactions.
+    pub(super) fn new(nodes: usize, edges: &[Edge], counts: impl Fn(Dependency) -> bool) -> Self {
+        let edges = edges.iter().filter(|edge| counts(edge.dependency));
+        let mut edges: Vec<_> = edges.copied().collect();
+        sort::by_key(&mut edges, |edge| *edge);
+        let first = (0..=nodes as u32).map(|node| edges.partition_point(|edge| edge.from < node));
+        let first = first.map(|place| place as u32).collect();
+        Self {
+            edges,
+            first,
+            transactions: nodes as u32,
+        }
+    }
+
+    /// A graph whose nodes from `transactions` on are junctions, such as moments: a path through them counts as one edge.
+    pub(super) fn with_junctions(transactions: u32, nodes: u32, edges: &[Edge]) -> Self {
+        Self {
+            transactions,
+            ..Self::new(nodes as usize, edges, |_| true)
+        }
+    }
+
+    /// Number of transactions.
+    pub(super) fn transactions(&self) -> u32 {
+        self.transactions
+    }
+
+    /// Number of transactions and junctions.
+    fn nodes(&self) -> u32 {
+        self.first.len() as u32 - 1
+    }
+
+    /// All edges.
+    pub(super) fn edges(&self) -> &[Edge] {
+        &self.edges
+    }
+
+    /// The edges from a transaction, sorted by where they go to.
+    pub(super) fn from(&self, node: u32) -> &[Edge] {
+        let (first, end) = (self.first[node as usize], self.first[node as usize + 1]);
+        &self.edges[first as usize..end as usize]
+    }
+
+    /// Finds what is on circles: the strongly connected components, after Tarjan 1972, with a stack instead of recursion.
+    pub(super) fn on_circles(&self) -> Components {
+        let nodes = self.nodes() as usize;
+        let mut search = Search {
+            order: vec![UNSEEN; nodes],
+            lowest: vec![0; nodes],
+            open: Vec::new(),
+            seen: 0,
+            found: Components {
+                of: vec![UNSEEN; nodes],
+                is_circle: Vec::new(),
+            },
+        };
+        for node in 0..nodes as u32 {
+            if search.order[node as usize] == UNSEEN {
+                search.from(self, node);
+            }
+        }
+        search.found
+    }
+}
+
+/// A search for components.
+struct Search {
+    /// In which order transactions were reached.
+    order: Vec<u32>,
+    /// For each the first of those in `open` that it reaches.
+    lowest: Vec<u32>,
+    /// Transactions whose component is not complete.
+    open: Vec<u32>,
+    seen: u32,
+    found: Components,
+}
+
+impl Search {
+    fn from(&mut self, graph: &Graph, start: u32) {
+        self.reach(start);
+        // Transactions on the way, each with the place of the next edge to follow.
+        let mut way = vec![(start, 0)];
+        while let Some((node, next)) = way.last_mut() {
+            let node = *node;
+            let Some(edge) = graph.from(node).get(*next) else {
+                way.pop();
+                self.leave(node, way.last().map(|(before, _)| *before));
+                continue;
+            };
+            *next += 1;
+            let to = edge.to as usize;
+            if self.order[to] == UNSEEN {
+                self.reach(edge.to);
+                way.push((edge.to, 0));
+            } else if self.found.of[to] == UNSEEN {
+                self.lower(node, self.order[to]);
+            }
+        }
+    }
+
+    fn reach(&mut self, node: u32) {
+        self.order[node as usize] = self.seen;
+        self.lowest[node as usize] = self.seen;
+        self.seen += 1;
+        self.open.push(node);
+    }
+
+    fn lower(&mut self, node: u32, to: u32) {
+        let own = &mut self.lowest[node as usize];
+        *own = (*own).min(to);
+    }
+
+    /// All that a transaction reaches is known. If that is nobody before it, its component is complete.
+    fn leave(&mut self, node: u32, before: Option<u32>) {
+        let lowest = self.lowest[node as usize];
+        if let Some(before) = before {
+            self.lower(before, lowest);
+        }
+        if lowest != self.order[node as usize] {
+            return;
+        }
+        let number = self.found.is_circle.len() as u32;
+        let mut size = 0;
+        while let Some(member) = self.open.pop() {
+            self.found.of[member as usize] = number;
+            size += 1;
+            if member == node {
+                break;
+            }
+        }
+        self.found.is_circle.push(size > 1);
+    }
+}

@@ -1,0 +1,317 @@
+//! Are transactions isolated? By the dependencies between them, after Adya.
+//!
+//! ```text
+//! T1 wrote a version, T2 wrote the next one     T1 -ww-> T2
+//! T1 wrote a version, T2 read it                T1 -wr-> T2
+//! T1 read a version,  T2 wrote the next one     T1 -rw-> T2
+//! ```
+//!
+//! In any order that explains what everybody read, T1 comes before T2. So there is none if dependencies go in a circle, and the
+//! kind of the circle names the anomaly. The order of versions must be known: then the answer is exact, and takes time in
+//! proportion to reads and writes. Histories from outside the simulator reveal only part of that order; `polygraph` checks those.
+//!
+//! Sources: Adya 1999, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions",
+//! chapters 3 and 4; Alvaro and Kingsbury 2020, "Elle" (names of anomalies).
+
+mod cycles;
+mod graph;
+mod level;
+mod model;
+pub(super) mod polygraph;
+mod real_time;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+
+use netsplit_base::sort;
+
+use graph::Graph;
+pub use level::{LEVELS, Level};
+pub use model::IsolationLevel;
+pub(super) use model::{Isolation, Precedence};
+pub use real_time::{Period, check_real_time};
+
+/// History of transactions, which are numbered by their places.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct History {
+    /// All transactions.
+    pub transactions: Vec<Transaction>,
+    /// For each item the committed transactions that wrote it, in the order of their versions.
+    pub versions: BTreeMap<u32, Vec<u32>>,
+    /// Versions whose order is known only from those who replaced one by another.
+    pub updates: Vec<Update>,
+}
+
+/// A transaction that wrote after a version, if perhaps not the next one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Update {
+    /// The item.
+    pub item: u32,
+    /// The transaction that had written that version; `None` is the start.
+    pub before: Option<u32>,
+    /// The transaction that wrote after it.
+    pub by: u32,
+}
+
+/// A transaction.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Transaction {
+    /// True if it was aborted: nobody should have read what it wrote.
+    pub aborted: bool,
+    /// Its reads of values that others wrote.
+    pub reads: Vec<Read>,
+}
+
+/// A read of what another transaction wrote.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Read {
+    /// The item.
+    pub item: u32,
+    /// The transaction that had written the version that was read; `None` is the start.
+    pub writer: Option<u32>,
+    /// True if the writer wrote the item again later.
+    pub intermediate: bool,
+}
+
+/// Why one transaction comes before another.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum Dependency {
+    /// The other one wrote the next version.
+    Overwritten,
+    /// The other one read what it wrote.
+    Read,
+    /// It read a version, and the other one wrote the next.
+    ReadBefore,
+    /// It had ended when the other one began. This is about no item.
+    RealTime,
+}
+
+/// A dependency between two transactions.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Edge {
+    /// The transaction that comes before.
+    pub from: u32,
+    /// The transaction that comes after.
+    pub to: u32,
+    /// Why.
+    pub dependency: Dependency,
+    /// The item that it is about.
+    pub item: u32,
+}
+
+/// A way in which transactions noticed each other.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum Anomaly {
+    /// Versions of two transactions alternate (G0).
+    DirtyWrite,
+    /// Somebody read what was never committed (G1a).
+    AbortedRead,
+    /// Somebody read what was not the last word of its writer (G1b).
+    IntermediateRead,
+    /// Transactions read of each other in a circle (G1c).
+    CircularInformation,
+    /// Two transactions read the same version and both wrote the next.
+    LostUpdate,
+    /// Reads of one transaction are of different moments (G-single).
+    ReadSkew,
+    /// Two transactions each read what the other overwrote.
+    WriteSkew,
+    /// A longer circle with several reads of what was overwritten (G2).
+    AntiDependencyCycle,
+    /// The order of writes contradicts real time.
+    ReorderedWrite,
+    /// Somebody read what real time puts later.
+    FutureRead,
+    /// Somebody missed a write that real time puts earlier.
+    StaleRead,
+    /// Several reads of what was overwritten contradict real time together.
+    StaleReads,
+}
+
+impl Anomaly {
+    /// Name in a sentence.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::DirtyWrite => "a dirty write",
+            Self::AbortedRead => "a read of what was aborted",
+            Self::IntermediateRead => "a read in the middle of a transaction",
+            Self::CircularInformation => "a circle of reads",
+            Self::LostUpdate => "a lost update",
+            Self::ReadSkew => "read skew",
+            Self::WriteSkew => "write skew",
+            Self::AntiDependencyCycle => "a circle of overwritten reads",
+            Self::ReorderedWrite => "a write out of order",
+            Self::FutureRead => "a read from the future",
+            Self::StaleRead => "a stale read",
+            Self::StaleReads => "a circle of stale reads",
+        }
+    }
+
+    /// Name in papers, as Elle prints it.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Self::DirtyWrite => "G0",
+            Self::AbortedRead => "G1a",
+            Self::IntermediateRead => "G1b",
+            Self::CircularInformation => "G1c",
+            Self::LostUpdate => "lost-update",
+            Self::ReadSkew => "G-single",
+            Self::WriteSkew | Self::AntiDependencyCycle => "G2-item",
+            Self::ReorderedWrite => "G0-realtime",
+            Self::FutureRead => "G1c-realtime",
+            Self::StaleRead => "G-single-realtime",
+            Self::StaleReads => "G2-item-realtime",
+        }
+    }
+
+    /// The name of a circle.
+    fn of(circle: &[Edge]) -> Self {
+        let count = |wanted| {
+            let edges = circle.iter().filter(|edge| edge.dependency == wanted);
+            edges.count()
+        };
+        let one_item = circle.iter().all(|edge| edge.item == circle[0].item);
+        match (count(Dependency::ReadBefore), count(Dependency::Read)) {
+            (0, 0) => Self::DirtyWrite,
+            (0, _) => Self::CircularInformation,
+            (1 | 2, 0) if one_item => Self::LostUpdate,
+            (1, _) => Self::ReadSkew,
+            (2, 0) if circle.len() == 2 => Self::WriteSkew,
+            (_, _) => Self::AntiDependencyCycle,
+        }
+    }
+}
+
+/// An anomaly and its evidence.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Finding {
+    /// The anomaly.
+    pub anomaly: Anomaly,
+    /// A circle of dependencies, one of the smallest; for a read of what was aborted or in the middle, that read alone.
+    pub edges: Vec<Edge>,
+}
+
+/// Result of the analysis of a history's dependencies.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Report {
+    /// The worst anomaly, if there is any; without one the history is serializable.
+    pub finding: Option<Finding>,
+    /// Transactions that are on a circle of dependencies, in the order of their numbers.
+    pub entangled: Vec<u32>,
+}
+
+/// Finds out whether the transactions could have run one after the other.
+pub fn check(history: &History) -> Report {
+    check_at(history, Level::Serializable)
+}
+
+/// Finds out whether the transactions were as isolated as a level promises, apart from real time: see [`check_real_time`].
+pub fn check_at(history: &History, level: Level) -> Report {
+    let mut edges = dependencies(history);
+    let all = Graph::new(history.transactions.len(), &edges, |_| true);
+    let on_circles = all.on_circles();
+    // Every circle is among these, which are few or none.
+    edges.retain(|edge| on_circles.contains_edge(edge));
+    let entangled =
+        (0..history.transactions.len() as u32).filter(|node| on_circles.contains(*node));
+    let weaker = [
+        |dependency| dependency == Dependency::Overwritten,
+        |dependency| dependency != Dependency::ReadBefore,
+    ];
+    let [dirty, circular] = weaker.map(|counts| {
+        let graph = Graph::new(history.transactions.len(), &edges, counts);
+        cycles::smallest(&graph)
+    });
+    let circle = |mut edges: Vec<Edge>| {
+        // It is told from a read on, if it has one.
+        let mut reads = edges.iter();
+        let first = reads.position(|edge| edge.dependency == Dependency::ReadBefore);
+        edges.rotate_left(first.unwrap_or_default());
+        Finding {
+            anomaly: Anomaly::of(&edges),
+            edges,
+        }
+    };
+    let finding = dirty
+        .map(circle)
+        .or_else(|| wrong_read(history))
+        .or_else(|| circular.map(circle))
+        .or_else(|| {
+            let found = level.circle(history.transactions.len(), &edges);
+            found.map(circle)
+        });
+    Report {
+        entangled: entangled.collect(),
+        finding,
+    }
+}
+
+/// The first read of what nobody should have read.
+fn wrong_read(history: &History) -> Option<Finding> {
+    let reads = history.transactions.iter().enumerate();
+    let committed = reads.filter(|(_, own)| !own.aborted);
+    let mut reads = committed.flat_map(|(to, own)| own.reads.iter().map(move |read| (to, read)));
+    reads.find_map(|(to, read)| {
+        let from = read.writer?;
+        let anomaly = if history.transactions[from as usize].aborted {
+            Anomaly::AbortedRead
+        } else if read.intermediate {
+            Anomaly::IntermediateRead
+        } else {
+            return None;
+        };
+        let edges = vec![Edge {
+            from,
+            to: to as u32,
+            dependency: Dependency::Read,
+            item: read.item,
+        }];
+        Some(Finding { anomaly, edges })
+    })
+}
+
+/// All dependencies between different transactions that have committed.
+fn dependencies(history: &History) -> Vec<Edge> {
+    let mut edges = Vec::new();
+    // Who wrote the next version of each, sorted by item and writer; two who replaced the same one are both there.
+    let mut next: Vec<(u32, Option<u32>, u32)> = Vec::new();
+    for (item, writers) in &history.versions {
+        let item = *item;
+        next.extend(writers.first().map(|first| (item, None, *first)));
+        next.extend(
+            writers
+                .windows(2)
+                .map(|pair| (item, Some(pair[0]), pair[1])),
+        );
+    }
+    let updates = history.updates.iter();
+    next.extend(updates.map(|update| (update.item, update.before, update.by)));
+    sort::by_key(&mut next, |next| *next);
+    for (item, before, by) in &next {
+        edges.extend(before.map(|before| (before, *by, Dependency::Overwritten, *item)));
+    }
+    for (reader, own) in history.transactions.iter().enumerate() {
+        let reader = reader as u32;
+        for read in own.reads.iter().filter(|_| !own.aborted) {
+            let item = read.item;
+            let writer = read.writer;
+            edges.extend(writer.map(|writer| (writer, reader, Dependency::Read, item)));
+            let first = next.partition_point(|next| (next.0, next.1) < (item, writer));
+            let later = next[first..].iter();
+            let later = later.take_while(|next| (next.0, next.1) == (item, writer));
+            edges.extend(later.map(|later| (reader, later.2, Dependency::ReadBefore, item)));
+        }
+    }
+    let is_between_two = |(from, to, ..): &(u32, u32, Dependency, u32)| {
+        from != to && !history.transactions[*from as usize].aborted
+    };
+    let edges = edges.into_iter().filter(is_between_two);
+    let edges = edges.map(|(from, to, dependency, item)| Edge {
+        from,
+        to,
+        dependency,
+        item,
+    });
+    edges.collect()
+}

@@ -1,0 +1,464 @@
+//! Judges a history from elsewhere, by the checker that is asked for or by the one that its operations call for.
+
+use std::str::FromStr;
+
+use netsplit_base::params::{Issue, listed, shorten};
+use netsplit_base::summary::Holds;
+
+use super::guarantees::{self, GUARANTEES, Guarantee};
+use super::isolation::{IsolationLevel, LEVELS, Level};
+use super::linearizability::{Finding, Model, Options};
+use super::settings;
+use super::workloads::{self, Judgement, Workload};
+use crate::history::workload::Step;
+use crate::history::{self, History, Keys, ReadOptions};
+
+/// Checker of a history.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Judge {
+    /// The checker of operations on keys, with a model of each key.
+    Keys(Model),
+    /// The checker of a workload.
+    Workload(Workload),
+}
+
+impl Judge {
+    /// Its name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Keys(model) => model.name(),
+            Self::Workload(workload) => workload.name(),
+        }
+    }
+}
+
+impl FromStr for Judge {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let keys = text.parse().map(Self::Keys);
+        keys.or_else(|of_keys: String| {
+            let workload = text.parse().map(Self::Workload);
+            workload
+                .map_err(|of_all: String| format!("{of_keys}; or for whole workloads, {of_all}"))
+        })
+    }
+}
+
+/// A promise that a history should keep.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Consistency {
+    /// Promise on operations on keys.
+    Keys(Guarantee),
+    /// Level of isolation of transactions.
+    Transactions(Level),
+}
+
+impl Consistency {
+    /// Its name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Keys(guarantee) => guarantee.name(),
+            Self::Transactions(level) => level.name(),
+        }
+    }
+}
+
+impl FromStr for Consistency {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let of_keys = text.parse().map(Self::Keys);
+        let found = of_keys.or_else(|_| text.parse().map(Self::Transactions));
+        found.map_err(|_: String| unknown_name(text, &listed(LEVELS.map(|(_, name)| name))))
+    }
+}
+
+/// A consistency model that a history can be checked against. It includes every [`Consistency`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum ConsistencyModel {
+    /// A guarantee for operations on keys.
+    Keys(Guarantee),
+    /// An isolation level for transactions.
+    Transactions(IsolationLevel),
+}
+
+impl ConsistencyModel {
+    /// The name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Keys(guarantee) => guarantee.name(),
+            Self::Transactions(level) => level.name(),
+        }
+    }
+}
+
+impl From<Consistency> for ConsistencyModel {
+    fn from(consistency: Consistency) -> Self {
+        match consistency {
+            Consistency::Keys(guarantee) => Self::Keys(guarantee),
+            Consistency::Transactions(level) => Self::Transactions(level.into()),
+        }
+    }
+}
+
+impl FromStr for ConsistencyModel {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let of_keys = text.parse().map(Self::Keys);
+        let found = of_keys.or_else(|_| text.parse().map(Self::Transactions));
+        found.map_err(|_: String| unknown_name(text, &level_names()))
+    }
+}
+
+fn level_names() -> String {
+    listed(IsolationLevel::ALL.iter().map(|level| level.name()))
+}
+
+fn unknown_name(text: &str, levels: &str) -> String {
+    format!(
+        "found \"{}\", allowed is {} for operations on keys; {levels} for transactions",
+        shorten(text),
+        listed(GUARANTEES.map(|(_, name)| name)),
+    )
+}
+
+/// Question about a history.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Question {
+    /// The checker; without one, the operations of the history decide.
+    pub judge: Option<Judge>,
+    /// The promise that the history should keep; without it, linearizable or serializable.
+    pub consistency: Option<Consistency>,
+    /// Places of keys and values.
+    pub reading: ReadOptions,
+    /// Options of the checkers of operations on keys; their model is that of the judge.
+    pub options: Options,
+}
+
+/// A judged history.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Judged {
+    /// Operations on keys.
+    Keys(JudgedKeys),
+    /// Operations of a workload.
+    Workload(JudgedWorkload),
+}
+
+/// A history of operations on keys, and whether it keeps a promise.
+#[derive(Clone, PartialEq, Debug)]
+pub struct JudgedKeys {
+    /// Operations of clients.
+    pub history: History,
+    /// Place of the keys in the file.
+    pub keys: Keys,
+    /// True if that place was detected and is not the plain one.
+    pub is_detected: bool,
+    /// Options of the checker.
+    pub options: Options,
+    /// The promise.
+    pub guarantee: Guarantee,
+    /// Verdict and evidence.
+    pub finding: Finding,
+}
+
+/// A history of a workload, and whether it keeps its promises.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct JudgedWorkload {
+    /// The workload.
+    pub workload: Workload,
+    /// The closest [`Level`] to the one that was checked; [`Report::level`] is exact.
+    pub level: Level,
+    /// The operations, in the order of their invocations.
+    pub steps: Vec<Step>,
+    /// Verdict and evidence.
+    pub judgement: Judgement,
+}
+
+impl Judged {
+    /// True if the history is what it should be.
+    pub fn holds(&self) -> Holds {
+        match self {
+            Self::Keys(judged) => judged.finding.holds,
+            Self::Workload(judged) => judged.judgement.holds,
+        }
+    }
+
+    /// The checker that has judged it.
+    pub fn judge(&self) -> Judge {
+        match self {
+            Self::Keys(judged) => Judge::Keys(judged.options.model),
+            Self::Workload(judged) => Judge::Workload(judged.workload),
+        }
+    }
+}
+
+/// The result of [`check`].
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Report {
+    /// The history, the verdict and the evidence.
+    pub judged: Judged,
+    /// The isolation level that was checked, for `list-append` and `rw-register`.
+    pub level: Option<IsolationLevel>,
+    /// Elle's names of the anomalies found in those workloads, such as `G1a` or `G-single-realtime`; sorted.
+    pub anomalies: Vec<String>,
+}
+
+/// Reads a history and judges it; `begins` is told how many operations there are before they are judged.
+///
+/// # Errors
+/// The first thing that is wrong: the line, what was found, and what is allowed.
+pub fn judge(
+    bytes: &[u8],
+    question: &Question,
+    begins: impl FnOnce(usize),
+) -> Result<Judged, Issue> {
+    check(bytes, question, None, begins).map(|report| report.judged)
+}
+
+/// Like [`judge`], with the names of anomalies and for any consistency model. A given `consistency` replaces that of the question.
+///
+/// # Errors
+/// The first invalid line of the history, or an option that does not apply to its model.
+pub fn check(
+    bytes: &[u8],
+    question: &Question,
+    consistency: Option<ConsistencyModel>,
+    begins: impl FnOnce(usize),
+) -> Result<Report, Issue> {
+    let consistency = consistency.or(question.consistency.map(ConsistencyModel::from));
+    if let Some(Judge::Workload(workload)) = question.judge {
+        let steps = history::workload::read(bytes)?;
+        return judge_workload(workload, steps, question, consistency, begins);
+    }
+    let read = history::read_with(bytes, &question.reading);
+    // A history that has other operations than those on keys may be a workload.
+    let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
+    if !is_plain
+        && question.judge.is_none()
+        && let Ok(steps) = history::workload::read(bytes)
+        && let Some(workload) = Workload::of(&steps)
+    {
+        return judge_workload(workload, steps, question, consistency, begins);
+    }
+    let read = read?;
+    Ok(Report {
+        judged: judge_keys(read.history, read.keys, question, consistency, begins)?,
+        level: None,
+        anomalies: Vec::new(),
+    })
+}
+
+fn judge_workload(
+    workload: Workload,
+    steps: Vec<Step>,
+    question: &Question,
+    consistency: Option<ConsistencyModel>,
+    begins: impl FnOnce(usize),
+) -> Result<Report, Issue> {
+    let level = level(workload, consistency)?;
+    settings::validate(Judge::Workload(workload), question, &steps)?;
+    begins(steps.len());
+    let checked = level.unwrap_or_default();
+    let (judgement, anomalies) =
+        workloads::check_with_anomalies(workload, &steps, checked, &question.options)?;
+    let judged = Judged::Workload(JudgedWorkload {
+        workload,
+        level: checked.closest(),
+        steps,
+        judgement,
+    });
+    Ok(Report {
+        judged,
+        level,
+        anomalies,
+    })
+}
+
+/// The isolation level to check; only `list-append` and `rw-register` have one.
+fn level(
+    workload: Workload,
+    consistency: Option<ConsistencyModel>,
+) -> Result<Option<IsolationLevel>, Issue> {
+    let is_transactional = matches!(workload, Workload::ListAppend | Workload::RwRegister);
+    match consistency {
+        None => Ok(is_transactional.then(IsolationLevel::default)),
+        Some(other) if workload == Workload::MultiRegister => {
+            let fits = other == ConsistencyModel::Keys(Guarantee::Linearizable);
+            fits.then_some(None)
+                .ok_or_else(|| unfit(other, "the transactions", "linearizable"))
+        }
+        Some(ConsistencyModel::Transactions(level)) if is_transactional => Ok(Some(level)),
+        Some(other) if is_transactional => Err(unfit(other, "the transactions", &level_names())),
+        Some(other) => Err(unfit(other, "the workload", "none")),
+    }
+}
+
+/// Refuses a consistency that such a history cannot have.
+fn unfit(consistency: ConsistencyModel, of: &str, allowed: &str) -> Issue {
+    Issue::whole(format!(
+        "found the consistency {}, allowed for {of} of this history is {allowed}",
+        consistency.name()
+    ))
+}
+
+fn judge_keys(
+    history: History,
+    keys: Keys,
+    question: &Question,
+    consistency: Option<ConsistencyModel>,
+    begins: impl FnOnce(usize),
+) -> Result<Judged, Issue> {
+    let guarantee = match consistency {
+        None => Guarantee::default(),
+        Some(ConsistencyModel::Keys(guarantee)) => guarantee,
+        Some(other) => {
+            let allowed = listed(GUARANTEES.map(|(_, name)| name));
+            return Err(unfit(other, "the operations on keys", &allowed));
+        }
+    };
+    begins(history.operations.len());
+    let model = match question.judge {
+        Some(Judge::Keys(model)) => model,
+        Some(Judge::Workload(_)) | None => Model::of(&history),
+    };
+    settings::validate(Judge::Keys(model), question, &[])?;
+    let options = Options {
+        model,
+        ..question.options.clone()
+    };
+    let mut finding = guarantees::check(&history, &options, guarantee).map_err(by_line)?;
+    let mut operations = history.operations.iter();
+    if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
+        finding.holds = Holds::Undecided;
+        "Undecided: no operation has observed a value, so any store would pass."
+            .clone_into(&mut finding.says);
+    }
+    Ok(Judged::Keys(JudgedKeys {
+        is_detected: question.reading.keys == Keys::Detect && keys == Keys::Tuples,
+        history,
+        keys,
+        options,
+        guarantee,
+        finding,
+    }))
+}
+
+/// The checker counts requests where there are times; in a file, the number of an operation is its line.
+fn by_line(issue: Issue) -> Issue {
+    Issue {
+        path: issue.path.replace("operation ", "line "),
+        ..issue
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn judged(text: &str) -> Result<Judged, Issue> {
+        judge(text.as_bytes(), &Question::default(), |_| {})
+    }
+
+    fn event(kind: &str, function: &str, value: &str) -> String {
+        format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")
+    }
+
+    /// The name of the judge that operations call for, each a function and what it was told.
+    fn called_for(operations: &[(&str, &str)]) -> &'static str {
+        let both = operations
+            .iter()
+            .map(|(function, told)| event("invoke", function, told) + &event("ok", function, told));
+        let judged = judged(&both.collect::<String>()).unwrap();
+        judged.judge().name()
+    }
+
+    #[test]
+    fn operations_call_for_their_judge() {
+        assert_eq!(called_for(&[("write", "1"), ("read", "1")]), "register");
+        assert_eq!(called_for(&[("cas", "[1 2]")]), "cas-register");
+        assert_eq!(called_for(&[("append", "\"a\"")]), "kv");
+        assert_eq!(called_for(&[("acquire", "nil")]), "mutex");
+        assert_eq!(called_for(&[("txn", "[[:append 1 1]]")]), "list-append");
+        assert_eq!(called_for(&[("txn", "[[:r 1 []]]")]), "list-append");
+        assert_eq!(called_for(&[("txn", "[[:w 1 1]]")]), "rw-register");
+        assert_eq!(called_for(&[("txn", "[[:write 1 1]]")]), "multi-register");
+        assert_eq!(called_for(&[("read", "{0 5}"), ("transfer", "{}")]), "bank");
+        assert_eq!(called_for(&[("add", "1"), ("read", "1")]), "counter");
+        assert_eq!(called_for(&[("add", "1"), ("read", "#{1}")]), "set");
+        assert_eq!(called_for(&[("enqueue", "1"), ("dequeue", "1")]), "queue");
+    }
+
+    #[test]
+    fn transactions_are_known_by_their_values_too() {
+        assert_eq!(called_for(&[("write", "[[:w 1 1]]")]), "rw-register");
+        assert_eq!(called_for(&[("write", "[[1 2] [3 4]]")]), "register");
+        assert_eq!(called_for(&[("read", "[[:r 1 1]]")]), "long-fork");
+        let unnamed = judged("{:process 0, :type :invoke, :value [[:append :x 1]]}");
+        assert_eq!(unnamed.unwrap().judge().name(), "list-append");
+    }
+
+    #[test]
+    fn what_no_judge_knows_is_refused_as_an_operation_on_a_key() {
+        let refused = judged(&event("invoke", "fly", "1")).unwrap_err();
+        let problem = refused.to_string();
+        assert!(problem.starts_with("line 1: found f "), "{problem}");
+    }
+
+    #[test]
+    fn a_judge_that_is_asked_for_is_not_replaced() {
+        let question = Question {
+            judge: Some(Judge::Keys(Model::Register)),
+            ..Question::default()
+        };
+        let cas = event("invoke", "cas", "[1 2]");
+        let refused = judge(cas.as_bytes(), &question, |_| {}).unwrap_err();
+        let problem = refused.to_string();
+        assert!(
+            problem.starts_with("line 1: found compare-and-set"),
+            "{problem}"
+        );
+        let transaction = event("invoke", "txn", "[[:w 1 1]]");
+        assert!(judge(transaction.as_bytes(), &question, |_| {}).is_err());
+    }
+
+    /// The answer on a history, given the consistency that is asked for.
+    fn asked(text: &str, consistency: &str) -> Result<Judged, String> {
+        let question = Question {
+            consistency: Some(consistency.parse()?),
+            ..Question::default()
+        };
+        judge(text.as_bytes(), &question, |_| {}).map_err(|issue| issue.to_string())
+    }
+
+    #[test]
+    fn a_consistency_is_of_keys_or_of_transactions() {
+        let stale = event("invoke", "write", "1")
+            + &event("ok", "write", "1")
+            + &event("invoke", "read", "nil").replace("process 0", "process 1")
+            + &event("ok", "read", "nil").replace("process 0", "process 1");
+        assert_eq!(judged(&stale).unwrap().holds(), Holds::No);
+        assert_eq!(asked(&stale, "sequential").unwrap().holds(), Holds::Yes);
+        let refused = asked(&stale, "serializable").unwrap_err();
+        assert!(
+            refused.starts_with(
+                "found the consistency serializable, allowed for the operations on keys"
+            ),
+            "{refused}"
+        );
+        let transaction = event("invoke", "txn", "[[:w 1 1]]");
+        let refused = asked(&transaction, "causal").unwrap_err();
+        assert!(refused.contains("read-committed"), "{refused}");
+        let bank = event("invoke", "transfer", "{}");
+        let refused = asked(&bank, "serializable").unwrap_err();
+        assert!(refused.ends_with("of this history is none"), "{refused}");
+        let unknown = asked(&stale, "strong").unwrap_err();
+        assert!(
+            unknown.starts_with("found \"strong\", allowed is linearizable"),
+            "{unknown}"
+        );
+    }
+}

@@ -1,0 +1,244 @@
+//! Linearizability, exactly: can all operations be put in one order that respects real time and in which every read returns
+//! what was written last?
+//!
+//! ```text
+//!   client 0   |-- write 1 --|   |-- write 2 --|
+//!   client 1                                      |-- read -> 1 --|      stale: no such order
+//! ```
+//!
+//! Each key is checked for itself: a history is linearizable if and only if its part on every key is (locality: Herlihy
+//! and Wing 1990, "Linearizability: a correctness condition for concurrent objects", theorem 1). The answer is exact,
+//! or "undecided" when the limit of steps is reached; it is never wrong. A violation comes with a minimal set of operations that
+//! cannot be ordered, and a sentence that says why.
+
+mod explain;
+mod memo;
+mod model;
+mod options;
+mod problem;
+mod search;
+mod sequence;
+mod shrink;
+#[cfg(test)]
+mod tests;
+mod value_counts;
+mod zones;
+
+pub(super) use memo::Memo;
+pub(super) use model::text;
+pub use options::{FailedCas, Model, Nil, Options};
+
+use netsplit_base::params::Issue;
+use netsplit_base::summary::{Evidence, Holds, Verdict};
+
+use crate::history::{Clock, History, Operation};
+use problem::{Problem, Role, Timeline};
+use search::{SearchResult, search};
+use shrink::{Set, may_be_violated_before, shrink};
+
+/// Verdict on a history.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Finding {
+    /// Holds if the history is linearizable.
+    pub holds: Holds,
+    /// The verdict in one sentence.
+    pub says: String,
+    /// Evidence that it is not.
+    pub violation: Option<Violation>,
+}
+
+/// Operations that cannot be ordered.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Violation {
+    /// The operations, as indices into the history, in the order of their invocations.
+    ///
+    /// They cannot be ordered even if the outcome of every other operation is forgotten; as soon as the outcome of one
+    /// of these is forgotten too, what completed by then can be ordered.
+    pub operations: Vec<usize>,
+    /// The operation whose completion shows it: what completed before can be ordered.
+    pub last: usize,
+    /// True if the set is known to be minimal; if not, the limit of steps was reached on the way.
+    pub minimal: bool,
+    /// Explanation in one sentence.
+    pub says: String,
+}
+
+/// Checks a history.
+///
+/// # Errors
+/// An operation that the model does not have.
+pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
+    allowed(history, options)?;
+    let keys = by_key(history);
+    let mut steps = options.steps;
+    let mut undecided = 0;
+    let mut first: Option<(&[&Operation], Set)> = None;
+    for operations in &keys {
+        if sequence::fits(operations, options) {
+            continue;
+        }
+        let timeline = Timeline::new(operations);
+        match decide(options, &timeline, |_| Role::Counts, &mut steps) {
+            SearchResult::Ordered => {}
+            SearchResult::Undecided => undecided += 1,
+            SearchResult::Stuck(index) => {
+                let shown = |(key, set): &(&[&Operation], Set)| key[set.last].known();
+                let is_earlier = first.as_ref().map(shown).is_none_or(|end| {
+                    operations[index].known() < end
+                        && may_be_violated_before(options, &timeline, end)
+                });
+                if is_earlier {
+                    let found = (operations.as_slice(), shrink(options, &timeline, index));
+                    first = first.into_iter().chain([found]).min_by_key(shown);
+                }
+            }
+        }
+    }
+    Ok(match first {
+        Some((operations, set)) => violated(history, options, operations, &set),
+        None => satisfied(history, undecided, keys.len()),
+    })
+}
+
+/// Orders the operations of a key, each counting as `role` says: by their values if these tell who wrote them, else by a search.
+fn decide<'h>(
+    options: &'h Options,
+    timeline: &Timeline<'h>,
+    role: impl Fn(usize) -> Role,
+    steps: &mut u64,
+) -> SearchResult {
+    match zones::judge(options, timeline, &role) {
+        Some(true) => SearchResult::Ordered,
+        Some(false) => SearchResult::Stuck(earliest(timeline.operations)),
+        None => search(&Problem::new(options, timeline, role), steps),
+    }
+}
+
+/// The operation that completed first.
+fn earliest(operations: &[&Operation]) -> usize {
+    let known = operations.iter().enumerate();
+    let known = known.filter_map(|(index, operation)| Some((operation.known()?, index)));
+    known.min().map_or(0, |(_, index)| index)
+}
+
+/// The finding as a verdict: requests and processes are those of the recording that the history was made from.
+pub fn verdict(history: &History, finding: &Finding) -> Verdict {
+    let evidence = finding.violation.as_ref().map(|violation| {
+        let operations = || {
+            violation
+                .operations
+                .iter()
+                .map(|index| &history.operations[*index])
+        };
+        let at = history.operations[violation.last]
+            .known()
+            .unwrap_or_default()
+            .at as f64;
+        Evidence {
+            at: match history.clock {
+                Clock::Nanoseconds => at / 1e9,
+                Clock::Lines | Clock::Index => at,
+            },
+            requests: operations().map(|operation| operation.source).collect(),
+            processes: Vec::new(),
+            says: violation.says.clone(),
+        }
+    });
+    Verdict {
+        id: "linearizable".to_owned(),
+        name: "Linearizable".to_owned(),
+        holds: finding.holds,
+        says: finding.says.clone(),
+        evidence,
+    }
+}
+
+/// Refuses an operation that the model does not have.
+pub(super) fn allowed(history: &History, options: &Options) -> Result<(), Issue> {
+    let model = options.model;
+    let wrong = |operation: &&Operation| !model.allows(&operation.call);
+    match history.operations.iter().find(wrong) {
+        None => Ok(()),
+        Some(operation) => Err(Issue {
+            path: explain::place(history, operation),
+            problem: format!(
+                "found {}, allowed by the model {} is {}",
+                operation.call,
+                model.name(),
+                model.calls()
+            ),
+        }),
+    }
+}
+
+fn by_key(history: &History) -> Vec<Vec<&Operation>> {
+    let mut keys = vec![Vec::new(); history.keys.len()];
+    for operation in &history.operations {
+        keys[operation.key as usize].push(operation);
+    }
+    keys
+}
+
+/// Not inlined, so that the page loads it later.
+#[inline(never)]
+fn violated(history: &History, options: &Options, operations: &[&Operation], set: &Set) -> Finding {
+    let shown: Vec<&Operation> = set
+        .operations
+        .iter()
+        .map(|index| operations[*index])
+        .collect();
+    let says = explain::sentence(history, options, operations, &shown, operations[set.last]);
+    let indices = indices(history, operations);
+    Finding {
+        holds: Holds::No,
+        says: format!("Not linearizable: {says}"),
+        violation: Some(Violation {
+            operations: set.operations.iter().map(|index| indices[*index]).collect(),
+            last: indices[set.last],
+            minimal: set.minimal,
+            says,
+        }),
+    }
+}
+
+/// Indices in the history of the operations of one key, which stand there in the same order.
+fn indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
+    let key = operations.first().map(|operation| operation.key);
+    let of_key =
+        |(index, operation): (usize, &Operation)| (Some(operation.key) == key).then_some(index);
+    history
+        .operations
+        .iter()
+        .enumerate()
+        .filter_map(of_key)
+        .collect()
+}
+
+fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
+    let (holds, says) = match undecided {
+        0 => (Holds::Yes, ordered(history.operations.len(), keys)),
+        _ => (
+            Holds::Undecided,
+            format!(
+                "Undecided: with {undecided} of {keys} keys left open, the limit of steps was reached."
+            ),
+        ),
+    };
+    Finding {
+        holds,
+        says,
+        violation: None,
+    }
+}
+
+/// The sentence for a history that is linearizable.
+fn ordered(operations: usize, keys: usize) -> String {
+    let (count, fit) = match operations {
+        1 => ("1 operation".to_owned(), "fits"),
+        _ => (format!("{operations} operations"), "fit"),
+    };
+    match keys {
+        1 => format!("Linearizable: {count} on one key {fit} into one order."),
+        _ => format!("Linearizable: {count} on {keys} keys {fit} into one order for each key."),
+    }
+}

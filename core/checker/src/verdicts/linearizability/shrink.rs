@@ -1,0 +1,152 @@
+//! The operations that cannot be ordered, and no more.
+//!
+//! To leave an operation out of the evidence is to forget its outcome: a read then says nothing, and a write may
+//! have taken effect at any time after its invocation, or never. Simply deleting operations would not do: without the write of 7,
+//! every read of 7 looks wrong.
+
+use netsplit_base::sort;
+
+use super::Options;
+use super::decide;
+use super::problem::{Role, Timeline};
+use super::search::SearchResult;
+use crate::history::{Call, Moment, Operation};
+use crate::verdicts::minimal::{self, Oracle};
+
+/// Operations that cannot be ordered.
+pub(super) struct Set {
+    /// Their indices among the operations of the key, sorted.
+    pub(super) operations: Vec<usize>,
+    /// The one whose completion shows it.
+    pub(super) last: usize,
+    /// True if none of them can be spared.
+    pub(super) minimal: bool,
+}
+
+/// Most steps of one search during shrinking: a fixed number, and a number for each operation. A set that is not quite
+/// minimal beats a long wait.
+const STEPS: (u64, u64) = (500_000, 50);
+
+/// Budget of all searches together, as a multiple of that of one.
+const QUESTIONS: u64 = 40;
+
+/// The evidence that operations cannot be ordered, given one before whose completion they can.
+pub(super) fn shrink(options: &Options, timeline: &Timeline<'_>, ordered_before: usize) -> Set {
+    let steps = STEPS.0 + STEPS.1 * timeline.operations.len() as u64;
+    shrink_within(steps, options, timeline, ordered_before)
+}
+
+/// False if the operations that completed before a moment can be ordered.
+pub(super) fn may_be_violated_before(
+    options: &Options,
+    timeline: &Timeline<'_>,
+    end: Option<Moment>,
+) -> bool {
+    let operations = timeline.operations;
+    let role = |index: usize| match operations[index] {
+        operation if Some(operation.invoked) > end => Role::Absent,
+        operation if operation.known().is_some() && operation.known() < end => Role::Counts,
+        _ => Role::Forgotten,
+    };
+    let mut steps = STEPS.0 + STEPS.1 * operations.len() as u64;
+    let answer = decide(options, timeline, role, &mut steps);
+    answer != SearchResult::Ordered
+}
+
+/// The evidence, with at most `steps` steps for one search.
+pub(super) fn shrink_within(
+    steps: u64,
+    options: &Options,
+    timeline: &Timeline<'_>,
+    ordered_before: usize,
+) -> Set {
+    let operations = timeline.operations;
+    let mut shrink = Shrink {
+        options,
+        timeline,
+        roles: Vec::new(),
+        steps,
+        budget: steps * QUESTIONS,
+        minimal: true,
+    };
+    let mut completed: Vec<usize> = (0..operations.len())
+        .filter(|index| operations[*index].known().is_some())
+        .collect();
+    sort::by_key(&mut completed, |index| operations[*index].known());
+    let start = completed
+        .iter()
+        .position(|index| *index == ordered_before)
+        .unwrap_or(0);
+    let end = shrink.first_violation(&completed, start);
+    let last = completed[end];
+    shrink.roles = roles(operations, last);
+    // Candidates that should be spared come first: reads, then old writes. So the evidence has writes rather than reads.
+    let mut candidates = completed[..end].to_vec();
+    sort::by_key(&mut candidates, |index| {
+        (operations[*index].call != Call::Read, *index)
+    });
+    let mut needed = minimal::needed(&mut shrink, last, &candidates);
+    sort::ascending(&mut needed);
+    Set {
+        operations: needed,
+        last,
+        minimal: shrink.minimal,
+    }
+}
+
+/// Operations not yet invoked when the last one completed are absent, the rest forgotten.
+fn roles(operations: &[&Operation], last: usize) -> Vec<Role> {
+    let end = operations[last].known();
+    let role = |operation: &&Operation| {
+        if Some(operation.invoked) <= end {
+            Role::Forgotten
+        } else {
+            Role::Absent
+        }
+    };
+    operations.iter().map(role).collect()
+}
+
+struct Shrink<'a> {
+    options: &'a Options,
+    timeline: &'a Timeline<'a>,
+    /// With everything forgotten.
+    roles: Vec<Role>,
+    steps: u64,
+    budget: u64,
+    minimal: bool,
+}
+
+impl Shrink<'_> {
+    /// Number of completions, in their order, that can be explained; at least `low`, and not all.
+    fn first_violation(&mut self, completed: &[usize], low: usize) -> usize {
+        minimal::first(low, completed.len() - 1, |middle| {
+            self.roles = roles(self.timeline.operations, completed[middle]);
+            self.is_violation(&completed[..=middle], &[])
+        })
+    }
+}
+
+impl Oracle for Shrink<'_> {
+    fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
+        let mut roles = self.roles.clone();
+        for index in needed.iter().chain(rest) {
+            roles[*index] = Role::Counts;
+        }
+        let mut steps = self.steps.min(self.budget);
+        let before = steps;
+        let answer = decide(
+            self.options,
+            self.timeline,
+            |index| roles[index],
+            &mut steps,
+        );
+        self.budget -= before - steps;
+        self.minimal &= answer != SearchResult::Undecided;
+        matches!(answer, SearchResult::Stuck(_))
+    }
+
+    fn is_exhausted(&self) -> bool {
+        self.budget == 0
+    }
+}

@@ -1,0 +1,73 @@
+//! Refuses the options of a check that its model would ignore.
+
+use netsplit_base::params::Issue;
+
+use super::judge::{Judge, Question};
+use super::linearizability::{FailedCas, Model, Nil};
+use super::workloads::{Workload, is_keyed_set};
+use crate::history::workload::Step;
+use crate::history::{Keys, Value};
+
+/// Checks that the model honours every option that differs from its default. `steps` are the operations of a workload.
+pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Result<(), Issue> {
+    let Question {
+        options, reading, ..
+    } = question;
+    let refuse = |found: &str, allowed: &str| {
+        Err(Issue::whole(format!(
+            "found {found}, allowed for the model {} is {allowed}",
+            judge.name()
+        )))
+    };
+    let initial = &options.initial;
+    let (fits, allowed) = match judge {
+        Judge::Workload(Workload::Bank | Workload::Counter) => {
+            (matches!(initial, Value::Int(_)), "a whole number")
+        }
+        Judge::Workload(Workload::ListAppend | Workload::Set | Workload::Queue) => {
+            let is_empty = matches!(initial, Value::Form(form) if form == "[]" || form == "#{}");
+            (is_empty, "nil or []: it starts empty")
+        }
+        Judge::Workload(Workload::LongFork) => (false, "nil: keys start absent"),
+        Judge::Keys(Model::Mutex) => (*initial == Value::Int(1), "nil (free) or 1 (held)"),
+        Judge::Workload(Workload::RwRegister | Workload::MultiRegister) | Judge::Keys(_) => {
+            (true, "")
+        }
+    };
+    if *initial != Value::Nil && !fits {
+        return refuse(&format!("--initial {initial}"), allowed);
+    }
+    let Judge::Workload(workload) = judge else {
+        return Ok(());
+    };
+    let reads_keys = matches!(
+        workload,
+        Workload::ListAppend | Workload::RwRegister | Workload::MultiRegister
+    );
+    if options.nil == Nil::Unknown && !reads_keys {
+        return refuse("--nil unknown", "--nil absent");
+    }
+    if options.failed_cas == FailedCas::NoEffect {
+        return refuse("--failed-cas", "no such option: it has no compare-and-set");
+    }
+    if reading
+        .read_value
+        .as_ref()
+        .is_some_and(|one| one != "value")
+    {
+        return refuse("--read-value", "only the field \"value\"");
+    }
+    let actual = match workload {
+        Workload::Set if is_keyed_set(steps) => Keys::Tuples,
+        Workload::Set | Workload::Bank | Workload::Counter | Workload::Queue => Keys::None,
+        Workload::ListAppend
+        | Workload::RwRegister
+        | Workload::MultiRegister
+        | Workload::LongFork => Keys::Detect,
+    };
+    if ![Keys::Detect, actual].contains(&reading.keys) {
+        let [found, allowed] = [reading.keys, actual].map(|keys| format!("--keys {}", keys.name()));
+        return refuse(&found, &allowed);
+    }
+    Ok(())
+}

@@ -1,0 +1,306 @@
+//! The analysis shared by `list-append` and `rw-register`: the writer of each value, the versions that were read, and the verdict.
+//!
+//! A transaction with an unknown outcome counts as committed if one of its writes was read, and as aborted otherwise. Its own reads
+//! are unknown. No other choice can satisfy a level that this one violates.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::Issue;
+use netsplit_base::summary::Holds;
+
+use super::anomalies::{Anomalies, Anomaly, Detail, Kind};
+use super::transactions::{Keys, parts};
+use super::{Judgement, Step, Tree, unfit, unknown};
+use crate::history::Value;
+use crate::history::workload::End;
+use crate::verdicts::isolation::polygraph::{
+    self, Interval, KeyVersions, Observations, Outcome, VersionRead,
+};
+use crate::verdicts::isolation::{Isolation, IsolationLevel};
+
+/// The writes of a workload.
+pub(super) struct Syntax {
+    /// The function of a write.
+    pub(super) write: &'static str,
+    /// The allowed transactions, for error messages.
+    pub(super) shape: &'static str,
+    /// The rule against repeated values, for error messages.
+    pub(super) unique: &'static str,
+}
+
+/// The index of a write. The writes of a transaction are numbered in its order.
+pub(super) type WriteId = u32;
+
+/// A write or an append.
+#[derive(Clone, Copy)]
+pub(super) struct Write<'a> {
+    pub(super) value: &'a Value,
+    pub(super) key: u32,
+    pub(super) writer: u32,
+    /// The transaction's previous write to the key.
+    pub(super) previous: Option<WriteId>,
+    /// True for the transaction's last write to the key.
+    pub(super) is_final: bool,
+}
+
+/// A read of an acknowledged transaction.
+#[derive(Clone, Copy)]
+pub(super) struct Read<'a> {
+    pub(super) value: &'a Tree,
+    pub(super) key: u32,
+    pub(super) reader: u32,
+    /// The transaction's latest write to the key before this read.
+    pub(super) own: Option<WriteId>,
+}
+
+impl Read<'_> {
+    /// An anomaly that this read shows by itself.
+    pub(super) fn anomaly(&self, kind: Kind, text: &str) -> Anomaly {
+        self.anomaly_with(kind, self.reader, text)
+    }
+
+    /// An anomaly that involves another transaction.
+    pub(super) fn anomaly_with(&self, kind: Kind, other: u32, text: &str) -> Anomaly {
+        Anomaly {
+            kind,
+            key: self.key,
+            reader: self.reader,
+            other,
+            detail: Detail::Text(format!("as {}, {text}", self.value)),
+        }
+    }
+
+    /// An anomaly that consists in reading a write.
+    pub(super) fn anomaly_from(&self, kind: Kind, write: &Write<'_>) -> Anomaly {
+        Anomaly {
+            kind,
+            key: self.key,
+            reader: self.reader,
+            other: write.writer,
+            detail: Detail::ReadFrom,
+        }
+    }
+}
+
+/// A history of transactions under analysis.
+pub(super) struct Analysis<'a> {
+    pub(super) steps: &'a [Step],
+    pub(super) level: IsolationLevel,
+    pub(super) writes: Vec<Write<'a>>,
+    pub(super) versions: Vec<KeyVersions>,
+    pub(super) anomalies: Anomalies,
+    keys: Keys<'a>,
+    by_value: BTreeMap<(u32, &'a Value), WriteId>,
+    is_committed: Vec<bool>,
+    /// For each key, the latest read of another transaction's version.
+    latest_read: Vec<Option<VersionRead>>,
+}
+
+impl<'a> Analysis<'a> {
+    /// Indexes the writes of a history, and returns its reads in the order of their transactions.
+    pub(super) fn new(
+        steps: &'a [Step],
+        level: IsolationLevel,
+        syntax: &Syntax,
+    ) -> Result<(Self, Vec<Read<'a>>), Issue> {
+        let (mut keys, mut by_value) = (Keys::default(), BTreeMap::new());
+        let (mut writes, mut reads) = (Vec::<Write<'a>>::new(), Vec::new());
+        for (step, number) in steps.iter().zip(0..) {
+            let mut latest = BTreeMap::new();
+            for (function, key, value) in parts(step)? {
+                let key = keys.number(key);
+                match value {
+                    _ if function == "r" => reads.extend((step.end == End::Done).then(|| Read {
+                        value,
+                        key,
+                        reader: number,
+                        own: latest.get(&key).copied(),
+                    })),
+                    Tree::Leaf(value) if function == syntax.write => {
+                        let id = writes.len() as WriteId;
+                        if by_value.insert((key, value), id).is_some() {
+                            return Err(unfit(step, syntax.unique));
+                        }
+                        let previous = latest.insert(key, id);
+                        if let Some(previous) = previous {
+                            writes[previous as usize].is_final = false;
+                        }
+                        writes.push(Write {
+                            value,
+                            key,
+                            writer: number,
+                            previous,
+                            is_final: true,
+                        });
+                    }
+                    _ => return Err(unknown(step, syntax.shape)),
+                }
+            }
+        }
+        let analysis = Self {
+            steps,
+            level,
+            writes,
+            versions: vec![KeyVersions::default(); keys.count()],
+            anomalies: Anomalies::default(),
+            latest_read: vec![None; keys.count()],
+            keys,
+            by_value,
+            is_committed: steps.iter().map(|step| step.end == End::Done).collect(),
+        };
+        Ok((analysis, reads))
+    }
+
+    pub(super) fn step(&self, transaction: u32) -> &'a Step {
+        &self.steps[transaction as usize]
+    }
+
+    pub(super) fn write(&self, id: WriteId) -> &Write<'a> {
+        &self.writes[id as usize]
+    }
+
+    /// The write of a value to a key.
+    pub(super) fn write_of(&self, key: u32, value: &'a Value) -> Option<WriteId> {
+        self.by_value.get(&(key, value)).copied()
+    }
+
+    pub(super) fn allows_dirty_reads(&self) -> bool {
+        self.level.isolation() == Isolation::Uncommitted
+    }
+
+    /// Checks that a write could be visible to a read, whether it is the read's result or an earlier element of a list.
+    pub(super) fn check_visible(&mut self, read: &Read<'_>, id: WriteId) -> Result<(), Anomaly> {
+        let write = *self.write(id);
+        if write.writer == read.reader && read.own < Some(id) {
+            let text = format!("but writes {} only afterwards", write.value);
+            return Err(read.anomaly(Kind::FutureRead, &text));
+        }
+        if !self.allows_dirty_reads() && !self.is_committed[write.writer as usize] {
+            if self.step(write.writer).end == End::Failed {
+                return Err(read.anomaly_from(Kind::AbortedRead, &write));
+            }
+            self.is_committed[write.writer as usize] = true;
+        }
+        Ok(())
+    }
+
+    /// Records the write of another transaction that a read ends with; `None` is the initial version.
+    pub(super) fn observe(&mut self, read: &Read<'_>, id: Option<WriteId>) -> Result<(), Anomaly> {
+        if self.allows_dirty_reads() {
+            return Ok(());
+        }
+        let write = id.map(|id| self.write(id));
+        if let Some(write) = write.filter(|write| !write.is_final) {
+            return Err(read.anomaly_from(Kind::IntermediateRead, write));
+        }
+        let observed = VersionRead {
+            version: write.map(|write| write.writer),
+            reader: read.reader,
+        };
+        let latest = &mut self.latest_read[read.key as usize];
+        if *latest == Some(observed) {
+            return Ok(());
+        }
+        let is_repeated = latest.is_some_and(|latest| latest.reader == read.reader);
+        if is_repeated && self.level.isolation() >= Isolation::Snapshot {
+            let text = "which contradicts its earlier read of that key";
+            return Err(read.anomaly(Kind::Internal, text));
+        }
+        *latest = Some(observed);
+        self.versions[read.key as usize].reads.push(observed);
+        Ok(())
+    }
+
+    /// The verdict and the names of its anomalies. `has_reads` is false if no read constrains the history.
+    pub(super) fn finish(mut self, has_reads: bool, max_steps: u64) -> (Judgement, Vec<String>) {
+        let (count, name) = (self.steps.len(), self.level.name());
+        let inconclusive = |reason: &str| {
+            let says = format!("{count} transactions: inconclusive. {reason}");
+            (Judgement::undecided(&says), Vec::new())
+        };
+        if !self.steps.iter().any(|step| step.end == End::Done) {
+            return inconclusive("No transaction has succeeded.");
+        } else if !has_reads {
+            return inconclusive("No read has succeeded.");
+        }
+        let observed = self.observations();
+        self.anomalies.cycle = if self.anomalies.is_empty() {
+            match polygraph::check(&observed, self.level, max_steps) {
+                Outcome::Valid => None,
+                Outcome::Invalid(cycle) => Some(cycle),
+                Outcome::Inconclusive => {
+                    return inconclusive(&format!(
+                        "The search for a version order reached its limit of {max_steps} steps."
+                    ));
+                }
+            }
+        } else {
+            polygraph::known_cycle(&observed, self.level)
+        };
+        let (holds, not) = if self.anomalies.is_empty() {
+            (Holds::Yes, "")
+        } else {
+            (Holds::No, "not ")
+        };
+        let judgement = Judgement {
+            holds,
+            says: format!("{count} transactions: {not}{name}."),
+            evidence: self.anomalies.evidence(self.steps, &self.keys),
+        };
+        (judgement, self.anomalies.codes())
+    }
+
+    /// Completes the versions with the committed writes whose position no read shows.
+    fn observations(&mut self) -> Observations {
+        let mut keys = std::mem::take(&mut self.versions);
+        for write in self.writes.iter().filter(|write| write.is_final) {
+            if self.is_committed[write.writer as usize] {
+                keys[write.key as usize].unordered.push(write.writer);
+            }
+        }
+        for (key, versions) in (0..).zip(&mut keys) {
+            versions.reads.sort_unstable();
+            if self.level.isolation() >= Isolation::Snapshot {
+                self.remove_lost_updates(key, &versions.unordered, &mut versions.reads);
+            }
+            let mut ordered = versions.ordered.clone();
+            ordered.sort_unstable();
+            (versions.unordered).retain(|writer| ordered.binary_search(writer).is_err());
+        }
+        let mut processes = BTreeMap::new();
+        let transactions = self.steps.iter().map(|step| {
+            let next = processes.len() as u32;
+            Interval {
+                process: *processes.entry(step.process.as_str()).or_insert(next),
+                invoked: step.turns.0,
+                acknowledged: (step.end == End::Done).then_some(step.turns.1),
+            }
+        });
+        Observations {
+            transactions: transactions.collect(),
+            keys,
+        }
+    }
+
+    /// Reports and removes each read by a writer of the key whose version another writer has read too.
+    fn remove_lost_updates(&mut self, key: u32, writers: &[u32], reads: &mut Vec<VersionRead>) {
+        let mut first: Option<VersionRead> = None;
+        reads.retain(|read| {
+            if writers.binary_search(&read.reader).is_err() {
+                return true;
+            }
+            let Some(first) = first.filter(|first| first.version == read.version) else {
+                first = Some(*read);
+                return true;
+            };
+            self.anomalies.add(Anomaly {
+                kind: Kind::LostUpdate,
+                key,
+                reader: read.reader,
+                other: first.reader,
+                detail: Detail::SameVersion,
+            });
+            false
+        });
+    }
+}

@@ -1,0 +1,219 @@
+//! The anomalies found in a history of transactions: their names, and a bounded amount of evidence.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::sort;
+
+use super::transactions::Keys;
+use super::{Fault, Link, Step};
+use crate::verdicts::isolation::polygraph::Cycle;
+use crate::verdicts::isolation::{Dependency, Edge, Precedence};
+
+/// The number of examples that are kept of each kind of anomaly.
+const EXAMPLES: usize = 3;
+
+/// An anomaly that needs no search for cycles.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Kind {
+    DirtyWrite,
+    AbortedRead,
+    IntermediateRead,
+    GarbageRead,
+    DuplicateElements,
+    FutureRead,
+    IncompatibleOrder,
+    Internal,
+    LostUpdate,
+}
+
+impl Kind {
+    /// The common name, and Elle's name.
+    fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::DirtyWrite => ("A dirty write", "G0"),
+            Self::AbortedRead => ("An aborted read", "G1a"),
+            Self::IntermediateRead => ("An intermediate read", "G1b"),
+            Self::GarbageRead => ("A garbage read", "garbage-read"),
+            Self::DuplicateElements => ("A duplicated write", "duplicate-elements"),
+            Self::FutureRead => ("A read of a later own write", "future-read"),
+            Self::IncompatibleOrder => ("An inconsistent version order", "incompatible-order"),
+            Self::Internal => ("An internal inconsistency", "internal"),
+            Self::LostUpdate => ("A lost update", "lost-update"),
+        }
+    }
+}
+
+/// An anomaly in numbers: it is put into words only if it is kept as an example.
+pub(super) struct Anomaly {
+    pub(super) kind: Kind,
+    pub(super) key: u32,
+    /// The transaction whose read shows it.
+    pub(super) reader: u32,
+    /// The other transaction involved, or the reader again.
+    pub(super) other: u32,
+    pub(super) detail: Detail,
+}
+
+/// How an anomaly is explained.
+pub(super) enum Detail {
+    /// The reader read the other transaction's write.
+    ReadFrom,
+    /// Both read the same version and wrote the key.
+    SameVersion,
+    /// The rest of a sentence that begins "Line 3 read key 7".
+    Text(String),
+}
+
+/// The anomalies of a history.
+#[derive(Default)]
+pub(super) struct Anomalies {
+    /// The count of each kind, and its first examples.
+    kinds: BTreeMap<Kind, (usize, Vec<Anomaly>)>,
+    pub(super) cycle: Option<Cycle>,
+}
+
+impl Anomalies {
+    pub(super) fn add(&mut self, anomaly: Anomaly) {
+        let (count, examples) = self.kinds.entry(anomaly.kind).or_default();
+        *count += 1;
+        if examples.len() < EXAMPLES {
+            examples.push(anomaly);
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.kinds.is_empty() && self.cycle.is_none()
+    }
+
+    /// Elle's names of the anomalies, sorted.
+    pub(super) fn codes(&self) -> Vec<String> {
+        let kinds = self.kinds.keys().map(|kind| kind.names().1.to_owned());
+        let mut codes: Vec<_> = kinds.chain(self.cycle.iter().map(Cycle::code)).collect();
+        sort::ascending(&mut codes);
+        codes.dedup();
+        codes
+    }
+
+    /// The examples of each kind, then the cycle.
+    pub(super) fn evidence(&self, steps: &[Step], keys: &Keys<'_>) -> Vec<Fault> {
+        let names = Names { steps, keys };
+        let mut evidence = Vec::new();
+        for (kind, (count, examples)) in &self.kinds {
+            evidence.extend(examples.iter().map(|anomaly| names.anomaly(anomaly)));
+            if *count > examples.len() {
+                let says = format!("{} more ({})", count - examples.len(), kind.names().1);
+                evidence.push(Fault::shown_by(&[], says));
+            }
+        }
+        evidence.extend(self.cycle.iter().map(|cycle| names.cycle(cycle)));
+        evidence
+    }
+}
+
+/// Translates the numbers of transactions and keys into the terms of the file.
+struct Names<'a> {
+    steps: &'a [Step],
+    keys: &'a Keys<'a>,
+}
+
+impl Names<'_> {
+    fn anomaly(&self, anomaly: &Anomaly) -> Fault {
+        let Anomaly {
+            key, reader, other, ..
+        } = *anomaly;
+        let (title, code) = anomaly.kind.names();
+        let link = |from, to, dependency| {
+            let edge = Edge {
+                from,
+                to,
+                dependency,
+                item: key,
+            };
+            self.link(&edge, Precedence::None)
+        };
+        let links = match &anomaly.detail {
+            Detail::ReadFrom => vec![link(other, reader, Dependency::Read)],
+            Detail::SameVersion => vec![
+                link(other, reader, Dependency::ReadBefore),
+                link(reader, other, Dependency::ReadBefore),
+            ],
+            Detail::Text(text) => {
+                let step = |number: u32| &self.steps[number as usize];
+                let (line, key) = (step(reader).line, self.keys.name(key));
+                let mut shown = vec![step(reader.min(other)), step(reader.max(other))];
+                shown.dedup();
+                let says = format!("{title} ({code}): Line {line} read key {key} {text}.");
+                return Fault::shown_by(&shown, says);
+            }
+        };
+        linked(&format!("{title} ({code})"), links, "")
+    }
+
+    fn cycle(&self, cycle: &Cycle) -> Fault {
+        let edges = cycle.edges.iter();
+        let links = edges.map(|edge| self.link(edge, cycle.precedence));
+        let omitted = match cycle.length - cycle.edges.len() {
+            0 => String::new(),
+            _ => format!(
+                " The cycle returns to line {} after {} dependencies in all.",
+                self.steps[cycle.edges[0].from as usize].line, cycle.length
+            ),
+        };
+        let assumed = if cycle.assumes_order {
+            " Reads do not show the order of all writes; every other order has a forbidden cycle too."
+        } else {
+            ""
+        };
+        let heading = format!("{} ({})", cycle.title(), cycle.code());
+        linked(&heading, links.collect(), &(omitted + assumed))
+    }
+
+    fn link(&self, edge: &Edge, precedence: Precedence) -> Link {
+        let [one, other] = [edge.from, edge.to].map(|number| &self.steps[number as usize]);
+        let (from, to) = (one.line, other.line);
+        let key = match edge.dependency {
+            Dependency::RealTime => String::new(),
+            _ => self.keys.name(edge.item),
+        };
+        let (code, says) = match edge.dependency {
+            Dependency::Overwritten => (
+                "ww",
+                format!("Line {to} wrote key {key} after line {from}."),
+            ),
+            Dependency::Read => (
+                "wr",
+                format!("Line {to} read of key {key} what line {from} wrote."),
+            ),
+            Dependency::ReadBefore => (
+                "rw",
+                format!("Line {from} read key {key} before line {to} wrote it."),
+            ),
+            Dependency::RealTime if precedence == Precedence::Process => (
+                "so",
+                format!("Line {to} follows line {from} in the same process."),
+            ),
+            Dependency::RealTime => ("rt", format!("Line {from} had ended when line {to} began.")),
+        };
+        Link {
+            from: one.turns.0,
+            to: other.turns.0,
+            key,
+            code,
+            says,
+        }
+    }
+}
+
+/// A fault that is explained by dependencies, with a sentence for each.
+fn linked(heading: &str, circle: Vec<Link>, remark: &str) -> Fault {
+    let sentences: Vec<&str> = circle.iter().map(|link| link.says.as_str()).collect();
+    let ends = circle.iter().flat_map(|link| [link.from, link.to]);
+    let mut turns: Vec<u32> = ends.collect();
+    sort::ascending(&mut turns);
+    turns.dedup();
+    Fault {
+        says: format!("{heading}: {}{remark}", sentences.join(" ")),
+        turns,
+        circle,
+    }
+}

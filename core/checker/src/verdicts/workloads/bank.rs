@@ -1,0 +1,62 @@
+//! A bank: whatever is transferred, a read of all accounts finds the same total, and no account below zero.
+//!
+//! `read` gives a map from accounts to balances, `transfer` is not looked at. The expected total is the initial balance times the number
+//! of accounts in the first read; without an initial balance it is the total of that read.
+
+use netsplit_base::params::Issue;
+
+use super::{Fault, Judgement, Step, Tree, unfit, unknown};
+use crate::history::workload::End;
+
+pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, Issue> {
+    let mut total = None;
+    let (mut reads, mut accounts, mut evidence) = (0, 0, Vec::new());
+    for step in steps {
+        match (step.function.as_str(), step.end) {
+            ("read", End::Done) => {}
+            ("read" | "transfer", _) => continue,
+            _ => return Err(unknown(step, "read and transfer")),
+        }
+        reads += 1;
+        let balances = balances(step)?;
+        accounts = balances.len().max(accounts);
+        let sum: i128 = balances.iter().copied().map(i128::from).sum();
+        let expected = initial.map_or(sum, |each| i128::from(each) * balances.len() as i128);
+        let (total, first) = *total.get_or_insert((expected, step));
+        let line = step.line;
+        if sum != total {
+            let says = format!("Line {line} reads {sum} in all, and {total} was there before.");
+            let mut shown = vec![first, step];
+            shown.dedup();
+            evidence.push(Fault::shown_by(&shown, says));
+        } else if let Some(low) = balances.iter().find(|balance| **balance < 0) {
+            let says = format!("Line {line} reads a balance of {low}.");
+            evidence.push(Fault::shown_by(&[step], says));
+        }
+    }
+    let Some((total, _)) = total.filter(|_| accounts > 0) else {
+        return Ok(Judgement::undecided(
+            "No read of the accounts has succeeded.",
+        ));
+    };
+    if reads == 1 && initial.is_none() && evidence.is_empty() {
+        return Ok(Judgement::undecided(
+            "Only one read has succeeded, and no initial balance is given to compare its total with.",
+        ));
+    }
+    Ok(Judgement::of(
+        format!("All {reads} reads find {total} in all, and no balance below zero."),
+        format!("{} of {reads} reads are wrong.", evidence.len()),
+        evidence,
+    ))
+}
+
+fn balances(step: &Step) -> Result<Vec<i64>, Issue> {
+    let Tree::Map(accounts) = &step.told else {
+        return Err(unfit(step, "a map from accounts to whole numbers"));
+    };
+    let balances = accounts.iter().map(|(_, balance)| balance.number());
+    balances
+        .collect::<Option<_>>()
+        .ok_or_else(|| unfit(step, "a map from accounts to whole numbers"))
+}

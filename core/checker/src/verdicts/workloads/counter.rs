@@ -1,0 +1,102 @@
+//! A counter: a read finds at least what was surely added before it began, and at most what may have been added before it ended.
+//!
+//! ```text
+//! add 1 |----|      add 2 |------?           read |-----|      at least 1, at most 3
+//! ```
+//!
+//! An addition whose end nobody knows counts as possible. As in Jepsen's checker of counters, which knows additions only; subtractions work the
+//! other way round.
+
+use netsplit_base::params::Issue;
+
+use super::{Fault, Judgement, Step, unfit, unknown};
+use crate::history::workload::End;
+
+/// Something that moves the bounds, or a read that is judged by them.
+enum Turn<'a> {
+    /// An addition begins: it may count from now on.
+    Begins(i64),
+    /// It has happened: it counts from now on.
+    Ends(i64),
+    ReadBegins(&'a Step),
+    ReadEnds(&'a Step),
+}
+
+pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
+    let mut turns = Vec::new();
+    for step in steps {
+        let (begins, ends) = step.turns;
+        match step.function.as_str() {
+            "add" => {
+                let number = step.asked.number();
+                let number = number.ok_or_else(|| unfit(step, "a whole number"))?;
+                if step.end != End::Failed {
+                    turns.push((begins, Turn::Begins(number)));
+                }
+                if step.end == End::Done {
+                    turns.push((ends, Turn::Ends(number)));
+                }
+            }
+            "read" if step.end == End::Done => {
+                turns.push((begins, Turn::ReadBegins(step)));
+                turns.push((ends, Turn::ReadEnds(step)));
+            }
+            "read" => {}
+            _ => return Err(unknown(step, "add and read")),
+        }
+    }
+    turns.sort_by_key(|(turn, _)| *turn);
+    judge(turns, initial)
+}
+
+/// Sums of the subtractions, and of the additions.
+#[derive(Clone, Copy, Default)]
+struct Sums {
+    down: i128,
+    up: i128,
+}
+
+impl Sums {
+    fn add(&mut self, number: i64) {
+        self.down += i128::from(number.min(0));
+        self.up += i128::from(number.max(0));
+    }
+}
+
+fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> {
+    let (mut begun, mut ended) = (Sums::default(), Sums::default());
+    begun.add(initial);
+    ended.add(initial);
+    let mut open = std::collections::BTreeMap::new();
+    let (mut reads, mut evidence) = (0, Vec::new());
+    for (_, turn) in turns {
+        match turn {
+            Turn::Begins(number) => begun.add(number),
+            Turn::Ends(number) => ended.add(number),
+            Turn::ReadBegins(step) => {
+                open.insert(step.turns, ended);
+            }
+            Turn::ReadEnds(step) => {
+                let found = step.told.number().map(i128::from);
+                let found = found.ok_or_else(|| unfit(step, "a whole number"))?;
+                let sure = open.remove(&step.turns).unwrap_or(ended);
+                let (least, most) = (sure.up + begun.down, sure.down + begun.up);
+                reads += 1;
+                if !(least..=most).contains(&found) {
+                    let line = step.line;
+                    let says =
+                        format!("Line {line} reads {found}, possible are {least} to {most}.");
+                    evidence.push(Fault::shown_by(&[step], says));
+                }
+            }
+        }
+    }
+    if reads == 0 {
+        return Ok(Judgement::undecided("No read has succeeded."));
+    }
+    Ok(Judgement::of(
+        format!("All {reads} reads find a number that is possible."),
+        format!("{} of {reads} reads find what cannot be.", evidence.len()),
+        evidence,
+    ))
+}

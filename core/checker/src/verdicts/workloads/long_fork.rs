@@ -1,0 +1,150 @@
+//! Long forks: each key is written once, and no two reads see two writes in opposite orders.
+//!
+//! ```text
+//! read x -> 1, y -> nil        x was written before y
+//! read x -> nil, y -> 1        y was written before x
+//! ```
+//!
+//! The reads alone show it, so a history need not have the writes. As in Jepsen's test of long forks, reads of the same keys are compared.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::Issue;
+use netsplit_base::sort;
+
+use super::transactions::{internal, parts};
+use super::{Fault, Judgement, Step, Tree, unfit};
+use crate::history::Value;
+use crate::history::workload::End;
+
+/// A read of a group of keys.
+struct Read<'a> {
+    step: &'a Step,
+    /// All of them, in order.
+    keys: Vec<&'a Value>,
+    /// Those that have a value, in order.
+    seen: Vec<&'a Value>,
+}
+
+/// True if there are transactions, and all of them do nothing but read.
+pub(super) fn only_reads(steps: &[Step]) -> bool {
+    let reads = |step| {
+        parts(step).is_ok_and(|all| !all.is_empty() && all.iter().all(|(word, ..)| *word == "r"))
+    };
+    !steps.is_empty() && steps.iter().all(reads)
+}
+
+pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
+    let (mut values, mut reads) = (BTreeMap::new(), Vec::new());
+    for step in steps.iter().filter(|step| step.end == End::Done) {
+        reads.push(Read::of(step, &mut values)?);
+    }
+    let mut reads: Vec<_> = reads.iter().filter(|one| !one.keys.is_empty()).collect();
+    if reads.is_empty() {
+        return Ok(Judgement::undecided("No read has succeeded."));
+    }
+    // Without a fork each read of a group sees all that the one before it in this order does.
+    sort::by_key(&mut reads, |one| (&one.keys, one.seen.len()));
+    let mut pairs = reads.windows(2).filter(|two| two[0].keys == two[1].keys);
+    let mut faults: Vec<_> = pairs
+        .clone()
+        .filter_map(|two| fork(two[0], two[1]))
+        .collect();
+    faults.extend(reads.iter().filter_map(|one| internal(one.step)));
+    faults.extend(aborted_reads(steps, &reads));
+    if faults.is_empty() {
+        if let Some(says) = overlap(&reads) {
+            return Ok(Judgement::undecided(&says));
+        }
+        if !pairs.any(|two| two[0].keys.len() > 1) {
+            let says = "No group of keys was read twice, so no fork could show.";
+            return Ok(Judgement::undecided(says));
+        }
+        if values.is_empty() {
+            return Ok(Judgement::undecided("No write has succeeded or was read."));
+        }
+    }
+    Ok(Judgement::of(
+        format!("All {} reads agree on the order of writes.", reads.len()),
+        "Reads disagree on the order of writes.".to_owned(),
+        faults,
+    ))
+}
+
+/// Reads of keys whose writes have all failed.
+fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
+    let mut writers: BTreeMap<&Value, &Step> = BTreeMap::new();
+    for step in steps {
+        let writes = parts(step).into_iter().flatten();
+        for (_, key, _) in writes.filter(|(function, ..)| *function == "w") {
+            let writer = writers.entry(key).or_insert(step);
+            if step.end != End::Failed {
+                *writer = step;
+            }
+        }
+    }
+    let aborted = reads.iter().filter_map(|read| {
+        let mut seen = (read.seen.iter()).filter_map(|key| writers.get_key_value(key));
+        let (key, writer) = seen.find(|(_, writer)| writer.end == End::Failed)?;
+        let says = format!(
+            "An aborted read (G1a): Line {} sees key {key}, whose write on line {} failed.",
+            read.step.line, writer.line
+        );
+        Some(Fault::shown_by(&[writer, read.step], says))
+    });
+    aborted.collect()
+}
+
+/// Tells of two groups that share a key, if there are such: a fork between them would not be seen. The reads are sorted by their groups.
+fn overlap(reads: &[&Read<'_>]) -> Option<String> {
+    let groups = reads.chunk_by(|one, other| one.keys == other.keys);
+    let groups = groups.map(|all| all[0]).filter(|one| one.keys.len() > 1);
+    let mut keys = groups.flat_map(|one| one.keys.iter().map(|key| (key, one.step.line)));
+    let mut lines = BTreeMap::new();
+    let (key, other, line) =
+        keys.find_map(|(key, line)| Some((key, lines.insert(key, line)?, line)))?;
+    Some(format!(
+        "Lines {other} and {line} read key {key} with different keys, and only reads of the same keys are compared."
+    ))
+}
+
+impl<'a> Read<'a> {
+    /// The reads of a transaction. `values` has the value of each key so far.
+    fn of(step: &'a Step, values: &mut BTreeMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
+        let (mut keys, mut seen) = (Vec::new(), Vec::new());
+        for (word, key, value) in parts(step)? {
+            let is_there = *value != Tree::Leaf(Value::Nil);
+            let differs = is_there && *values.entry(key).or_insert(value) != value;
+            if differs || !["r", "w"].contains(&word) {
+                return Err(unfit(
+                    step,
+                    "[:r key nil] or [:w key value], with one value for a key",
+                ));
+            }
+            if word == "r" {
+                keys.push(key);
+                seen.extend(is_there.then_some(key));
+            }
+        }
+        for list in [&mut keys, &mut seen] {
+            sort::ascending(list);
+            list.dedup();
+        }
+        Ok(Self { step, keys, seen })
+    }
+
+    /// A key that it has seen and the other has not.
+    fn beyond(&self, other: &Self) -> Option<&'a Value> {
+        let mut seen = self.seen.iter().copied();
+        seen.find(|key| other.seen.binary_search(key).is_err())
+    }
+}
+
+fn fork<'a>(one: &Read<'a>, other: &Read<'a>) -> Option<Fault> {
+    let (first, second) = (one.beyond(other)?, other.beyond(one)?);
+    let says = format!(
+        "Long fork: Line {} sees key {first} and not key {second}. Line {} sees key {second} and not key {first}.",
+        one.step.line, other.step.line
+    );
+    Some(Fault::shown_by(&[one.step, other.step], says))
+}

@@ -1,0 +1,256 @@
+//! Linearizability of transactions on several registers: each reads and writes its keys at one moment between its invocation and its completion.
+//!
+//! ```text
+//! |-- write x 1, write y 1 --|
+//!        |-- read x 1, read y nil --|       each key alone is linearizable, both together are not
+//! ```
+//!
+//! The search goes from completion to completion, and orders a transaction no sooner than it must. Values may repeat.
+//!
+//! Sources: the model `multi-register` of Knossos; Lowe 2017, "Testing for linearizability", section 4 (just-in-time linearization).
+
+use std::collections::BTreeSet;
+
+use netsplit_base::params::{Issue, listed};
+use netsplit_base::sort;
+
+use super::transactions::{Keys, parts};
+use super::{Fault, Judgement, Step, unfit};
+use crate::history::Value;
+use crate::history::workload::End;
+use crate::verdicts::linearizability::{Nil, Options};
+
+/// A transaction that is tried costs a step for so many numbers of the state that it makes: the limit of steps bounds memory, too.
+const NUMBERS: usize = 4;
+
+/// A read or a write, with numbers for its key and its value. Value 0 is the initial one.
+#[derive(Clone, Copy)]
+struct Access {
+    writes: bool,
+    key: usize,
+    value: u32,
+}
+
+/// A transaction that may have happened.
+struct Transaction<'a> {
+    step: &'a Step,
+    accesses: Vec<Access>,
+}
+
+/// A beginning of an order.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct State {
+    /// Number of completions that it explains.
+    explained: usize,
+    /// Number of transactions that were invoked before the next completion.
+    invoked: usize,
+    /// Those of them that are not in the order yet.
+    open: Vec<u32>,
+    values: Vec<u32>,
+}
+
+struct Search<'a> {
+    all: Vec<Transaction<'a>>,
+    /// Transactions in the order of their completions.
+    completions: Vec<u32>,
+}
+
+pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issue> {
+    let search = Search::new(steps, options)?;
+    let mut accesses = search.all.iter().flat_map(|one| &one.accesses);
+    if accesses.all(|access| access.writes) {
+        return Ok(Judgement::undecided("No read has succeeded."));
+    }
+    let Some(explained) = search.furthest(options.steps) else {
+        let says = format!(
+            "No order was found in {} steps, and not all were tried.",
+            options.steps
+        );
+        return Ok(Judgement::undecided(&says));
+    };
+    let stuck = search.completions.get(explained);
+    let count = steps.len();
+    Ok(Judgement::of(
+        format!("{count} transactions: linearizable."),
+        format!("{count} transactions: not linearizable."),
+        Vec::from_iter(stuck.map(|stuck| search.fault(&search.all[*stuck as usize]))),
+    ))
+}
+
+impl<'a> Transaction<'a> {
+    fn read(step: &'a Step, [keys, values]: &mut [Keys<'a>; 2], nil: Nil) -> Result<Self, Issue> {
+        let mut accesses = Vec::new();
+        for (word, key, value) in parts(step)? {
+            let (writes, value) = match (word, value.leaf()) {
+                ("write" | "w", Some(value)) => (true, value),
+                ("read" | "r", Some(value)) => (false, value),
+                _ => {
+                    return Err(unfit(
+                        step,
+                        "a list of [:write key value] and [:read key value]",
+                    ));
+                }
+            };
+            let tells = step.end == End::Done && (nil == Nil::Absent || *value != Value::Nil);
+            if writes || tells {
+                let (key, value) = (keys.number(key) as usize, values.number(value));
+                accesses.push(Access { writes, key, value });
+            }
+        }
+        Ok(Self { step, accesses })
+    }
+
+    /// The values after it, if it reads what is there.
+    fn after(&self, values: &[u32]) -> Option<Vec<u32>> {
+        let mut values = values.to_vec();
+        for access in &self.accesses {
+            if !access.writes && values[access.key] != access.value {
+                return None;
+            }
+            values[access.key] = access.value;
+        }
+        Some(values)
+    }
+
+    /// The keys that it writes, or those that it reads.
+    fn keys(&self, writes: bool) -> impl Iterator<Item = usize> {
+        let accesses = self.accesses.iter().filter(move |one| one.writes == writes);
+        accesses.map(|one| one.key)
+    }
+}
+
+impl<'a> Search<'a> {
+    fn new(steps: &'a [Step], options: &'a Options) -> Result<Self, Issue> {
+        let mut numbers = [Keys::default(), Keys::default()];
+        numbers[1].number(&options.initial);
+        let read = |step| Transaction::read(step, &mut numbers, options.nil);
+        let mut all = steps.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+        all.retain(|one| one.step.end != End::Failed && !one.accesses.is_empty());
+        let step = |one: &u32| all[*one as usize].step;
+        let done = (0..all.len() as u32).filter(|one| step(one).end == End::Done);
+        let mut completions: Vec<_> = done.collect();
+        sort::by_key(&mut completions, |one| step(one).turns.1);
+        Ok(Self { all, completions })
+    }
+
+    /// The most completions that any order explains; `None` if the steps are used up.
+    fn furthest(&self, mut steps: u64) -> Option<usize> {
+        let (mut next, mut seen, mut furthest) = (vec![self.start()], BTreeSet::new(), 0);
+        while let Some(state) = next.pop() {
+            furthest = state.explained.max(furthest);
+            if furthest == self.completions.len() {
+                break;
+            }
+            if seen.contains(&state) {
+                continue;
+            }
+            let each = 1 + (state.open.len() + state.values.len()) / NUMBERS;
+            steps = steps.checked_sub(each as u64 * state.open.len() as u64)?;
+            next.extend(self.successors(&state));
+            seen.insert(state);
+        }
+        Some(furthest)
+    }
+
+    fn start(&self) -> State {
+        let accesses = self.all.iter().flat_map(|one| &one.accesses);
+        let keys = accesses.map(|one| one.key + 1).max().unwrap_or(0);
+        self.advanced(State {
+            explained: 0,
+            invoked: 0,
+            open: Vec::new(),
+            values: vec![0; keys],
+        })
+    }
+
+    /// The states with one more transaction in the order; the one that completes soonest is the last.
+    fn successors(&self, state: &State) -> Vec<State> {
+        let mut all = Vec::new();
+        let mut open = state.open.clone();
+        sort::by_key(&mut open, |one| self.all[*one as usize].step.turns.1);
+        for one in open.into_iter().rev() {
+            let transaction = &self.all[one as usize];
+            let Some(values) = transaction.after(&state.values) else {
+                continue;
+            };
+            let open = state
+                .open
+                .iter()
+                .copied()
+                .filter(|other| *other != one)
+                .collect();
+            let next = self.advanced(State {
+                open,
+                values,
+                ..*state
+            });
+            // One that only reads stands in nobody's way, so there is nothing else to try.
+            if transaction.keys(true).next().is_none() {
+                return vec![next];
+            }
+            all.push(next);
+        }
+        all
+    }
+
+    /// Goes on to the first completion of a transaction that is not in the order.
+    fn advanced(&self, mut state: State) -> State {
+        while let Some(next) = self.completions.get(state.explained) {
+            let turn = self.all[*next as usize].step.turns.1;
+            let invoked = self.all.partition_point(|one| one.step.turns.0 < turn);
+            state.open.extend(state.invoked as u32..invoked as u32);
+            state.invoked = invoked;
+            if state.open.binary_search(next).is_ok() {
+                break;
+            }
+            state.explained += 1;
+        }
+        state
+    }
+
+    /// The first transaction that no order explains, with the writes that it may have read.
+    fn fault(&self, stuck: &Transaction<'_>) -> Fault {
+        let keys: BTreeSet<usize> = stuck.keys(false).collect();
+        let writers = keys
+            .into_iter()
+            .flat_map(|key| self.writers(key, stuck.step));
+        let mut shown: Vec<&Step> = writers.collect();
+        sort::by_key(&mut shown, |step| step.turns.0);
+        shown.dedup();
+        let lines: Vec<_> = shown
+            .iter()
+            .map(|step| format!("line {}", step.line))
+            .collect();
+        let sources = if lines.is_empty() {
+            "Nobody had written what it reads".to_owned()
+        } else {
+            format!(
+                "Its keys were last written by {}",
+                listed(lines.iter().map(String::as_str))
+            )
+        };
+        let Step { line, told, .. } = stuck.step;
+        shown.push(stuck.step);
+        Fault::shown_by(
+            &shown,
+            format!(
+                "Line {line}, {told}, fits no order of the transactions up to its end. {sources}."
+            ),
+        )
+    }
+
+    /// Writers of a key that began before a reader ended, and were not surely overwritten before it began.
+    fn writers(&self, key: usize, reader: &Step) -> Vec<&'a Step> {
+        let (from, to) = reader.turns;
+        let writers = self
+            .all
+            .iter()
+            .filter(|one| one.keys(true).any(|own| own == key));
+        let writers = writers
+            .map(|one| one.step)
+            .filter(|step| step.turns.0 < to && step.turns.0 != from);
+        let before = writers.clone().filter(|step| step.turns.1 < from);
+        let last = before.map(|step| step.turns.0).max().unwrap_or(0);
+        writers.filter(|step| step.turns.1 > last).collect()
+    }
+}

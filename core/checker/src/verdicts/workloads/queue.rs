@@ -1,0 +1,137 @@
+//! A queue: all that was confirmed comes out, and nothing that nobody put in.
+//!
+//! `enqueue` puts an element in, `dequeue` takes one out, `drain` takes out all that are left; a history should end with a drained queue, or
+//! what is left counts as lost. What comes out more often than it was put in is told, and no violation: such a queue delivers at least once.
+//! As in Jepsen's checker of total queues.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::Issue;
+
+use super::{Fault, Judgement, Step, Tree, told_list, unfit, unknown};
+use crate::history::Value;
+use crate::history::workload::End;
+
+/// An element: how often it was surely put in, perhaps put in, and taken out.
+struct Count<'a> {
+    /// The operation that put it in or took it out first.
+    first: &'a Step,
+    confirmed: u32,
+    tried: u32,
+    taken: u32,
+    /// The turn at which the first enqueue that did not fail was invoked.
+    first_enqueued: u32,
+    /// The turn at which it first came out.
+    first_taken: u32,
+}
+
+impl Count<'_> {
+    fn take(&mut self, step: &Step) {
+        self.taken += 1;
+        self.first_taken = self.first_taken.min(step.turns.1);
+    }
+
+    /// True if it came out before any enqueue of it began.
+    fn is_invented(&self) -> bool {
+        self.first_taken < self.first_enqueued
+    }
+}
+
+/// All elements.
+type Counts<'a> = BTreeMap<&'a Value, Count<'a>>;
+
+/// State of an element that an operation names, as far as it is known.
+fn of<'c, 'a>(
+    counts: &'c mut Counts<'a>,
+    step: &'a Step,
+    tree: &'a Tree,
+) -> Result<&'c mut Count<'a>, Issue> {
+    let element = tree.leaf().ok_or_else(|| unfit(step, "one element"))?;
+    Ok(counts.entry(element).or_insert(Count {
+        first: step,
+        confirmed: 0,
+        tried: 0,
+        taken: 0,
+        first_enqueued: u32::MAX,
+        first_taken: u32::MAX,
+    }))
+}
+
+pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
+    let mut counts = Counts::new();
+    for step in steps {
+        match step.function.as_str() {
+            "enqueue" => {
+                let count = of(&mut counts, step, &step.asked)?;
+                if step.end != End::Failed {
+                    count.tried += 1;
+                    count.first_enqueued = count.first_enqueued.min(step.turns.0);
+                }
+                count.confirmed += u32::from(step.end == End::Done);
+            }
+            "dequeue" if step.end == End::Done => {
+                of(&mut counts, step, &step.told)?.take(step);
+            }
+            "drain" if step.end == End::Done => {
+                for one in told_list(step, "a list of elements")? {
+                    of(&mut counts, step, one)?.take(step);
+                }
+            }
+            "dequeue" | "drain" => {}
+            _ => return Err(unknown(step, "enqueue, dequeue and drain")),
+        }
+    }
+    let judgement = judge(&counts);
+    Ok(inconclusive(steps, &counts).map_or(judgement, Judgement::undecided))
+}
+
+/// The reason why the history shows neither that the queue keeps its elements nor that it loses them.
+fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
+    if counts.values().any(Count::is_invented) {
+        return None;
+    }
+    if counts.values().all(|one| one.confirmed + one.taken == 0) {
+        return Some("No element was confirmed or dequeued.");
+    }
+    let removals = || steps.iter().filter(|step| step.function != "enqueue");
+    if removals().next().is_none() {
+        return Some("The history has no dequeue and no drain.");
+    }
+    let missing = (counts.values()).map(|one| one.confirmed.saturating_sub(one.taken));
+    let missing = missing.sum::<u32>() as usize;
+    let mut unknown = removals().filter(|step| step.end == End::Unknown);
+    let may_have_taken =
+        unknown.clone().count() >= missing || unknown.any(|step| step.function == "drain");
+    (missing > 0 && may_have_taken).then_some(
+        "Elements are missing, but a dequeue or drain with an unknown outcome may have taken them.",
+    )
+}
+
+fn judge(counts: &Counts<'_>) -> Judgement {
+    let mut evidence = Vec::new();
+    for (element, count) in counts {
+        if count.taken < count.confirmed {
+            let says = format!("{element} was confirmed, and did not come out.");
+            evidence.push(Fault::shown_by(&[count.first], says));
+        } else if count.is_invented() {
+            let says = format!("{element} came out, and nobody had put it in.");
+            evidence.push(Fault::shown_by(&[count.first], says));
+        }
+    }
+    let confirmed: u32 = counts.values().map(|count| count.confirmed).sum();
+    let again = counts
+        .values()
+        .filter(|count| count.taken > count.tried && count.tried > 0);
+    let again = match again.count() {
+        0 => String::new(),
+        count => format!(" {count} came out more often than they were put in."),
+    };
+    Judgement::of(
+        format!("All {confirmed} confirmed elements came out.{again}"),
+        format!(
+            "{} elements are lost, or should not be there.{again}",
+            evidence.len()
+        ),
+        evidence,
+    )
+}

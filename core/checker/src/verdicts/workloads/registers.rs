@@ -1,0 +1,77 @@
+//! Transactions that write and read registers. Every write of a key has a unique value, so each read names its writer.
+//!
+//! ```text
+//! T1: write x 1       T2: read x -> 1, write x 2        T2 wrote x after T1
+//!                     T3: write x 3                     a blind write: its position must be searched
+//! ```
+//!
+//! Source: Kingsbury and Alvaro 2020, "Elle", section 5.
+
+use netsplit_base::params::Issue;
+
+use super::analysis::{Analysis, Read, Syntax};
+use super::anomalies::{Anomaly, Kind};
+use super::{Judgement, Step, unfit};
+use crate::history::Value;
+use crate::history::workload::End;
+use crate::verdicts::isolation::IsolationLevel;
+use crate::verdicts::linearizability::Options;
+
+const SYNTAX: Syntax = Syntax {
+    write: "w",
+    shape: "transactions of [:w key value] and [:r key nil]",
+    unique: "a value of its own for every write of a key",
+};
+
+pub(super) fn check(
+    steps: &[Step],
+    level: IsolationLevel,
+    options: &Options,
+) -> Result<(Judgement, Vec<String>), Issue> {
+    let (mut analysis, mut reads) = Analysis::new(steps, level, &SYNTAX)?;
+    reads.retain(|read| !options.ignores(read.value.leaf()));
+    for read in &reads {
+        let value = read.value.leaf();
+        let value =
+            value.ok_or_else(|| unfit(analysis.step(read.reader), "one value of a register"))?;
+        // Such a read could be of either version.
+        if *value == options.initial
+            && read.own.is_none()
+            && let Some(id) = analysis.write_of(read.key, value)
+            && let writer = analysis.write(id).writer
+            && writer != read.reader
+            && analysis.step(writer).end != End::Failed
+        {
+            let line = analysis.step(read.reader).line;
+            let allowed =
+                format!("a value other than the initial {value}, which line {line} reads");
+            return Err(unfit(analysis.step(writer), &allowed));
+        }
+        if let Err(anomaly) = check_read(&mut analysis, read, value, &options.initial) {
+            analysis.anomalies.add(anomaly);
+        }
+    }
+    Ok(analysis.finish(!reads.is_empty(), options.steps))
+}
+
+fn check_read<'a>(
+    analysis: &mut Analysis<'a>,
+    read: &Read<'a>,
+    value: &'a Value,
+    initial: &Value,
+) -> Result<(), Anomaly> {
+    if let Some(own) = read.own.map(|own| analysis.write(own).value) {
+        return if own == value {
+            Ok(())
+        } else {
+            Err(read.anomaly(Kind::Internal, &format!("after writing {own}")))
+        };
+    }
+    if value == initial {
+        return analysis.observe(read, None);
+    }
+    let id = analysis.write_of(read.key, value);
+    let id = id.ok_or_else(|| read.anomaly(Kind::GarbageRead, "which no transaction wrote"))?;
+    analysis.check_visible(read, id)?;
+    analysis.observe(read, Some(id))
+}

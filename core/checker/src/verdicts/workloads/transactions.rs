@@ -1,0 +1,81 @@
+//! The micro-operations and keys of transactions, shared by all transactional workloads.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::Issue;
+
+use super::{Fault, Step, Tree, Workload, unfit, unknown};
+use crate::history::Value;
+use crate::history::workload::End;
+
+/// A small operation of a transaction, `[:r 3 [1 2]]`: its word, its key, its value.
+pub(super) type Part<'a> = (&'a str, &'a Value, &'a Tree);
+
+/// The small operations of a transaction: as it was told if it happened, else as it asked.
+pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
+    const ALLOWED: &str = "a list of small operations such as [:r 3 nil]";
+    // Jepsen's test of long forks calls them by what they do.
+    if !["txn", "read", "write"].contains(&step.function.as_str()) {
+        return Err(unknown(step, "txn"));
+    }
+    let told = if step.end == End::Done {
+        &step.told
+    } else {
+        &step.asked
+    };
+    let parts = told.list().ok_or_else(|| unfit(step, ALLOWED))?;
+    if parts.is_empty() && step.asked.list().is_some_and(|asked| !asked.is_empty()) {
+        return Err(unfit(step, "a completion with the invoked operations"));
+    }
+    let read = parts.iter().map(|one| match one.list() {
+        Some([Tree::Leaf(Value::Text(word)), Tree::Leaf(key), value]) => {
+            Ok((word.as_str(), key, value))
+        }
+        _ => Err(unfit(step, ALLOWED)),
+    });
+    read.collect()
+}
+
+/// The workload whose transactions have small operations like these: a write tells it, or a read of a list.
+pub(super) fn workload(step: &Step) -> Option<Workload> {
+    parts(step).ok()?.iter().find_map(|part| match part {
+        ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
+        ("w", ..) => Some(Workload::RwRegister),
+        ("read" | "write", ..) => Some(Workload::MultiRegister),
+        _ => None,
+    })
+}
+
+/// The fault of a transaction on registers that reads another value of a key than it has last read or written.
+pub(super) fn internal(step: &Step) -> Option<Fault> {
+    let mut known = BTreeMap::new();
+    let (_, key, _) = parts(step).ok()?.into_iter().find(|&(word, key, value)| {
+        known.insert(key, value).is_some_and(|last| last != value) && word == "r"
+    })?;
+    let says = format!(
+        "Internal: Line {} reads another value of key {key} than it has just read or written.",
+        step.line
+    );
+    Some(Fault::shown_by(&[step], says))
+}
+
+/// Numbers of keys, in the order in which they were first seen.
+#[derive(Default)]
+pub(super) struct Keys<'a>(BTreeMap<&'a Value, u32>);
+
+impl<'a> Keys<'a> {
+    pub(super) fn number(&mut self, key: &'a Value) -> u32 {
+        let next = self.0.len() as u32;
+        *self.0.entry(key).or_insert(next)
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.0.len()
+    }
+
+    pub(super) fn name(&self, number: u32) -> String {
+        let mut keys = self.0.iter();
+        let found = keys.find(|(_, own)| **own == number);
+        found.map_or_else(String::new, |(key, _)| key.to_string())
+    }
+}

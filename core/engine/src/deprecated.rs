@@ -1,0 +1,199 @@
+//! Released methods of engine types. `docs/upgrading.md` lists the replacements.
+//!
+//! Four of them take types of `netsplit-model`, which this crate cannot name. They take a trait instead, which that crate implements.
+//! Each trait also holds through [`Deref`], so that arguments coerce as they do for a concrete type.
+
+use std::ops::{Deref, Range};
+
+use netsplit_base::luck::Sampler;
+use netsplit_base::params::Issues;
+use netsplit_base::time::Instant;
+use netsplit_base::topology::NodeShape;
+use netsplit_machines::consensus::raft::Parameters;
+
+use serde::{Serialize, Serializer};
+
+use crate::plan::{Catalogue, Goal, NodeSettings, Notice, Plan, Program, ResolvedTarget, Shape};
+use crate::recording::Recorder;
+use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName, Status};
+
+/// A `Document`.
+pub trait DocumentSource {
+    fn to_plan(&self) -> Result<Plan, Issues>;
+}
+
+impl<T: Deref<Target: DocumentSource>> DocumentSource for T {
+    fn to_plan(&self) -> Result<Plan, Issues> {
+        (**self).to_plan()
+    }
+}
+
+/// A `Scenario`.
+pub trait ScenarioSource {
+    fn to_plan(&self, catalogue: &Catalogue) -> Result<Plan, Issues>;
+
+    fn to_goals(
+        &self,
+        catalogue: &Catalogue,
+        notices: &mut Vec<Notice>,
+    ) -> Result<Vec<(String, Goal)>, Issues>;
+}
+
+impl<T: Deref<Target: ScenarioSource>> ScenarioSource for T {
+    fn to_plan(&self, catalogue: &Catalogue) -> Result<Plan, Issues> {
+        (**self).to_plan(catalogue)
+    }
+
+    fn to_goals(
+        &self,
+        catalogue: &Catalogue,
+        notices: &mut Vec<Notice>,
+    ) -> Result<Vec<(String, Goal)>, Issues> {
+        (**self).to_goals(catalogue, notices)
+    }
+}
+
+/// A `Resolver`.
+pub trait StepCompiler {
+    type Step;
+
+    fn to_program(&self, steps: &[Self::Step], writes: bool) -> Program;
+}
+
+impl<T: Deref<Target: StepCompiler>> StepCompiler for T {
+    type Step = <T::Target as StepCompiler>::Step;
+
+    fn to_program(&self, steps: &[Self::Step], writes: bool) -> Program {
+        (**self).to_program(steps, writes)
+    }
+}
+
+#[doc(hidden)]
+impl Goal {
+    pub fn resolve(
+        scenario: &impl ScenarioSource,
+        catalogue: &Catalogue,
+        notices: &mut Vec<Notice>,
+    ) -> Result<Vec<(String, Self)>, Issues> {
+        scenario.to_goals(catalogue, notices)
+    }
+}
+
+#[doc(hidden)]
+impl Program {
+    pub fn compile<C: StepCompiler>(resolver: &C, steps: &[C::Step], writes: bool) -> Self {
+        resolver.to_program(steps, writes)
+    }
+}
+
+#[doc(hidden)]
+impl Plan {
+    #[deprecated = "use `experiment::plan`"]
+    pub fn of(document: &impl DocumentSource) -> Result<Self, Issues> {
+        document.to_plan()
+    }
+
+    pub fn new(scenario: &impl ScenarioSource, catalogue: &Catalogue) -> Result<Self, Issues> {
+        scenario.to_plan(catalogue)
+    }
+
+    #[deprecated = "use `nodes_with::<raft::Parameters>`"]
+    pub fn raft_groups(&self) -> impl Iterator<Item = &NodeShape> {
+        self.nodes_with::<Parameters>().map(|(node, _)| node)
+    }
+}
+
+#[doc(hidden)]
+impl Shape {
+    #[deprecated = "use `load_balancers`"]
+    pub fn choosers(&self) -> impl Iterator<Item = Range<u32>> {
+        self.load_balancers()
+    }
+
+    #[deprecated = "use `load_balancer`"]
+    pub fn chooser(&self, process: u32, route: u16) -> usize {
+        self.load_balancer(process, route)
+    }
+}
+
+#[doc(hidden)]
+impl NodeSettings {
+    #[deprecated = "use `machine_as::<raft::Parameters>`"]
+    pub fn is_raft(&self) -> bool {
+        self.machine_as::<Parameters>().is_some()
+    }
+
+    #[deprecated = "use the field `pool.slots`"]
+    pub fn slots(&self) -> Option<u32> {
+        self.pool.slots
+    }
+
+    #[deprecated = "use the field `pool.queue`"]
+    pub fn queue(&self) -> Option<u32> {
+        self.pool.queue
+    }
+
+    #[deprecated = "use the field `fsync`"]
+    pub fn fsync(&self) -> Option<&Sampler> {
+        self.fsync.as_ref()
+    }
+}
+
+#[doc(hidden)]
+impl Recorder {
+    #[deprecated = "use `sender_of`"]
+    pub fn arrival_of(&self, request: u32) -> Instant {
+        self.sender_of(request).2
+    }
+
+    #[deprecated = "use `resolve_target`"]
+    pub fn aimed(&mut self, target: ResolvedTarget) {
+        self.resolve_target(target);
+    }
+
+    #[deprecated = "use `resolved_targets`"]
+    pub fn aims(&self) -> &[ResolvedTarget] {
+        self.resolved_targets()
+    }
+}
+
+#[doc(hidden)]
+impl MessageKind {
+    #[deprecated = "use `is_response`"]
+    pub const fn is_answer(self) -> bool {
+        self.is_response()
+    }
+}
+
+#[doc(hidden)]
+impl ReportName {
+    #[deprecated = "use `word`"]
+    pub const fn label(self) -> &'static str {
+        self.word()
+    }
+}
+
+/// Serializes fieldless enums as their variant names in snake case, which may differ from their `word`.
+macro_rules! serialize_in_snake_case {
+    ($($name:ty),+) => {$(
+        #[doc(hidden)]
+        impl Serialize for $name {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.serialize_str(&snake_case(&format!("{self:?}")))
+            }
+        }
+    )+};
+}
+
+serialize_in_snake_case!(BreakerState, MessageKind, Outcome, ReportName, Status);
+
+fn snake_case(name: &str) -> String {
+    let mut snake = String::new();
+    for letter in name.chars() {
+        if letter.is_ascii_uppercase() && !snake.is_empty() {
+            snake.push('_');
+        }
+        snake.push(letter.to_ascii_lowercase());
+    }
+    snake
+}

@@ -1,0 +1,33 @@
+//! A checkpoint of a log, so that recovery costs as much as the state and not as much as its history.
+
+use std::collections::BTreeMap;
+
+/// The records of an append-only log that still matter, by key.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Checkpoint<K, R> {
+    records: BTreeMap<K, R>,
+    /// Length of the log that it covers.
+    covered: usize,
+}
+
+impl<K, R> Default for Checkpoint<K, R> {
+    fn default() -> Self {
+        Self {
+            records: BTreeMap::new(),
+            covered: 0,
+        }
+    }
+}
+
+impl<K, R: Copy> Checkpoint<K, R> {
+    /// Applies the records that are new since the last call, and returns a compacted log that recovers the same state.
+    #[doc(hidden)]
+    pub fn compact(&mut self, log: &[R], apply: impl Fn(&mut BTreeMap<K, R>, R)) -> Vec<R> {
+        for record in &log[self.covered..] {
+            apply(&mut self.records, *record);
+        }
+        self.covered = log.len();
+        self.records.values().copied().collect()
+    }
+}

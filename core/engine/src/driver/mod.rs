@@ -1,0 +1,360 @@
+//! Drivers: what a process runs beside its slots, such as a store or an orchestrator, and the contract with whatever runs it.
+//!
+//! ```text
+//! request, once its work is done --> act     --+
+//! letter of a process ------------> receive    |            send, reply, timers, sync,
+//! timer, sync --------------------> timer ...  +-> Runtime: observe, report, draw
+//! crash, recovery, new settings --> crash ...--+
+//! ```
+//!
+//! A driver reaches only what [`Runtime`] offers. It holds the machines and the disk of one process, and knows nothing of the
+//! kernel, of other processes, or of what becomes of its observations.
+
+mod checkpoint;
+mod conversation;
+pub mod raft;
+mod relay;
+mod replica;
+mod timers;
+
+use std::any::Any;
+use std::fmt::Debug;
+
+use slotmap::new_key_type;
+
+#[doc(hidden)]
+pub use checkpoint::Checkpoint;
+pub use conversation::Conversation;
+pub use relay::{Outgoing, Relay};
+pub use replica::{Effect, Protocol, Replica};
+pub use timers::Timers;
+
+use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::events::Sequences;
+
+use crate::kernel::Disk;
+use crate::letters::{Letter, Letters};
+use crate::packet::{Packet, Request};
+use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
+
+new_key_type! {
+    /// A request inside a process.
+    pub struct TaskId;
+}
+
+/// One setting of a timer. A driver tells by the two numbers which timer it is, and whether it was set anew since.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TimerKey {
+    /// Number of the timer.
+    pub timer: u32,
+    /// Number of the setting.
+    pub setting: u32,
+}
+
+/// Something that a handler asks of its own process.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Deed {
+    /// The value of the key, if it is there.
+    Recall,
+    /// To keep a value of the key.
+    Keep,
+    /// To drop the value of the key.
+    Drop,
+}
+
+/// The extent of a request that a process passes on.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reach {
+    /// The node that has its key.
+    One,
+    /// The nodes that have its key and a second one, in a transaction.
+    Two,
+    /// Every node.
+    All,
+}
+
+/// A call that a driver makes itself, to another node.
+#[derive(Clone, Copy, Debug)]
+pub struct Errand {
+    /// The number by which [`Driver::called`] tells the end of it.
+    pub number: u32,
+    /// The route.
+    pub route: u16,
+    /// The request that waits for it, if one does: the call shares its luck and its deadline.
+    pub task: Option<TaskId>,
+    /// The client's request whose value is written, where neither a task nor `value` tells: for a compare-and-set.
+    pub writer: Option<u32>,
+    /// The operation.
+    pub verb: Verb,
+    /// The key.
+    pub key: u32,
+    /// The value that is written, or that a compare-and-set expects; 0 if none.
+    pub value: u32,
+}
+
+/// A machine that a process runs beside its slots.
+pub trait Driver {
+    /// The process is up, for the first time or again: the driver starts from what its disk has. `life` counts the crashes so far.
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime);
+
+    /// The process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
+    fn ready(&mut self, _: &mut dyn Runtime) {}
+
+    /// The work of a request is done: the driver acts on it, and replies now or later.
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);
+
+    /// A handler asks for something in the middle of a request, and goes on with the reply.
+    fn consult(&mut self, task: TaskId, _: Deed, _: &Request, run: &mut dyn Runtime) {
+        run.reply(task, Outcome::Error, 0);
+    }
+
+    /// As [`Driver::act`], for a request that the process passes on to other nodes.
+    fn pass_on(&mut self, task: TaskId, _: Reach, request: &Request, run: &mut dyn Runtime) {
+        self.act(task, request, run);
+    }
+
+    /// A call has ended that [`Runtime::call`] began.
+    fn called(&mut self, _number: u32, _: Outcome, _value: u32, _: &mut dyn Runtime) {}
+
+    /// A program that [`Runtime::start`] began has ended, with the value that its last answer brought; 0 if none.
+    fn finished(
+        &mut self,
+        _program: u16,
+        _: &Request,
+        _: Outcome,
+        _value: u32,
+        _: &mut dyn Runtime,
+    ) {
+    }
+
+    /// All that it keeps in memory to be faster is dropped.
+    fn flush(&mut self) {}
+
+    /// A letter arrives from a process, to be opened: `from` is its number among those of its node.
+    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime);
+
+    /// A timer has run out, and the process is there. It may have been set anew or cancelled since, or by an earlier life.
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime);
+
+    /// The sync of the disk has ended that [`Runtime::sync`] began.
+    fn synced(&mut self, run: &mut dyn Runtime);
+
+    /// The process is gone: only what is durable is left.
+    fn crash(&mut self, run: &mut dyn Runtime);
+
+    /// The disk is replaced by an empty one.
+    fn lose_disk(&mut self);
+
+    /// Records on its disk.
+    fn records(&self) -> u64;
+
+    /// The term that it leads, if it leads: a process that is alone leads itself.
+    fn leads(&self) -> Option<u64> {
+        None
+    }
+
+    /// The process of a callee that a call is for, by its number, where that is not for the balance of the call to choose.
+    fn callee(&self, _route: u16, _key: u32, _value: u32) -> Option<u32> {
+        None
+    }
+
+    /// Takes other settings in the middle of a run: those of its own node.
+    fn configure(&mut self, _: &dyn MachineSettings) {}
+
+    /// Other settings hold from now on, and it may act on them.
+    fn configured(&mut self, _: &mut dyn Runtime) {}
+
+    /// Arrival times of the work that it has under way beside the slots.
+    fn under_way(&self) -> Vec<Instant> {
+        Vec::new()
+    }
+
+    /// Client requests for which it has stored work to do later, such as the events in an outbox.
+    fn deferred_requests(&self) -> Vec<u32> {
+        Vec::new()
+    }
+
+    /// True while it restores its state after a restart.
+    fn is_recovering(&self) -> bool {
+        false
+    }
+}
+
+/// The environment of a driver.
+pub trait Runtime {
+    /// The clock of the process's host.
+    fn local_now(&self) -> Instant;
+
+    /// Letters on their way: where messages are posted and opened.
+    fn letters(&mut self) -> &mut Letters;
+
+    /// Sends a letter to another process of the same node, by its number.
+    fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter);
+
+    /// Sends a letter that belongs to a conversation on a route between two nodes.
+    fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter);
+
+    /// Notes kept outside of all processes on a conversation, if it was begun.
+    fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation>;
+
+    /// Begins a conversation on behalf of a request, unless it was begun before.
+    fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool);
+
+    /// Begins a conversation on behalf of nobody, unless it was begun before: its luck is that of the process.
+    fn begin_own_conversation(&mut self, conversation: u64);
+
+    /// Answers a request.
+    fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32);
+
+    /// Notes for the answer to a request which position in a log later reads of its session must include.
+    fn note_seen(&mut self, task: TaskId, position: u32);
+
+    /// Notes for the answer to a request which version of the key it shows: later requests of the same user say so.
+    fn note_version(&mut self, task: TaskId, version: u64);
+
+    /// The newest version of the key that this node has shown to the user of a request; 0 if none.
+    fn version_seen(&self, task: TaskId) -> u64;
+
+    /// The sequence numbers that events carry: packets have no room for them.
+    fn sequences(&mut self) -> &mut Sequences;
+
+    /// Frees the slot of a request that waits for others; it goes on without one.
+    fn park(&mut self, task: TaskId);
+
+    /// Calls another node, with the policies of that call. [`Driver::called`] follows, unless the process crashes before.
+    fn call(&mut self, errand: &Errand);
+
+    /// Runs one of the node's background programs for a request that nobody has sent; [`Driver::finished`] tells the end of it.
+    fn start(&mut self, program: u16, request: &Request);
+
+    /// Starts a timer: it runs out after a time drawn from a range of the local clock's time.
+    fn set_timer(&mut self, key: TimerKey, min: Span, max: Span);
+
+    /// Starts a timer that runs out after exactly so long.
+    fn wake_after(&mut self, span: Span, key: TimerKey);
+
+    /// Begins a sync of the disk: [`Driver::synced`] follows unless the process crashes before.
+    fn sync(&mut self);
+
+    /// Notes what verdicts and views need exactly.
+    fn observe(&mut self, what: Observed);
+
+    /// Notes parts of the state, for the inspector.
+    fn report(&mut self, parts: &[(ReportName, u64)]);
+
+    /// Counts an attempt on a route that the driver makes itself. `original`: neither a retry nor caused by one.
+    fn attempt(&mut self, route: u16, original: bool);
+
+    /// Counts the end of such an attempt.
+    fn attempt_ended(&mut self, route: u16, outcome: Outcome);
+
+    /// Counts a piece of work that begins beside the slots.
+    fn entered(&mut self);
+
+    /// Counts the end of such a piece of work, which arrived then.
+    fn left(&mut self, arrived: Instant);
+
+    /// Notes the load after pieces of work began or ended.
+    fn note_load(&mut self);
+
+    /// The present moment, by which [`Runtime::left`] measures.
+    fn now(&self) -> Instant;
+
+    /// Duration of a piece of work here and now.
+    fn work(&self, key: DrawKey, sampler: &Sampler) -> Span;
+
+    /// Notes that the driver works on a request for so long from now, so that explanations do not take that time for a wait.
+    fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
+
+    /// True if a fault makes the process fail at what has this key.
+    fn errs(&self, key: DrawKey) -> bool;
+
+    /// A draw of the process's own luck.
+    fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
+
+    /// The same for what never changes and is asked for again: other luck from some moment on leaves it as it was.
+    fn lasting_draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
+
+    /// The route that a packet came by.
+    fn route_of(&self, packet: &Packet) -> u16;
+}
+
+/// Begins a sync of a driver's disk if there is something to sync and none runs.
+pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
+    if disk.begin_sync() {
+        run.sync();
+    }
+}
+
+/// The way of a letter between two nodes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Way {
+    /// Index of the route.
+    pub route: u16,
+    /// True if it goes back, from the callee to the caller.
+    pub back: bool,
+    /// Number of the caller's process that it comes from, or goes back to.
+    pub caller: u32,
+}
+
+/// Condition under which one process leads the others of its node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Leadership {
+    /// It exchanges messages with a majority, itself included.
+    ByMajority,
+    /// It exchanges messages with so many, itself included.
+    ByQuorum(u32),
+    /// It was appointed.
+    Appointed,
+}
+
+/// Promise of a store to those who read it, where not all of its processes know all that is confirmed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum ReadPromise {
+    /// None beyond what its replication brings.
+    #[default]
+    Unsaid,
+    /// Users see their own writes.
+    OwnWrites,
+    /// Users see their own writes, and never less than before.
+    Session,
+    /// The same, and no effect without its cause: writes carry the versions that they depend on.
+    Dependencies,
+    /// The same, by positions in one log.
+    Causal,
+    /// Nobody misses a write that was confirmed so long ago, nor more than so many versions of a key.
+    Within(Span, Option<u32>),
+}
+
+/// The live values of what a process runs beside its slots.
+pub trait MachineSettings: Any + Debug + Send + Sync {
+    /// The driver of the process of that number among so many.
+    fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver>;
+
+    /// About how many events one request causes after its work, within the node and between its processes.
+    fn expected_events(&self) -> f64;
+
+    /// True if it may have the same done more than once.
+    fn repeats(&self) -> bool {
+        false
+    }
+
+    /// Conditions under which one of the processes leads the others, if one does.
+    fn leadership(&self) -> Option<Leadership> {
+        None
+    }
+
+    /// Its promise to those who read it.
+    fn read_promise(&self) -> ReadPromise {
+        ReadPromise::Unsaid
+    }
+
+    /// Its word for the time of a leader, which has a number: a term, or a ballot.
+    fn term(&self) -> &'static str {
+        "term"
+    }
+
+    /// The same as any value, to be asked for its type.
+    fn as_any(&self) -> &dyn Any;
+}

@@ -1,0 +1,281 @@
+//! The driver of a machine whose replicas talk to each other: it carries messages, keeps timers, and lets what follows
+//! a `Persist` wait for the disk.
+
+use std::collections::VecDeque;
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Instant;
+
+use super::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
+use crate::kernel::Disk;
+use crate::letters::Letter;
+use crate::packet::{Packet, Request};
+use crate::vocabulary::{MessageKind, Outcome};
+
+/// Output of a machine, with its own types.
+pub type Effect<P> = Output<
+    <P as Protocol>::Message,
+    <P as Protocol>::Record,
+    <P as Protocol>::Timer,
+    TaskId,
+    <P as Protocol>::Reply,
+>;
+
+/// A machine whose replicas talk to each other, as a store runs it.
+pub trait Protocol: Sized {
+    /// Messages between replicas.
+    type Message: Clone + 'static;
+    /// Records on the disk.
+    type Record;
+    /// Timers.
+    type Timer;
+    /// Replies to requests.
+    type Reply;
+    /// Inputs.
+    type Input;
+
+    /// Starts from what the disk has. `life` counts the crashes so far.
+    fn recover(&mut self, life: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>);
+
+    /// Takes an input at the local time.
+    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>);
+
+    /// The process is gone, and the disk keeps that.
+    fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime);
+
+    /// A request; an error is its outcome at once. `seen` is the newest version of the key that its user has been [shown](Self::shown) here.
+    ///
+    /// # Errors
+    /// If the machine cannot do what is asked for.
+    fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome>;
+
+    /// A message arrives.
+    fn received(from: u32, message: Self::Message) -> Self::Input;
+
+    /// The disk has so many records of this life, and so many of them are new.
+    fn synced(&mut self, records: u64, new: u64) -> Self::Input;
+
+    /// A timer has run out; `None` if it was set anew since.
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input>;
+
+    /// A timer is set anew or stopped: earlier settings of it are void.
+    fn setting(&mut self, timer: Self::Timer) -> TimerKey;
+
+    /// The kind of a message, for the trace.
+    fn kind(message: &Self::Message) -> MessageKind;
+
+    /// A reply as the caller sees it, and the value that comes with it; 0 if none.
+    fn outcome(reply: &Self::Reply) -> (Outcome, u32);
+
+    /// The position in its log that later reads of the session must include after a reply; 0 if it does not matter.
+    fn seen(&self, _: &Self::Reply) -> u32 {
+        0
+    }
+
+    /// The version of the key that a reply shows, in any numbers that grow, if later requests of the user are to say so; else 0.
+    fn shown(&self, _: &Self::Reply) -> u64 {
+        0
+    }
+
+    /// The term that it leads, if it leads.
+    fn leads(&self) -> Option<u64>;
+
+    /// Takes other settings in the middle of a run.
+    fn configure(&mut self, _: &dyn MachineSettings) {}
+
+    /// Input that tells the machine of other settings, if they concern it.
+    fn configured(&mut self) -> Option<Self::Input> {
+        None
+    }
+
+    /// Notes what a step has done, before anything else is made of it.
+    fn observe_step(&mut self, _: &mut dyn Runtime) {}
+
+    /// Notes what the disk is given.
+    fn observe_record(&mut self, _: &Self::Record, _: &mut dyn Runtime) {}
+
+    /// Notes what the disk has, which is more than before.
+    fn observe_durable(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {}
+
+    /// Notes the state that a step has left.
+    fn report(&mut self, run: &mut dyn Runtime);
+}
+
+/// A replica, its disk, and how much it has sent.
+pub struct Replica<P: Protocol> {
+    #[doc(hidden)]
+    pub protocol: P,
+    /// Its disk, and the effects that wait until the records before them are durable.
+    pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
+    /// Its number among the processes of its node.
+    number: u32,
+    /// Records of this life that the machine was told are durable.
+    told: u64,
+    /// Messages sent so far.
+    sent: u32,
+    /// Output buffer, reused between steps.
+    room: Vec<Effect<P>>,
+    /// Messages that it sends to itself: they arrive as soon as all that was wanted before them is done.
+    to_itself: VecDeque<P::Message>,
+}
+
+impl<P: Protocol> Replica<P> {
+    /// The replica of that number, with an empty disk.
+    pub fn new(number: u32, protocol: P) -> Self {
+        Self {
+            protocol,
+            disk: Disk::default(),
+            number,
+            told: 0,
+            sent: 0,
+            room: Vec::new(),
+            to_itself: VecDeque::new(),
+        }
+    }
+
+    fn wait_for_disk(&mut self, waiting: Vec<Effect<P>>) {
+        if !waiting.is_empty() {
+            // Nothing can be ready: what it waits for was persisted a moment ago.
+            self.disk.wait(waiting);
+        }
+    }
+
+    /// Steps with an input, then with what the machine sends to itself.
+    #[doc(hidden)]
+    pub fn step(&mut self, input: P::Input, run: &mut dyn Runtime) {
+        let now = run.local_now();
+        let mut next = Some(input);
+        while let Some(input) = next {
+            let mut doing = std::mem::take(&mut self.room);
+            self.protocol.step(now, input, &mut doing);
+            self.perform(&mut doing, run);
+            self.room = doing;
+            let message = self.to_itself.pop_front();
+            next = message.map(|message| P::received(self.number, message));
+        }
+    }
+
+    /// Does what a machine says. What follows a `Persist` waits for the disk.
+    fn perform(&mut self, doing: &mut Vec<Effect<P>>, run: &mut dyn Runtime) {
+        self.protocol.observe_step(run);
+        let mut waiting: Option<Vec<Effect<P>>> = None;
+        for effect in doing.drain(..) {
+            match effect {
+                Output::Persist(record) => {
+                    let before = waiting.replace(Vec::new());
+                    self.wait_for_disk(before.unwrap_or_default());
+                    self.protocol.observe_record(&record, run);
+                    self.disk.append(record);
+                }
+                Output::SetTimer { timer, min, max } => {
+                    let key = self.protocol.setting(timer);
+                    run.set_timer(key, min, max);
+                }
+                Output::CancelTimer(timer) => {
+                    self.protocol.setting(timer);
+                }
+                Output::Send { .. } | Output::Reply { .. } => match &mut waiting {
+                    Some(waiting) => waiting.push(effect),
+                    None => self.say(effect, run),
+                },
+            }
+        }
+        self.wait_for_disk(waiting.unwrap_or_default());
+        begin_sync(&mut self.disk, run);
+        self.protocol.report(run);
+    }
+
+    /// Sends or replies, now that nothing has to be durable first.
+    fn say(&mut self, effect: Effect<P>, run: &mut dyn Runtime) {
+        match effect {
+            Output::Send { to, message } if to == self.number => self.to_itself.push_back(message),
+            Output::Send { to, message } => {
+                self.sent += 1;
+                let kind = P::kind(&message);
+                let letter = run.letters().post(message);
+                run.send(to, self.sent, kind, letter);
+            }
+            Output::Reply { request, answer } => {
+                let (outcome, value) = P::outcome(&answer);
+                let (seen, shown) = (self.protocol.seen(&answer), self.protocol.shown(&answer));
+                if seen > 0 {
+                    run.note_seen(request, seen);
+                }
+                if shown > 0 {
+                    run.note_version(request, shown);
+                }
+                run.reply(request, outcome, value);
+            }
+            Output::Persist(_) | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
+        }
+    }
+}
+
+impl<P: Protocol> Driver for Replica<P> {
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        let mut doing = Vec::new();
+        self.protocol.recover(life, self.disk.durable(), &mut doing);
+        self.perform(&mut doing, run);
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        match P::requested(task, request, run.version_seen(task)) {
+            Ok(input) => self.step(input, run),
+            Err(outcome) => run.reply(task, outcome, 0),
+        }
+    }
+
+    fn receive(&mut self, from: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        if let Some(message) = run.letters().open(letter) {
+            self.step(P::received(from, message), run);
+        }
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if let Some(input) = self.protocol.expired(key) {
+            self.step(input, run);
+        }
+    }
+
+    /// The effects that waited for the disk take place, and the machine learns what is durable.
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        let records = self.disk.end_sync();
+        let told = std::mem::replace(&mut self.told, records);
+        let synced = self.protocol.synced(records, records - told);
+        self.protocol.observe_durable(self.disk.durable(), run);
+        while let Some(ready) = self.disk.next_ready() {
+            for effect in ready {
+                self.say(effect, run);
+            }
+        }
+        self.step(synced, run);
+    }
+
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.disk.crash();
+        self.told = 0;
+        self.protocol.stop(self.disk.durable(), run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.disk = Disk::default();
+    }
+
+    fn records(&self) -> u64 {
+        self.disk.records()
+    }
+
+    fn leads(&self) -> Option<u64> {
+        self.protocol.leads()
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        self.protocol.configure(settings);
+    }
+
+    fn configured(&mut self, run: &mut dyn Runtime) {
+        if let Some(input) = self.protocol.configured() {
+            self.step(input, run);
+        }
+    }
+}

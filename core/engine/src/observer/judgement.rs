@@ -1,0 +1,106 @@
+//! The result of a verdict's check. Its constructors make a pass depend on evidence.
+
+use netsplit_base::summary::{Evidence, Holds};
+use netsplit_base::time::Span;
+
+use super::Facts;
+
+/// Time for which a message without an answer counts as in transit when a run ends.
+#[doc(hidden)]
+pub const IN_TRANSIT: Span = Span::from_millis(1_000);
+
+/// Result of a check.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Judgement {
+    /// The result.
+    pub holds: Holds,
+    /// One sentence on what was checked and found.
+    pub says: String,
+    /// Evidence of a violation.
+    pub evidence: Option<Evidence>,
+}
+
+impl Judgement {
+    /// The result of examining `count` cases: failed with a violation, inconclusive with no case, else passed.
+    ///
+    /// `cases` is a plural noun phrase that names them, such as "committed transactions".
+    pub fn checked(count: usize, cases: &str, says: String, violation: Option<Evidence>) -> Self {
+        match violation {
+            Some(evidence) => Self::failed(says, evidence),
+            None if count == 0 => Self::empty(cases),
+            None => Self {
+                holds: Holds::Yes,
+                says,
+                evidence: None,
+            },
+        }
+    }
+
+    /// A violation.
+    pub fn failed(says: String, evidence: Evidence) -> Self {
+        Self {
+            holds: Holds::No,
+            says,
+            evidence: Some(evidence),
+        }
+    }
+
+    /// Neither passed nor failed; `says` gives the reason.
+    pub fn inconclusive(says: String) -> Self {
+        Self {
+            holds: Holds::Undecided,
+            says,
+            evidence: None,
+        }
+    }
+
+    /// Inconclusive, because the run has none of these cases.
+    #[doc(hidden)]
+    pub fn empty(cases: &str) -> Self {
+        Self::inconclusive(format!("Nothing to check: this run has no {cases}."))
+    }
+
+    /// Passes unless there is evidence of a violation, even if nothing was examined.
+    #[doc(hidden)]
+    #[deprecated(note = "use `Judgement::checked`, which does not pass without cases")]
+    pub fn by(says: String, evidence: Option<Evidence>) -> Self {
+        Self::checked(1, "", says, evidence)
+    }
+
+    /// Withholds a pass while `count` cases, which the check left out, are unfinished at the end of the run.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn unless_unfinished(self, count: usize, cases: &str) -> Self {
+        if count == 0 || self.holds == Holds::No {
+            return self;
+        }
+        Self::inconclusive(format!(
+            "No violation so far, but the run ended with a backlog (unfinished {cases}: {count}). Lower the load or raise `cool_down`."
+        ))
+    }
+
+    /// For a property of the final state, which a truncated run can neither pass nor fail.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn of_final_state(self, facts: &Facts<'_>) -> Self {
+        match facts.recording.truncated {
+            Some(_) => Self::inconclusive(format!(
+                "The run was truncated at {:.3} s, so its final state is unknown.",
+                facts.recording.end.as_secs()
+            )),
+            None => self,
+        }
+    }
+
+    /// Withholds the pass of a truncated run. A violation in the part that ran stays one.
+    #[must_use]
+    pub(super) fn unless_truncated(self, facts: &Facts<'_>) -> Self {
+        if self.holds != Holds::Yes || facts.recording.truncated.is_none() {
+            return self;
+        }
+        Self::inconclusive(format!(
+            "The run was truncated at {:.3} s, with no violation up to then.",
+            facts.recording.end.as_secs()
+        ))
+    }
+}

@@ -1,0 +1,47 @@
+//! The concurrency limit of a node over time, which `set` interventions may change.
+
+use netsplit_base::time::Instant;
+
+use super::{Change, Plan};
+
+/// The slots of one process of a node: each limit with the time from which it applies.
+#[doc(hidden)]
+pub struct Capacity(Vec<(Instant, u32)>);
+
+impl Capacity {
+    /// The capacity of a node; `None` if it has no concurrency limit.
+    #[doc(hidden)]
+    pub fn of(plan: &Plan, node: usize) -> Option<Self> {
+        let first = plan.shape.topology.nodes[node].concurrency?;
+        let mut limits = vec![(Instant::ZERO, first)];
+        if plan.settings.len() > 1 {
+            limits.extend(plan.changes.iter().filter_map(|(at, change)| {
+                let Change::Settings(_, settings) = change else {
+                    return None;
+                };
+                let slots = plan.settings[*settings as usize].nodes[node].pool.slots;
+                Some((*at, slots?))
+            }));
+            limits.dedup_by_key(|(_, slots)| *slots);
+        }
+        Some(Self(limits))
+    }
+
+    /// Utilisation of `processes` processes in a time range, given their slots in use times nanoseconds; `None` if the range is
+    /// empty. Requests that outlast a lowered limit count as full utilisation.
+    #[doc(hidden)]
+    pub fn utilisation(
+        &self,
+        slot_area: f64,
+        processes: usize,
+        (from, to): (Instant, Instant),
+    ) -> Option<f64> {
+        let ends = self.0.iter().skip(1).map(|(at, _)| *at).chain([to]);
+        let areas = self.0.iter().zip(ends).map(|((start, slots), end)| {
+            let time = end.min(to).0.saturating_sub(from.max(*start).0);
+            time as f64 * f64::from(*slots)
+        });
+        let available = areas.sum::<f64>() * processes as f64;
+        (available > 0.0).then(|| (slot_area / available).min(1.0))
+    }
+}

@@ -1,0 +1,76 @@
+//! The nodes with data that a request may reach.
+
+use std::collections::BTreeSet;
+
+use super::{Op, Settings, Shape};
+use crate::vocabulary::{RequestKind, Verb};
+
+/// The caches and backends on the path of one type of request.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[doc(hidden)]
+pub struct DataPath {
+    caches: BTreeSet<u16>,
+    /// Nodes that keep writes.
+    backends: BTreeSet<u16>,
+    has_values: bool,
+}
+
+impl DataPath {
+    /// Follows a request from these routes on. Services run the handler of its type; other nodes may take any of their routes.
+    #[doc(hidden)]
+    pub fn new(
+        shape: &Shape,
+        settings: &Settings,
+        routes: impl IntoIterator<Item = u16>,
+        verb: Verb,
+        kind: RequestKind,
+    ) -> Self {
+        let (mut path, mut visited) = (Self::default(), BTreeSet::new());
+        // The flag is set behind a node that calls on its own, such as a broker: any handler may run there.
+        let mut next: Vec<_> = routes.into_iter().map(|route| (route, false)).collect();
+        while let Some((route, any_handler)) = next.pop() {
+            let node = shape.routes[route as usize].to;
+            if !visited.insert((node, any_handler)) {
+                continue;
+            }
+            let traits = shape.traits[node as usize];
+            path.caches.extend(traits.is_cache.then_some(node));
+            path.backends.extend(traits.keeps_writes.then_some(node));
+            path.has_values |= traits.is_store || traits.returns_values;
+            if traits.takes_events && !any_handler {
+                let handler = settings.nodes[node as usize].handlers.of(verb, kind);
+                next.extend(Self::routes(handler.ops(), verb).map(|route| (route, false)));
+            } else {
+                let any_handler = any_handler || traits.calls_later;
+                let routes = shape.routes_of[node as usize].iter();
+                next.extend(routes.map(|route| (*route, any_handler)));
+            }
+        }
+        path
+    }
+
+    /// The routes that instructions take. For a read, only those whose answers it may return.
+    pub(crate) fn routes<'a>(
+        ops: impl IntoIterator<Item = &'a Op>,
+        verb: Verb,
+    ) -> impl Iterator<Item = u16> {
+        let counts =
+            move |op: &&Op| verb.mutates() || !matches!(op, Op::Async(_) | Op::Publish { .. });
+        ops.into_iter().filter(counts).flat_map(Op::routes).copied()
+    }
+
+    /// True if a node on the path answers reads with the value of a write.
+    #[doc(hidden)]
+    pub fn has_values(&self) -> bool {
+        self.has_values
+    }
+
+    /// True if both paths have backends, and share no backend and no cache.
+    #[doc(hidden)]
+    pub fn is_unrelated_to(&self, other: &Self) -> bool {
+        !self.backends.is_empty()
+            && !other.backends.is_empty()
+            && self.backends.is_disjoint(&other.backends)
+            && self.caches.is_disjoint(&other.caches)
+    }
+}

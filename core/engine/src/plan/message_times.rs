@@ -1,0 +1,23 @@
+//! Messages between two nodes, and the time that each kind of them takes on top of the latency of their link.
+
+use netsplit_base::luck::Sampler;
+
+use crate::vocabulary::MessageKind;
+
+/// Times of kinds of messages on a route, beyond the latency of its links.
+#[derive(Clone, Debug, Default)]
+pub struct MessageTimes(Vec<(MessageKind, Sampler)>);
+
+impl MessageTimes {
+    /// These times.
+    pub fn of_kinds(times: Vec<(MessageKind, Sampler)>) -> Self {
+        Self(times)
+    }
+
+    /// Time of messages of that kind, if it is more than nothing.
+    #[inline]
+    pub fn of(&self, kind: MessageKind) -> Option<&Sampler> {
+        let mut all = self.0.iter();
+        all.find(|(own, _)| *own == kind).map(|(_, time)| time)
+    }
+}

@@ -1,0 +1,296 @@
+//! Handlers as small programs: steps compiled to flat instructions with jumps.
+//!
+//! ```text
+//! work 5ms                    0  work 5ms
+//! try [ call a, call b ]      1  call a          fails -> 4
+//! else [ call c ]             2  call b          fails -> 4
+//!                             3  jump 5
+//!                             4  call c
+//!                             5  (the end: answer)
+//!
+//! cached c, load [ call d ]   0  read c          fails -> 2
+//!                             1  jump 4
+//!                             2  call d
+//!                             3  put into c      fails -> 4
+//!                             4  (the end: answer)
+//!
+//! locked l, do [ call d ]     0  lock l
+//!                             1  call d          fails -> 4
+//!                             2  unlock l
+//!                             3  jump 6
+//!                             4  unlock l
+//!                             5  fail as 1 did
+//!                             6  (the end: answer)
+//! ```
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use netsplit_base::luck::Sampler;
+use netsplit_base::time::Span;
+
+use crate::driver::{Deed, Reach};
+use crate::vocabulary::{Outcome, RequestKind, Verb};
+
+/// One instruction of a handler.
+#[derive(Clone, Debug)]
+pub enum Op {
+    /// Works for a time.
+    Work(Sampler),
+    /// Calls on these routes at once, and waits for all.
+    Calls(Vec<u16>),
+    /// Calls on these routes at once, and waits for none.
+    Async(Vec<u16>),
+    /// Reads on this route.
+    Read(u16),
+    /// Writes on this route what was read, unless it has changed.
+    CompareAndSet(u16),
+    /// Has a transaction carried out on this route.
+    Transaction {
+        /// The route.
+        route: u16,
+        /// Place of the transaction among those of the database.
+        number: u32,
+    },
+    /// Waits on this route for the lock of the key.
+    Lock(u16),
+    /// Gives it back, and waits for nobody.
+    Unlock(u16),
+    /// Fails as the last instruction did that has failed.
+    Raise,
+    /// Puts a value into the cache on this route.
+    Put {
+        /// The route.
+        route: u16,
+        /// The value.
+        what: Put,
+        /// False if nobody waits for it.
+        waits: bool,
+    },
+    /// Publishes an event on this route.
+    Publish {
+        /// The route, to a broker.
+        route: u16,
+        /// The topic.
+        topic: RequestKind,
+        /// False if nobody waits until the broker has it.
+        waits: bool,
+    },
+    /// Publishes an event with the acknowledgement of the one that is handled.
+    Enclose(RequestKind),
+    /// Hands the request on, as it is, on this route.
+    HandOn(u16),
+    /// Calls on these routes at once, and waits until enough have succeeded.
+    Gather {
+        /// The routes.
+        routes: Vec<u16>,
+        /// Number of answers that are enough.
+        need: u16,
+        /// Time for which it waits for all of them.
+        within: Option<Span>,
+    },
+    /// Fails by chance.
+    Fail(Failures),
+    /// Hands the request to what the process runs, which replies.
+    Act,
+    /// Hands the request to what the process runs, which passes it on and replies.
+    Pass {
+        /// The routes that it may take.
+        routes: Vec<u16>,
+        /// Those of them that it takes.
+        reach: Reach,
+    },
+    /// Asks what the process runs for something in the middle of a request.
+    Consult(Deed),
+    /// Goes on at another instruction.
+    Jump(u16),
+}
+
+/// Failures that a handler brings about by chance.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Failures {
+    /// Those that every attempt meets, since the request is to blame: each with the share of it and all before it.
+    pub lasting: Vec<(Outcome, f64)>,
+    /// Those that the next attempt may not meet.
+    pub passing: Vec<(Outcome, f64)>,
+}
+
+/// HTTP statuses of failures, and how they end a request.
+pub const STATUSES: [(&str, Outcome); 10] = [
+    ("400", Outcome::BadRequest),
+    ("401", Outcome::Unauthorized),
+    ("403", Outcome::Forbidden),
+    ("404", Outcome::NotFound),
+    ("409", Outcome::Conflict),
+    ("429", Outcome::TooManyRequests),
+    ("500", Outcome::Error),
+    ("502", Outcome::BadGateway),
+    ("503", Outcome::ServiceUnavailable),
+    ("504", Outcome::GatewayTimeout),
+];
+
+/// True if every attempt of a request meets that failure, since the request is to blame.
+pub fn lasts(outcome: Outcome) -> bool {
+    let failure = outcome.failure();
+    outcome != Outcome::Error && failure.is_some_and(|failure| !failure.is_transient())
+}
+
+/// A value that is put into a cache.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Put {
+    /// The value that the steps before have found.
+    Found,
+    /// The value that the request writes.
+    Written,
+    /// None: the cache drops what it has.
+    Nothing,
+}
+
+impl Op {
+    /// The routes of its calls.
+    pub fn routes(&self) -> &[u16] {
+        match self {
+            Self::Work(_)
+            | Self::Act
+            | Self::Consult(_)
+            | Self::Jump(_)
+            | Self::Fail(_)
+            | Self::Enclose(_)
+            | Self::Raise => &[],
+            Self::Calls(routes)
+            | Self::Async(routes)
+            | Self::Gather { routes, .. }
+            | Self::Pass { routes, .. } => routes,
+            Self::Read(route)
+            | Self::CompareAndSet(route)
+            | Self::Lock(route)
+            | Self::Unlock(route)
+            | Self::Transaction { route, .. }
+            | Self::Publish { route, .. }
+            | Self::HandOn(route)
+            | Self::Put { route, .. } => std::slice::from_ref(route),
+        }
+    }
+}
+
+/// The instructions of a handler. Beyond the last one the request is answered.
+#[derive(Clone, Debug, Default)]
+pub struct Program {
+    ops: Vec<Op>,
+    /// For each instruction the place to go on at if it fails; without, the handler fails.
+    handlers: Vec<Option<u16>>,
+    /// Instructions that are tried.
+    tried: Vec<Range<u16>>,
+}
+
+/// The alternative to an instruction that has failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Alternative {
+    /// The instruction where it begins.
+    pub next: u16,
+    /// True if the answer is not the whole one then.
+    pub is_partial: bool,
+}
+
+impl Program {
+    /// A program of these instructions, none of which is guarded.
+    pub fn of(ops: Vec<Op>) -> Self {
+        let handlers = vec![None; ops.len()];
+        Self {
+            ops,
+            handlers,
+            tried: Vec::new(),
+        }
+    }
+
+    /// The same, but the instruction at one place goes on at another if it fails.
+    #[must_use]
+    pub fn with_alternative(mut self, place: u16, alternative: u16) -> Self {
+        self.handlers[place as usize] = Some(alternative);
+        self
+    }
+
+    /// The instruction at that place, if there is one.
+    #[inline]
+    pub fn op(&self, place: u16) -> Option<&Op> {
+        self.ops.get(place as usize)
+    }
+
+    /// The alternative if the instruction at that place fails.
+    pub fn on_failure(&self, place: u16) -> Option<Alternative> {
+        let next = self.handlers.get(place as usize).copied().flatten()?;
+        let mut tried = self.tried.iter();
+        // The alternative to what is tried stands behind it and the jump past it.
+        let is_partial = tried.any(|tried| tried.contains(&place) && tried.end + 1 == next);
+        Some(Alternative { next, is_partial })
+    }
+
+    /// True if it calls nobody: what the request asks for is done here.
+    pub fn is_leaf(&self) -> bool {
+        self.ops.iter().all(|op| op.routes().is_empty())
+    }
+
+    /// The instructions.
+    pub fn ops(&self) -> &[Op] {
+        &self.ops
+    }
+
+    /// A compiled program. `handlers` has, for each instruction, the place to go on at if it fails; `tried` are the `try` blocks.
+    #[doc(hidden)]
+    pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
+        Self {
+            ops,
+            handlers,
+            tried,
+        }
+    }
+}
+
+/// The programs of a node.
+#[derive(Clone, Debug, Default)]
+pub struct Handlers {
+    verbs: [Program; Verb::COUNT],
+    /// Programs that its machine starts by itself, by the numbers that it knows.
+    pub background: Vec<Program>,
+    /// For types of requests that the node treats on their own, by number of the type.
+    types: BTreeMap<RequestKind, Program>,
+}
+
+impl Handlers {
+    /// The program that `of` gives for each verb.
+    pub fn each(of: impl FnMut(Verb) -> Program) -> Self {
+        Self {
+            verbs: Verb::ALL.map(of),
+            background: Vec::new(),
+            types: BTreeMap::new(),
+        }
+    }
+
+    /// The same, with programs for types of requests.
+    #[must_use]
+    pub fn with_types(self, types: BTreeMap<RequestKind, Program>) -> Self {
+        Self { types, ..self }
+    }
+
+    /// Adds what is done for a type of requests.
+    pub fn add_type(&mut self, kind: RequestKind, program: Program) {
+        self.types.insert(kind, program);
+    }
+
+    /// The program for a request.
+    #[inline]
+    pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
+        let own = if self.types.is_empty() {
+            None
+        } else {
+            self.types.get(&kind)
+        };
+        own.unwrap_or(&self.verbs[verb as usize])
+    }
+
+    /// Every program.
+    pub fn all(&self) -> impl Iterator<Item = &Program> {
+        let own = self.verbs.iter().chain(self.types.values());
+        own.chain(&self.background)
+    }
+}

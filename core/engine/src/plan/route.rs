@@ -1,0 +1,103 @@
+//! The policies of calls, resolved to what the machines take.
+
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::{EjectionSettings, HedgingSettings, Retry, RetryLimitSettings};
+use netsplit_machines::traffic::Policy;
+
+use crate::gate::Gates;
+use crate::vocabulary::Outcome;
+
+/// The policies of a call.
+#[derive(Clone, Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent flags, each asked by its name"
+)]
+pub struct RouteSettings {
+    /// Time limit of an attempt.
+    pub timeout: Option<Span>,
+    /// Time limit of the call with all its attempts.
+    pub deadline: Option<Span>,
+    /// True if requests say how long their caller will wait.
+    pub propagate: bool,
+    /// Rules for further attempts.
+    pub retry: Retry,
+    /// Outcomes that are worth another attempt.
+    pub retried: Outcomes,
+    /// True if the callee can tell a repeated write from a new one.
+    pub knows_repetitions: bool,
+    /// True if any process of the callee answers reads, whoever leads.
+    pub spreads_reads: bool,
+    /// True if the caller comes back when the callee tells it to.
+    pub heeds_retry_after: bool,
+    /// Limits on all retries of a caller together, if there are any.
+    pub retry_limits: Option<RetryLimitSettings>,
+    /// Rules for a second attempt while the first is under way.
+    pub hedge: Option<HedgingSettings>,
+    /// Rules by which processes of the callee are left out.
+    pub eject: Option<EjectionSettings>,
+    /// The registry that the caller asks for the processes of the callee, if it does.
+    pub discovery: Option<DiscoverySettings>,
+    /// True if the callee is told when nobody waits any more.
+    pub cancels: bool,
+    /// The gates that every attempt must pass.
+    pub gates: Gates,
+    /// True if one of them holds connections.
+    pub has_pool: bool,
+    /// True if one of them, or the caller's machine, may choose the process of the callee.
+    pub binds: bool,
+    /// True if a fixed answer stands in for one that failed.
+    pub fallback: bool,
+    /// How a process is chosen.
+    pub policy: Policy,
+    /// Size of a request in bytes.
+    pub request_size: u64,
+    /// Size of a response in bytes.
+    pub response_size: u64,
+}
+
+/// How a caller knows which processes of a callee there are.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DiscoverySettings {
+    /// The route to the registry.
+    pub registry: u16,
+    /// Time until it asks again.
+    pub refresh: Span,
+}
+
+/// Some of the ways in which an attempt can end.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Outcomes(u32);
+
+impl Outcomes {
+    /// True if this is one of them.
+    pub fn contain(self, outcome: Outcome) -> bool {
+        self.0 & 1 << outcome as u32 != 0
+    }
+}
+
+impl FromIterator<Outcome> for Outcomes {
+    fn from_iter<I: IntoIterator<Item = Outcome>>(outcomes: I) -> Self {
+        let bits = outcomes.into_iter().map(|outcome| 1 << outcome as u32);
+        Self(bits.fold(0, |all, bit| all | bit))
+    }
+}
+
+impl RouteSettings {
+    /// True if an attempt has a gate to pass.
+    pub fn has_gates(&self) -> bool {
+        self.gates.iter().any(Option::is_some)
+    }
+
+    /// True if the caller may leave out some processes of the callee.
+    pub fn leaves_out(&self) -> bool {
+        self.eject.is_some() || self.discovery.is_some()
+    }
+
+    /// The values of the gate of that type, if the call has one.
+    pub fn gate_as<G: 'static>(&self) -> Option<&G> {
+        let gates = self.gates.iter().flatten();
+        let mut found = gates.filter_map(|gate| gate.as_any().downcast_ref());
+        found.next()
+    }
+}

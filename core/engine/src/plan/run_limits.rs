@@ -1,0 +1,23 @@
+//! Resource limits of a run. They belong to the machine that runs a scenario, so no file or link stores them.
+
+use netsplit_base::params::Bytes;
+
+/// The memory and the number of events at which a run is truncated.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct RunLimits {
+    /// Maximum size of the recording and of everything in flight.
+    pub memory: Bytes,
+    /// Maximum number of simulated events.
+    pub events: u64,
+}
+
+/// Limits that suit a browser tab.
+impl Default for RunLimits {
+    fn default() -> Self {
+        Self {
+            memory: Bytes(64_000_000),
+            events: 20_000_000,
+        }
+    }
+}

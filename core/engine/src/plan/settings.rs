@@ -1,0 +1,246 @@
+//! Every value that may change in the middle of a run, resolved to what a simulation needs.
+
+use std::fmt::Debug;
+use std::sync::Arc;
+
+use netsplit_base::luck::{Sampler, Zipf};
+use netsplit_base::time::Instant;
+use netsplit_machines::resilience::ProbeSettings;
+use netsplit_machines::traffic::{Pace, PoolSettings, RateCurve};
+
+use super::Expected;
+use super::message_times::MessageTimes;
+use super::program::{Handlers, Op, Program};
+use super::route::RouteSettings;
+use super::shape::Shape;
+use crate::driver::{MachineSettings, Reach};
+use crate::kernel::LinkProfile;
+use crate::vocabulary::{RequestKind, Verb};
+
+/// The live part of a plan.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// By index of the node.
+    pub nodes: Vec<NodeSettings>,
+    /// By index of the route.
+    pub routes: Vec<RouteSettings>,
+    /// By index of [`Shape::distances`].
+    pub profiles: Vec<LinkProfile>,
+    /// Time of kinds of messages on top of that, by index of the route.
+    pub message_times: Vec<MessageTimes>,
+    /// Priorities of the types of requests, by number; the first is that of plain requests.
+    pub priorities: Vec<u8>,
+}
+
+/// The live values of a node.
+#[derive(Clone, Debug, Default)]
+pub struct NodeSettings {
+    /// Slots of a process, and the queue before them.
+    pub pool: PoolSettings,
+    /// How work slows down in its processes, if it does.
+    pub pace: Option<Pace>,
+    /// Programs for its requests.
+    pub handlers: Handlers,
+    /// Requests that it sends by itself.
+    pub workload: Option<WorkloadSettings>,
+    /// Machine that its processes run beside their slots.
+    pub machine: Option<Arc<dyn MachineSettings>>,
+    /// Time of a sync of the disk, where there is one.
+    pub fsync: Option<Sampler>,
+    /// The most connections that one process accepts, if that is limited.
+    pub accepts: Option<u32>,
+    /// How its processes start, if they are asked whether they are ready.
+    pub startup: Option<StartupSettings>,
+}
+
+/// How a process starts.
+#[derive(Clone, Debug)]
+pub struct StartupSettings {
+    /// Time until it has its program and opens its connections.
+    pub takes: Sampler,
+    /// Settings of the probes that ask whether it is ready.
+    pub probe: ProbeSettings,
+}
+
+/// Workload of a client.
+#[derive(Clone, Debug)]
+pub struct WorkloadSettings {
+    /// The load.
+    pub load: Load,
+    /// The mix of requests.
+    pub mix: MixSettings,
+    /// The first key.
+    pub first: u32,
+}
+
+/// Mix of a client's requests.
+#[derive(Clone, Debug)]
+pub enum MixSettings {
+    /// Reads and writes.
+    Plain {
+        /// Share of reads.
+        reads: f64,
+        /// Distribution of the keys.
+        keys: Zipf,
+    },
+    /// Requests of the scenario's types.
+    Types(Vec<TypeSettings>),
+}
+
+/// A type of requests, as a client sends it.
+#[derive(Clone, Debug)]
+pub struct TypeSettings {
+    /// Number of the type.
+    pub kind: RequestKind,
+    /// Share of the requests that are of this type or one before it.
+    pub up_to: f64,
+    /// The operation.
+    pub verb: Verb,
+    /// Distribution of the keys.
+    pub keys: Zipf,
+}
+
+/// Load of a client.
+#[derive(Clone, Debug)]
+pub enum Load {
+    /// At a rate.
+    Open {
+        /// The rate over time.
+        curve: RateCurve,
+        /// Poisson, else evenly spaced.
+        poisson: bool,
+        /// Number of users who come back; 0 if each request comes from somebody new.
+        users: u32,
+    },
+    /// So many users, each with at most one request at a time.
+    Closed {
+        /// Number of users.
+        users: u32,
+        /// Time between an answer and the next request.
+        think: Sampler,
+        /// Mean of that time, in seconds.
+        think_mean: f64,
+        /// Requests of each user, if there is an end.
+        requests: Option<u32>,
+        /// Operations of each user in turn; by chance if empty.
+        journey: Vec<Verb>,
+        /// True if reads name the last write of their user.
+        tokens: bool,
+    },
+}
+
+impl Settings {
+    /// True if a call may be made more than once.
+    pub fn may_repeat(&self) -> bool {
+        let mut routes = self.routes.iter();
+        let mut machines = self.nodes.iter().filter_map(|node| node.machine.as_ref());
+        routes.any(|route| route.retry.attempts > 1 || route.hedge.is_some())
+            || machines.any(|machine| machine.repeats())
+    }
+
+    /// True if attempts may be tied to each other.
+    pub fn may_tie(&self) -> bool {
+        let mut hedges = self.routes.iter().filter_map(|route| route.hedge);
+        hedges.any(|hedge| hedge.tied)
+    }
+
+    /// About how much happens in a run, if nothing goes wrong.
+    #[doc(hidden)]
+    pub fn expected(&self, shape: &Shape, end: Instant) -> Expected {
+        let mut known = vec![None; shape.routes.len()];
+        let mut expected = Expected::default();
+        for (node, route) in self.nodes.iter().zip(&shape.client_routes) {
+            let (Some(workload), Some(route)) = (&node.workload, route) else {
+                continue;
+            };
+            let requests = workload.expected_requests(end);
+            expected.requests += requests;
+            expected.events += requests * (1.0 + self.events_of_call(shape, *route, &mut known));
+        }
+        expected
+    }
+
+    /// About how many events one call on a route causes: two messages, work, and what it calls in turn.
+    ///
+    /// Each route is looked at once: over all ways to it, a chain of calls could double the work at every step.
+    fn events_of_call(&self, shape: &Shape, route: u16, known: &mut [Option<f64>]) -> f64 {
+        if let Some(events) = known[route as usize] {
+            return events;
+        }
+        // Events may lead back to where they come from.
+        known[route as usize] = Some(0.0);
+        let node = &self.nodes[shape.routes[route as usize].to as usize];
+        let machine = node.machine.as_ref();
+        let mut inside = 0.0_f64;
+        for program in node.handlers.all() {
+            let events = |op: &Op| match op {
+                Op::Work(_) => 1.0,
+                Op::Act | Op::Consult(_) => {
+                    machine.map_or(0.0, |machine| machine.expected_events())
+                }
+                Op::Jump(_) | Op::Fail(_) | Op::Raise | Op::Enclose(_) => 0.0,
+                // Any one of them.
+                Op::Pass {
+                    routes,
+                    reach: Reach::One,
+                } => {
+                    let each = routes
+                        .iter()
+                        .map(|route| self.events_of_call(shape, *route, known));
+                    each.fold(0.0, f64::max)
+                }
+                Op::Calls(_)
+                | Op::Gather { .. }
+                | Op::Pass { .. }
+                | Op::Async(_)
+                | Op::Read(_)
+                | Op::CompareAndSet(_)
+                | Op::Transaction { .. }
+                | Op::Lock(_)
+                | Op::Unlock(_)
+                | Op::Publish { .. }
+                | Op::HandOn(_)
+                | Op::Put { .. } => op
+                    .routes()
+                    .iter()
+                    .map(|route| self.events_of_call(shape, *route, known))
+                    .sum(),
+            };
+            inside = inside.max(program.ops().iter().map(events).sum());
+        }
+        let timer = f64::from(u8::from(self.routes[route as usize].timeout.is_some()));
+        let events = 2.0 + inside + timer;
+        known[route as usize] = Some(events);
+        events
+    }
+}
+
+impl NodeSettings {
+    /// The machine that its processes run beside their slots, if it is of that type.
+    pub fn machine_as<M: 'static>(&self) -> Option<&M> {
+        self.machine.as_ref()?.as_any().downcast_ref()
+    }
+
+    /// The same program for every verb.
+    pub fn handled_by(program: &Program) -> Handlers {
+        Handlers::each(|_| program.clone())
+    }
+}
+
+impl WorkloadSettings {
+    fn expected_requests(&self, end: Instant) -> f64 {
+        match &self.load {
+            Load::Open { curve, .. } => curve.expected(end),
+            // Nobody answers faster than this, so the estimate is on the high side.
+            Load::Closed {
+                users,
+                think_mean,
+                requests,
+                ..
+            } => {
+                let each = end.as_secs() / (think_mean + 0.001);
+                f64::from(*users) * requests.map_or(each, |requests| each.min(f64::from(requests)))
+            }
+        }
+    }
+}

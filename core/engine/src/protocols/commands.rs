@@ -1,0 +1,56 @@
+//! Requests of callers as commands of a replicated state machine, and its replies as callers see them: the same for every
+//! mode that agrees on a log.
+
+use netsplit_machines::consensus::key_value::{Command, CommandResult};
+use netsplit_machines::consensus::{ClientCommand, ClientReply, Payload, Stamp};
+
+use crate::packet::Request;
+use crate::vocabulary::{Outcome, Verb};
+
+/// Turns a request into a command of the state machine. Each call is a session of one command: its attempts are carried out once.
+pub(super) fn command_of(request: &Request) -> ClientCommand<Command, u32> {
+    let (key, value) = (request.key, request.written());
+    let execute = |command| ClientCommand::Execute {
+        stamp: Some(Stamp {
+            session: request.fortune.as_u64(),
+            sequence: 0,
+            unanswered: 0,
+        }),
+        command,
+    };
+    match request.verb {
+        Verb::Read => ClientCommand::Read(key),
+        Verb::Write | Verb::Event => execute(Command::Write { key, value }),
+        Verb::CompareAndSet => execute(Command::CompareAndSet {
+            key,
+            expected: request.expected(),
+            value,
+        }),
+    }
+}
+
+/// A reply as the caller sees it, and the value that comes with it. For `NotLeader` that is the number of the leader from 1,
+/// or 0.
+pub(super) fn outcome_of(reply: &ClientReply<CommandResult>) -> (Outcome, u32) {
+    match reply {
+        ClientReply::Done(CommandResult::Value(value)) => (Outcome::Success, value.unwrap_or(0)),
+        ClientReply::Done(CommandResult::Written) => (Outcome::Success, 0),
+        ClientReply::Done(CommandResult::Differs(_)) => (Outcome::Conflict, 0),
+        ClientReply::NotLeader { hint } => {
+            (Outcome::NotLeader, hint.map_or(0, |leader| leader + 1))
+        }
+        ClientReply::Deposed => (Outcome::Deposed, 0),
+        ClientReply::Expired => (Outcome::Error, 0),
+    }
+}
+
+/// The key and the value that an entry writes; zeros if it writes none.
+pub(super) fn written_by(payload: &Payload<Command>) -> (u32, u32) {
+    match payload {
+        Payload::Noop => (0, 0),
+        Payload::Command {
+            command: Command::Write { key, value } | Command::CompareAndSet { key, value, .. },
+            ..
+        } => (*key, *value),
+    }
+}

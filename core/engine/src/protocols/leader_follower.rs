@@ -1,0 +1,223 @@
+//! A store with a leader and followers, see [`netsplit_machines::replication::leader_follower`].
+
+use std::any::Any;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::replication::leader_follower::{
+    self, self as machine, Answer, Entry, Input, LeaderFollower, LeaderFollowerSettings, Message,
+    Record, Replica, Reply, Timer,
+};
+
+use crate::driver::{Driver, Leadership, ReadPromise};
+use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
+use crate::packet::{Request, Token};
+use crate::protocols::noted::{LogEntry, Noted, shared};
+use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
+
+/// A replica or the monitor, and its timers.
+pub(super) struct LeaderFollowerProcess {
+    machine: LeaderFollower<TaskId>,
+    me: u32,
+    settings: LeaderFollowerSettings,
+    timers: Timers<4>,
+    noted: Noted,
+}
+
+impl LeaderFollowerProcess {
+    pub(super) fn new(me: u32, settings: LeaderFollowerSettings) -> Self {
+        Self {
+            machine: LeaderFollower::recover(settings, me, &[], &mut Vec::new()),
+            me,
+            settings,
+            timers: Timers::default(),
+            noted: Noted::default(),
+        }
+    }
+
+    fn entries(&self) -> &[Entry] {
+        match &self.machine {
+            LeaderFollower::Replica(replica) => replica.entries(),
+            LeaderFollower::Monitor(_) => &[],
+        }
+    }
+}
+
+impl Protocol for LeaderFollowerProcess {
+    type Message = Message;
+    type Record = Record;
+    type Timer = Timer;
+    type Reply = Answer;
+    type Input = Input<TaskId>;
+
+    fn recover(&mut self, _: u32, log: &[Record], doing: &mut Vec<Effect<Self>>) {
+        self.machine = LeaderFollower::recover(self.settings, self.me, log, doing);
+    }
+
+    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        self.machine.step(now, input, doing);
+    }
+
+    fn stop(&mut self, log: &[Record], run: &mut dyn Runtime) {
+        self.timers.stop();
+        let before = self.entries().to_vec();
+        self.machine = LeaderFollower::recover(self.settings, self.me, log, &mut Vec::new());
+        if let LeaderFollower::Replica(replica) = &self.machine {
+            let same = shared(before.iter(), replica.entries().iter());
+            let rest = replica.entries()[same as usize..].iter().map(log_entry);
+            self.noted.crashed(same, rest, run);
+        }
+    }
+
+    fn requested(request: TaskId, asked: &Request, _: u64) -> Result<Self::Input, Outcome> {
+        let (key, value) = (asked.key, asked.written());
+        let what = match asked.verb {
+            Verb::Read => machine::Request::Read {
+                key,
+                seen: Token::of(asked.value).position(),
+            },
+            Verb::Write | Verb::Event => machine::Request::Write { key, value },
+            Verb::CompareAndSet => machine::Request::CompareAndSet {
+                key,
+                expected: asked.expected(),
+                value,
+            },
+        };
+        Ok(Input::Request { request, what })
+    }
+
+    fn received(from: u32, message: Message) -> Self::Input {
+        Input::Received { from, message }
+    }
+
+    fn synced(&mut self, records: u64, _: u64) -> Self::Input {
+        Input::Synced { records }
+    }
+
+    fn setting(&mut self, timer: Timer) -> TimerKey {
+        self.timers.set(timer as usize)
+    }
+
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        let timer = self.timers.expired(key)?;
+        Some(Input::Timer(
+            [Timer::Ask, Timer::Repeat, Timer::Release, Timer::Refer][timer],
+        ))
+    }
+
+    fn kind(message: &Message) -> MessageKind {
+        match message {
+            Message::Ping { .. } => MessageKind::Heartbeat,
+            Message::Pong { .. } | Message::Stored { .. } | Message::Latest { .. } => {
+                MessageKind::Acknowledge
+            }
+            Message::Entries { .. } => MessageKind::Entries,
+            Message::Differs { .. } => MessageKind::Mismatch,
+            Message::Inquiry { .. } => MessageKind::Inquiry,
+            Message::Confirmed { .. } => MessageKind::Commit,
+        }
+    }
+
+    /// For `NotLeader` the value is the number of the leader from 1, or 0.
+    fn outcome(answer: &Answer) -> (Outcome, u32) {
+        match answer.reply {
+            Reply::Value(value) => (Outcome::Success, value.unwrap_or(0)),
+            Reply::Written => (Outcome::Success, 0),
+            Reply::Other => (Outcome::Conflict, 0),
+            Reply::NotLeader { hint } => (Outcome::NotLeader, hint.map_or(0, |leader| leader + 1)),
+            Reply::Deposed => (Outcome::Deposed, 0),
+        }
+    }
+
+    fn seen(&self, answer: &Answer) -> u32 {
+        answer.seen as u32
+    }
+
+    fn leads(&self) -> Option<u64> {
+        match &self.machine {
+            LeaderFollower::Replica(replica) => replica.leads().then(|| replica.term()),
+            LeaderFollower::Monitor(_) => None,
+        }
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<LeaderFollowerSettings>() {
+            self.settings = *settings;
+            self.machine.configure(*settings);
+        }
+    }
+
+    fn observe_step(&mut self, run: &mut dyn Runtime) {
+        if let LeaderFollower::Replica(replica) = &self.machine {
+            self.noted.role(role(replica), replica.term() as u32, run);
+        }
+    }
+
+    fn observe_record(&mut self, record: &Record, run: &mut dyn Runtime) {
+        match record {
+            Record::Appointed { .. } => {}
+            Record::Appended(entry) => self.noted.appended(log_entry(entry), run),
+            Record::Truncated(after) => self.noted.ends(*after as u32, run),
+        }
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        let LeaderFollower::Replica(replica) = &self.machine else {
+            return;
+        };
+        self.noted.applied(replica.applied() as u32, run);
+        run.report(&[
+            (ReportName::Role, role(replica) as u64),
+            (ReportName::Term, replica.term()),
+            (ReportName::LogLength, replica.entries().len() as u64),
+            (ReportName::CommitIndex, replica.applied()),
+            (ReportName::Keys, replica.keys()),
+        ]);
+    }
+}
+
+fn role(replica: &Replica<TaskId>) -> ReplicaRole {
+    if replica.leads() {
+        ReplicaRole::Leader
+    } else {
+        ReplicaRole::Follower
+    }
+}
+
+fn log_entry(entry: &Entry) -> LogEntry {
+    LogEntry {
+        term: entry.term as u32,
+        key: entry.key,
+        value: entry.value,
+    }
+}
+
+impl MachineSettings for LeaderFollowerSettings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(crate::driver::Replica::new(
+            number,
+            LeaderFollowerProcess::new(number, *self),
+        ))
+    }
+
+    /// For each follower its entry, a sync and an acknowledgement.
+    fn expected_events(&self) -> f64 {
+        1.0 + 3.0 * f64::from(self.replicas - 1)
+    }
+
+    fn leadership(&self) -> Option<Leadership> {
+        Some(Leadership::Appointed)
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        match self.reads {
+            leader_follower::Reads::Leader | leader_follower::Reads::Any => ReadPromise::Unsaid,
+            leader_follower::Reads::OwnWrites => ReadPromise::OwnWrites,
+            leader_follower::Reads::Causal => ReadPromise::Causal,
+            leader_follower::Reads::Bounded => ReadPromise::Within(self.bound, self.versions),
+        }
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,17 @@
+//! Adapters that run the state machines of `netsplit-machines` in a simulation: replication and consensus protocols, sagas and the circuit breaker.
+//!
+//! Each implements [`MachineSettings`](crate::driver::MachineSettings) or [`GateSettings`](crate::gate::GateSettings) for the machine's own
+//! parameters, so a plan holds those parameters as they are.
+
+mod breaker;
+mod commands;
+mod leader_follower;
+mod multi_leader;
+mod multi_paxos;
+mod noted;
+mod paxos;
+mod quorum;
+mod raft;
+pub mod saga;
+
+pub use noted::LogEntry;

@@ -1,0 +1,232 @@
+//! A store whose replicas all take writes, see [`netsplit_machines::replication::multi_leader`].
+
+use std::any::Any;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::replication::multi_leader::{
+    Change, Input, Message, MultiLeader, MultiLeaderSettings, Reply, Timer, Write,
+};
+
+use crate::driver::{Driver, ReadPromise, Replica};
+use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
+use crate::packet::Request;
+use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
+
+/// A replica, and its timers.
+pub(super) struct MultiLeaderReplica {
+    machine: MultiLeader<TaskId>,
+    me: u32,
+    settings: MultiLeaderSettings,
+    /// Crashes so far: what an earlier life wanted to be sent was asked for by the others.
+    life: u32,
+    /// Number of times that the timer of the exchange was set.
+    exchanges: u32,
+}
+
+/// The timer of the exchange; those of writes that wait are numbered by the life of the process.
+const EXCHANGE: u32 = 0;
+
+/// The timer of reads that wait.
+const REFUSE: u32 = u32::MAX;
+
+impl MultiLeaderReplica {
+    pub(super) fn new(me: u32, settings: MultiLeaderSettings) -> Self {
+        Self {
+            machine: MultiLeader::recover(settings, me, &[], &mut Vec::new()),
+            me,
+            settings,
+            life: 0,
+            exchanges: 0,
+        }
+    }
+}
+
+impl Protocol for MultiLeaderReplica {
+    type Message = Message;
+    type Record = Write;
+    type Timer = Timer;
+    type Reply = Reply;
+    type Input = Input<TaskId>;
+
+    /// It shows again what it had shown before, which is no news.
+    fn recover(&mut self, life: u32, log: &[Write], doing: &mut Vec<Effect<Self>>) {
+        self.life = life;
+        self.machine = MultiLeader::recover(self.settings, self.me, log, doing);
+        self.machine.changes().for_each(drop);
+    }
+
+    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        self.machine.step(now, input, doing);
+    }
+
+    fn stop(&mut self, _: &[Write], _: &mut dyn Runtime) {
+        self.exchanges += 1;
+    }
+
+    fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome> {
+        let key = request.key;
+        match request.verb {
+            Verb::Read => Ok(Input::Read {
+                request: task,
+                key,
+                seen,
+            }),
+            Verb::Write | Verb::Event => Ok(Input::Write {
+                request: task,
+                key,
+                value: request.written(),
+                seen,
+            }),
+            // The plan lets no handler ask such a store for it.
+            Verb::CompareAndSet => Err(Outcome::Error),
+        }
+    }
+
+    fn received(from: u32, message: Message) -> Self::Input {
+        Input::Received { from, message }
+    }
+
+    fn synced(&mut self, records: u64, _: u64) -> Self::Input {
+        Input::Synced { records }
+    }
+
+    fn setting(&mut self, timer: Timer) -> TimerKey {
+        match timer {
+            Timer::Exchange => {
+                self.exchanges += 1;
+                TimerKey {
+                    timer: EXCHANGE,
+                    setting: self.exchanges,
+                }
+            }
+            Timer::Release(number) => TimerKey {
+                timer: self.life + 1,
+                setting: number,
+            },
+            Timer::Refuse => TimerKey {
+                timer: REFUSE,
+                setting: self.life,
+            },
+        }
+    }
+
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        let (is_valid, timer) = match key.timer {
+            EXCHANGE => (key.setting == self.exchanges, Timer::Exchange),
+            REFUSE => (key.setting == self.life, Timer::Refuse),
+            life => (life == self.life + 1, Timer::Release(key.setting)),
+        };
+        is_valid.then_some(Input::Timer(timer))
+    }
+
+    fn kind(message: &Message) -> MessageKind {
+        match message {
+            Message::Writes(_) => MessageKind::Entries,
+            Message::Digest(_) => MessageKind::Digest,
+        }
+    }
+
+    fn outcome(reply: &Reply) -> (Outcome, u32) {
+        match reply {
+            Reply::Value { value, .. } => (Outcome::Success, value.unwrap_or(0)),
+            Reply::Written { .. } => (Outcome::Success, 0),
+            Reply::Behind => (Outcome::Unavailable, 0),
+        }
+    }
+
+    fn shown(&self, reply: &Reply) -> u64 {
+        match reply {
+            Reply::Value { timestamp, .. } | Reply::Written { timestamp }
+                if self.settings.sessions =>
+            {
+                *timestamp
+            }
+            Reply::Value { .. } | Reply::Written { .. } | Reply::Behind => 0,
+        }
+    }
+
+    /// All do, so none does.
+    fn leads(&self) -> Option<u64> {
+        None
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<MultiLeaderSettings>() {
+            self.settings = *settings;
+            self.machine.configure(*settings);
+        }
+    }
+
+    fn observe_step(&mut self, run: &mut dyn Runtime) {
+        for change in self.machine.changes() {
+            run.observe(observed(&change));
+        }
+    }
+
+    /// Its own writes are taken down when it takes them: what it has then, they have seen.
+    fn observe_record(&mut self, write: &Write, run: &mut dyn Runtime) {
+        if write.dot.replica == self.me {
+            run.observe(Observed::Written {
+                key: write.key,
+                value: write.value,
+                number: write.dot.number,
+            });
+        }
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        run.report(&[
+            (ReportName::Keys, self.machine.keys()),
+            (ReportName::LogLength, self.machine.writes()),
+        ]);
+    }
+}
+
+/// A store has nine replicas at most.
+fn observed(change: &Change) -> Observed {
+    match *change {
+        Change::Merged(write, counts) => Observed::Merged {
+            key: write.key,
+            value: write.value,
+            number: write.dot.number,
+            replica: write.dot.replica as u8,
+            counts,
+        },
+        Change::Updated(key, update, content) => Observed::Updated {
+            key,
+            update,
+            content,
+        },
+        Change::Replaced(write) => Observed::Replaced {
+            key: write.key,
+            value: write.value,
+            number: write.dot.number,
+            replica: write.dot.replica as u8,
+        },
+    }
+}
+
+impl MachineSettings for MultiLeaderSettings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(number, MultiLeaderReplica::new(number, *self)))
+    }
+
+    /// A sync and perhaps a timer; for each other replica the write and its sync.
+    fn expected_events(&self) -> f64 {
+        2.0 + 2.0 * f64::from(self.replicas - 1)
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        if self.dependencies {
+            ReadPromise::Dependencies
+        } else if self.sessions {
+            ReadPromise::Session
+        } else {
+            ReadPromise::Unsaid
+        }
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

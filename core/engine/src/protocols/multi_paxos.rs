@@ -1,0 +1,230 @@
+//! A store that a Multi-Paxos group keeps, see [`netsplit_machines::consensus::multi_paxos`].
+
+use std::any::Any;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
+use netsplit_machines::consensus::multi_paxos::{
+    Durable, Input, MultiPaxos, MultiPaxosMessage, Parameters, Record, Role, Slot, Timer,
+};
+use netsplit_machines::consensus::paxos::Ballot;
+use netsplit_machines::consensus::{ClientCommand, ClientReply};
+
+use crate::driver::{Driver, Leadership, MachineSettings, ReadPromise, Replica};
+use crate::driver::{Effect, Protocol, Runtime, TaskId, TimerKey, Timers};
+use crate::packet::{Request, Token};
+use crate::protocols::commands::{command_of, outcome_of, written_by};
+use crate::protocols::noted::{LogEntry, Noted, shared};
+use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
+
+/// A replica of the group, and its timers.
+pub(super) struct MultiPaxosReplica {
+    replica: MultiPaxos<Command, KeyValue, TaskId>,
+    me: u32,
+    parameters: Parameters,
+    timers: Timers<2>,
+    noted: Noted,
+    /// The log as it was taken down.
+    log: Vec<LogEntry>,
+}
+
+impl MultiPaxosReplica {
+    pub(super) fn new(me: u32, parameters: Parameters) -> Self {
+        Self {
+            replica: MultiPaxos::recover(me, parameters, &[], &mut Vec::new()),
+            me,
+            parameters,
+            timers: Timers::default(),
+            noted: Noted::default(),
+            log: Vec::new(),
+        }
+    }
+
+    /// Ballots as one number each: who leads two of them leads two terms.
+    fn term(&self, ballot: Ballot) -> u32 {
+        ballot.round as u32 * self.parameters.replicas + ballot.proposer
+    }
+
+    fn entry(&self, slot: &Slot<Command>) -> LogEntry {
+        let (key, value) = written_by(&slot.value.payload);
+        LogEntry {
+            term: self.term(slot.value.proposed),
+            key,
+            value,
+        }
+    }
+
+    fn observed_role(&self) -> ReplicaRole {
+        match self.replica.role() {
+            Role::Follower => ReplicaRole::Follower,
+            Role::Candidate => ReplicaRole::Candidate,
+            Role::Leader => ReplicaRole::Leader,
+        }
+    }
+
+    fn note_role(&mut self, run: &mut dyn Runtime) {
+        let (role, term) = (self.observed_role(), self.term(self.replica.promised()));
+        self.noted.role(role, term, run);
+    }
+
+    /// Entries that were proposed again are the same as before; others give way, and what follows them is taken down anew.
+    fn note_entries(&mut self, after: usize, count: usize, run: &mut dyn Runtime) {
+        let end = after + count;
+        let written = self.replica.log()[..end].iter().skip(after);
+        let written: Vec<_> = written.map(|slot| self.entry(slot)).collect();
+        let known = self.log.get(after..).unwrap_or_default();
+        let same = after + shared(known.iter(), written.iter()) as usize;
+        if same < end {
+            let replaced = after..end.min(self.log.len());
+            self.log.splice(replaced, written);
+            self.noted.ends(same as u32, run);
+            for entry in &self.log[same..] {
+                self.noted.appended(*entry, run);
+            }
+        }
+    }
+}
+
+impl Protocol for MultiPaxosReplica {
+    type Message = MultiPaxosMessage<Command>;
+    type Record = Record<Command>;
+    type Timer = Timer;
+    type Reply = ClientReply<CommandResult>;
+    type Input = Input<Command, u32, TaskId>;
+
+    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
+        self.replica = MultiPaxos::recover(self.me, self.parameters, log, doing);
+    }
+
+    fn step(&mut self, _: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        self.replica.step(input, doing);
+    }
+
+    fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
+        self.timers.stop();
+        let durable = Durable::restored(log);
+        let kept: Vec<_> = durable.log.iter().map(|slot| self.entry(slot)).collect();
+        let same = shared(self.log.iter(), kept.iter());
+        let rest = kept.iter().skip(same as usize).copied();
+        self.noted.crashed(same, rest, run);
+        self.log = kept;
+    }
+
+    fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
+        Ok(match command_of(request) {
+            ClientCommand::Read(query) => Input::Read {
+                request: task,
+                query,
+                seen: Token::of(request.value).position(),
+            },
+            command @ ClientCommand::Execute { .. } => Input::Request {
+                request: task,
+                command,
+            },
+        })
+    }
+
+    fn received(from: u32, message: Self::Message) -> Self::Input {
+        Input::Received { from, message }
+    }
+
+    fn synced(&mut self, _: u64, new: u64) -> Self::Input {
+        Input::Persisted { records: new }
+    }
+
+    fn setting(&mut self, timer: Timer) -> TimerKey {
+        self.timers.set(timer as usize)
+    }
+
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        let timer = self.timers.expired(key)?;
+        Some(Input::Timer([Timer::Election, Timer::Heartbeat][timer]))
+    }
+
+    fn kind(message: &Self::Message) -> MessageKind {
+        match message {
+            MultiPaxosMessage::Prepare { .. } => MessageKind::Prepare,
+            MultiPaxosMessage::Promise { .. } => MessageKind::Promise,
+            MultiPaxosMessage::Accept(accept) if accept.entries.is_empty() => {
+                MessageKind::Heartbeat
+            }
+            MultiPaxosMessage::Accept(_) => MessageKind::Accept,
+            MultiPaxosMessage::Accepted { gap: true, .. } => MessageKind::Mismatch,
+            MultiPaxosMessage::Accepted { .. } => MessageKind::Accepted,
+            MultiPaxosMessage::Refused { .. } => MessageKind::Overtaken,
+        }
+    }
+
+    fn leads(&self) -> Option<u64> {
+        let leads = self.replica.role() == Role::Leader;
+        leads.then(|| self.term(self.replica.promised()).into())
+    }
+
+    fn outcome(reply: &Self::Reply) -> (Outcome, u32) {
+        outcome_of(reply)
+    }
+
+    /// All that is carried out here by now, and so what was read or written.
+    fn seen(&self, _: &Self::Reply) -> u32 {
+        if self.parameters.follower_reads {
+            self.replica.chosen() as u32
+        } else {
+            0
+        }
+    }
+
+    /// A leader is noted with its first record: that has what it takes over from others.
+    fn observe_step(&mut self, run: &mut dyn Runtime) {
+        if self.replica.role() != Role::Leader {
+            self.note_role(run);
+        }
+    }
+
+    fn observe_record(&mut self, record: &Self::Record, run: &mut dyn Runtime) {
+        if let Record::Accepted { after, entries, .. } = record {
+            self.note_entries(*after as usize, entries.len(), run);
+        }
+        self.note_role(run);
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        self.noted.applied(self.replica.chosen() as u32, run);
+        run.report(&[
+            (ReportName::Role, self.observed_role() as u64),
+            (ReportName::Term, self.term(self.replica.promised()).into()),
+            (ReportName::LogLength, self.replica.log().len() as u64),
+            (ReportName::CommitIndex, self.replica.chosen()),
+        ]);
+    }
+}
+
+impl MachineSettings for Parameters {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(number, MultiPaxosReplica::new(number, *self)))
+    }
+
+    /// A sync; each of the others is asked and answers once its disk is done.
+    fn expected_events(&self) -> f64 {
+        3.0 * f64::from(self.replicas)
+    }
+
+    fn leadership(&self) -> Option<Leadership> {
+        Some(Leadership::ByQuorum(self.commit_quorum))
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        if self.follower_reads {
+            ReadPromise::Causal
+        } else {
+            ReadPromise::Unsaid
+        }
+    }
+
+    fn term(&self) -> &'static str {
+        "ballot"
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,186 @@
+//! A store that agrees entry by entry, see [`netsplit_machines::consensus::paxos`].
+
+use std::any::Any;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::consensus::ClientReply;
+use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
+use netsplit_machines::consensus::paxos::{
+    Ballot, Input, Parameters, Paxos, PaxosMessage, Proposal, Record, Timer,
+};
+
+use crate::driver::{Driver, Replica};
+use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
+use crate::packet::Request;
+use crate::protocols::commands::{command_of, outcome_of, written_by};
+use crate::vocabulary::{
+    BallotId, DecreeChange, DecreeValue, MessageKind, Observed, Outcome, ReportName,
+};
+
+/// An acceptor that also proposes, or a proposer without a vote: its number is beyond those of the acceptors.
+pub(super) struct PaxosProcess {
+    paxos: Paxos<Command, KeyValue, TaskId>,
+    me: u32,
+    parameters: Parameters,
+    /// Number of times that the timer was set: only the last one counts.
+    timer: u32,
+    /// Records that were taken down.
+    observed: usize,
+}
+
+impl PaxosProcess {
+    pub(super) fn new(me: u32, parameters: Parameters) -> Self {
+        Self {
+            paxos: Paxos::recover(me, parameters, &[]),
+            me,
+            parameters,
+            timer: 0,
+            observed: 0,
+        }
+    }
+}
+
+impl Protocol for PaxosProcess {
+    type Message = PaxosMessage<Command>;
+    type Record = Record<Command>;
+    type Timer = Timer;
+    type Reply = ClientReply<CommandResult>;
+    /// `None` where a disk is done: the machine waits for no more than that its messages leave.
+    type Input = Option<Input<Command, u32, TaskId>>;
+
+    fn recover(&mut self, _: u32, log: &[Self::Record], _: &mut Vec<Effect<Self>>) {
+        self.paxos = Paxos::recover(self.me, self.parameters, log);
+        self.observed = log.len();
+    }
+
+    fn step(&mut self, _: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        if let Some(input) = input {
+            self.paxos.step(input, doing);
+        }
+    }
+
+    fn stop(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {
+        self.timer += 1;
+    }
+
+    fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
+        Ok(Some(Input::Request {
+            request: task,
+            command: command_of(request),
+        }))
+    }
+
+    fn received(from: u32, message: Self::Message) -> Self::Input {
+        Some(Input::Received { from, message })
+    }
+
+    fn synced(&mut self, _: u64, _: u64) -> Self::Input {
+        None
+    }
+
+    fn setting(&mut self, _: Timer) -> TimerKey {
+        self.timer += 1;
+        TimerKey {
+            timer: 0,
+            setting: self.timer,
+        }
+    }
+
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        (self.timer == key.setting).then_some(Some(Input::Timer(Timer::Ballot)))
+    }
+
+    fn kind(message: &Self::Message) -> MessageKind {
+        match message {
+            PaxosMessage::Prepare { .. } => MessageKind::Prepare,
+            PaxosMessage::Promise { .. } => MessageKind::Promise,
+            PaxosMessage::Accept { .. } => MessageKind::Accept,
+            PaxosMessage::Accepted { .. } => MessageKind::Accepted,
+            PaxosMessage::Refused { .. } => MessageKind::Overtaken,
+            PaxosMessage::Decided { .. } => MessageKind::Decided,
+            PaxosMessage::Ask { .. } => MessageKind::Inquiry,
+        }
+    }
+
+    fn outcome(reply: &Self::Reply) -> (Outcome, u32) {
+        outcome_of(reply)
+    }
+
+    /// The process that is asked proposes.
+    fn leads(&self) -> Option<u64> {
+        None
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(parameters) = settings.as_any().downcast_ref::<Parameters>() {
+            self.parameters = *parameters;
+            self.paxos.configure(*parameters);
+        }
+    }
+
+    fn observe_durable(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
+        for record in &log[self.observed..] {
+            run.observe(observed(self.me, record));
+        }
+        self.observed = log.len();
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        run.report(&[
+            (ReportName::Ballot, ballot_id(self.paxos.ballot()).0.into()),
+            (ReportName::Decrees, self.paxos.next() - 1),
+            (ReportName::Proposals, self.paxos.waiting()),
+        ]);
+    }
+}
+
+/// The observation that follows from a record of a process.
+fn observed(me: u32, record: &Record<Command>) -> Observed {
+    let (decree, ballot, change) = match record {
+        Record::Promised { decree, ballot } if ballot.proposer == me => {
+            (decree, *ballot, DecreeChange::Begun)
+        }
+        Record::Promised { decree, ballot } => (decree, *ballot, DecreeChange::Promised),
+        Record::Accepted {
+            decree,
+            ballot,
+            value,
+        } => (decree, *ballot, DecreeChange::Accepted(value_of(value))),
+        Record::Chosen { decree, value } => {
+            let change = DecreeChange::Learned(value_of(value));
+            (decree, Ballot::default(), change)
+        }
+    };
+    Observed::Decree {
+        decree: *decree as u32,
+        ballot: ballot_id(ballot),
+        change,
+    }
+}
+
+fn ballot_id(ballot: Ballot) -> BallotId {
+    BallotId::new(ballot.round as u32, ballot.proposer)
+}
+
+fn value_of(value: &Proposal<Command>) -> DecreeValue {
+    let written = value.commands.iter().map(|payload| written_by(payload).1);
+    DecreeValue {
+        proposed: ballot_id(value.ballot),
+        writes: written.into_iter().find(|value| *value > 0).unwrap_or(0),
+    }
+}
+
+impl MachineSettings for Parameters {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(number, PaxosProcess::new(number, *self)))
+    }
+
+    /// Each acceptor is asked twice and answers, with a sync each time; everybody hears what was chosen, and notes it.
+    fn expected_events(&self) -> f64 {
+        6.0 * f64::from(self.acceptors) + 2.0 * f64::from(self.processes)
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

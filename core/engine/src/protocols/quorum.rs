@@ -1,0 +1,267 @@
+//! A store of quorums: every process is a replica and coordinates what callers ask of it, unless some only coordinate, or
+//! only stand in for replicas; see [`netsplit_machines::replication::quorum`].
+
+use std::any::Any;
+
+use crate::driver::{Driver, ReadPromise, Replica};
+use std::collections::BTreeMap;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::replication::quorum::{
+    Input, Quorum, QuorumMessage, QuorumReply, QuorumSettings, Record, Round, Timer,
+};
+
+use crate::driver::{Checkpoint, Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
+use crate::packet::Request;
+use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
+
+/// Timers of one operation, and of what a process does by itself; the rest of a timer's number is the life of the process.
+const KINDS: u32 = 4;
+
+/// A replica that coordinates, or a process whose number is beyond those of the replicas: a spare, or just a coordinator.
+pub(super) struct QuorumReplica {
+    quorum: Quorum<TaskId>,
+    me: u32,
+    /// Crashes so far.
+    life: u32,
+    settings: QuorumSettings,
+    /// Records that were taken down, of all lives: what is durable never goes.
+    observed: usize,
+    checkpoint: Checkpoint<Slot, Record>,
+}
+
+/// The key of a record, and for a hint the replica that it is kept for.
+type Slot = (Option<u32>, u32);
+
+/// Keeps the newest version in each slot, and drops the hints that were handed over.
+fn apply(records: &mut BTreeMap<Slot, Record>, record: Record) {
+    let version = |record: &Record| match *record {
+        Record::Copy { copy, .. } | Record::Hint { copy, .. } => Some(copy),
+        Record::HandedOver { .. } => None,
+    };
+    let slot = match record {
+        Record::Copy { key, .. } => (None, key),
+        Record::Hint { home, key, .. } | Record::HandedOver { home, key } => (Some(home), key),
+    };
+    match version(&record) {
+        None => {
+            records.remove(&slot);
+        }
+        new if records.get(&slot).and_then(version) < new => {
+            records.insert(slot, record);
+        }
+        Some(_) => {}
+    }
+}
+
+impl QuorumReplica {
+    pub(super) fn new(me: u32, settings: QuorumSettings) -> Self {
+        Self {
+            quorum: Quorum::recover(settings, me, 0, &[]),
+            me,
+            life: 0,
+            settings,
+            observed: 0,
+            checkpoint: Checkpoint::default(),
+        }
+    }
+}
+
+impl Protocol for QuorumReplica {
+    type Message = QuorumMessage;
+    type Record = Record;
+    type Timer = Timer;
+    type Reply = QuorumReply;
+    type Input = Input<TaskId>;
+
+    fn recover(&mut self, life: u32, log: &[Record], doing: &mut Vec<Effect<Self>>) {
+        self.life = life;
+        let log = self.checkpoint.compact(log, apply);
+        self.quorum = Quorum::recover(self.settings, self.me, life, &log);
+        self.quorum.start(doing);
+    }
+
+    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        self.quorum.step(now, input, doing);
+    }
+
+    fn stop(&mut self, _: &[Record], _: &mut dyn Runtime) {}
+
+    fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome> {
+        let key = request.key;
+        match request.verb {
+            Verb::Read => Ok(Input::Read {
+                request: task,
+                key,
+                seen,
+            }),
+            Verb::Write | Verb::Event => Ok(Input::Write {
+                request: task,
+                key,
+                value: request.written(),
+                seen,
+            }),
+            // The plan lets no handler ask a store of quorums for it.
+            Verb::CompareAndSet => Err(Outcome::Error),
+        }
+    }
+
+    fn received(from: u32, message: QuorumMessage) -> Self::Input {
+        Input::Received { from, message }
+    }
+
+    fn synced(&mut self, records: u64, _: u64) -> Self::Input {
+        Input::Synced { records }
+    }
+
+    /// No timer is set twice before it runs out, and none needs to be stopped: who sets it knows what is over.
+    fn setting(&mut self, timer: Timer) -> TimerKey {
+        let (kind, round) = match timer {
+            Timer::GiveUp(round) => (0, round),
+            Timer::Silence { round, writes } => (1 + u32::from(writes), round),
+            Timer::HandOver | Timer::Compare => {
+                let (incarnation, number) = (self.life, u32::from(timer == Timer::Compare));
+                let round = Round {
+                    incarnation,
+                    number,
+                };
+                (3, round)
+            }
+        };
+        TimerKey {
+            timer: round.incarnation * KINDS + kind,
+            setting: round.number,
+        }
+    }
+
+    /// The coordinator knows which operations are over; what a process does by itself ends with its life.
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        let round = Round {
+            incarnation: key.timer / KINDS,
+            number: key.setting,
+        };
+        let timer = match key.timer % KINDS {
+            0 => Timer::GiveUp(round),
+            1 => Timer::Silence {
+                round,
+                writes: false,
+            },
+            2 => Timer::Silence {
+                round,
+                writes: true,
+            },
+            _ if round.incarnation != self.life => return None,
+            _ if round.number == 0 => Timer::HandOver,
+            _ => Timer::Compare,
+        };
+        Some(Input::Timer(timer))
+    }
+
+    fn kind(message: &QuorumMessage) -> MessageKind {
+        match message {
+            QuorumMessage::Read { .. } => MessageKind::Read,
+            QuorumMessage::Write { .. } => MessageKind::Write,
+            QuorumMessage::Hint { .. } => MessageKind::Hint,
+            QuorumMessage::Compare { .. } => MessageKind::Digest,
+            QuorumMessage::Value { .. } => MessageKind::Value,
+            QuorumMessage::Written { .. } => MessageKind::Acknowledge,
+        }
+    }
+
+    /// The process that is asked coordinates.
+    fn leads(&self) -> Option<u64> {
+        None
+    }
+
+    /// Takes other settings from the next operation on.
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<QuorumSettings>() {
+            self.settings = *settings;
+            self.quorum.configure(*settings);
+        }
+    }
+
+    fn outcome(reply: &QuorumReply) -> (Outcome, u32) {
+        match reply {
+            QuorumReply::Value(found) => (Outcome::Success, found.map_or(0, |copy| copy.value)),
+            QuorumReply::Written(_) => (Outcome::Success, 0),
+            QuorumReply::Unavailable { .. } => (Outcome::Unavailable, 0),
+        }
+    }
+
+    fn shown(&self, reply: &QuorumReply) -> u64 {
+        let version = match reply {
+            QuorumReply::Value(found) => found.map(|copy| copy.version),
+            QuorumReply::Written(version) => Some(*version),
+            QuorumReply::Unavailable { .. } => None,
+        };
+        let version = version.filter(|_| self.settings.sessions);
+        version.map_or(0, |version| version.timestamp)
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        let (replicas, spares) = (self.settings.replicas, self.settings.spares);
+        if (replicas..replicas + spares).contains(&self.me) {
+            return run.report(&[(ReportName::Hints, self.quorum.hints())]);
+        }
+        run.report(&[
+            (ReportName::Keys, self.quorum.keys()),
+            (ReportName::UnderWay, self.quorum.under_way()),
+        ]);
+    }
+
+    fn observe_durable(&mut self, log: &[Record], run: &mut dyn Runtime) {
+        for record in &log[self.observed..] {
+            run.observe(observed(record));
+        }
+        self.observed = log.len();
+    }
+}
+
+/// A record, as verdicts see it. A store has nine replicas and nine other processes at most.
+fn observed(record: &Record) -> Observed {
+    match *record {
+        Record::Copy { key, copy } => Observed::Stored {
+            key,
+            value: copy.value,
+            timestamp: copy.version.timestamp,
+            coordinator: copy.version.coordinator as u8,
+        },
+        Record::Hint { home, key, copy } => Observed::Hinted {
+            key,
+            value: copy.value,
+            timestamp: copy.version.timestamp,
+            coordinator: copy.version.coordinator as u8,
+            home: home as u8,
+        },
+        Record::HandedOver { home, key } => Observed::HandedOver {
+            key,
+            home: home as u8,
+        },
+    }
+}
+
+impl MachineSettings for QuorumSettings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(number, QuorumReplica::new(number, *self)))
+    }
+
+    /// A sync; each of the others is asked and answers; a disk and a timer.
+    fn expected_events(&self) -> f64 {
+        1.0 + 2.0 * f64::from(self.replicas)
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        if self.dependencies {
+            ReadPromise::Dependencies
+        } else if self.sessions {
+            ReadPromise::Session
+        } else {
+            ReadPromise::Unsaid
+        }
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,195 @@
+//! A store that a Raft group keeps, see [`netsplit_machines::consensus::raft`].
+
+mod observe;
+
+use std::any::Any;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
+use netsplit_machines::consensus::raft::{
+    Durable, Input, Members, Parameters, Raft, RaftMessage, ReadMode, Record, Role, Timer,
+};
+use netsplit_machines::consensus::{ClientCommand, ClientReply};
+
+use crate::driver::raft;
+use crate::driver::{Driver, Leadership, ReadPromise, Replica};
+use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
+use crate::packet::{Request, Token};
+use crate::protocols::commands::{command_of, outcome_of};
+use crate::protocols::noted::Noted;
+use crate::vocabulary::{GroupMembers, MessageKind, Outcome, ReportName};
+
+/// A replica of the group, and its timers.
+pub(super) struct RaftReplica {
+    pub(super) raft: Raft<Command, KeyValue, TaskId>,
+    timers: Timers<3>,
+    pub(super) noted: Noted,
+    /// The members that it was last known to go by.
+    pub(super) members: GroupMembers,
+    me: u32,
+    /// The members at the start.
+    initial: Members,
+    parameters: Parameters,
+    /// True if other members are wanted than the machine knows.
+    is_outdated: bool,
+}
+
+impl RaftReplica {
+    pub(super) fn new(me: u32, replicas: u32, parameters: Parameters) -> Self {
+        let initial = parameters.members.unwrap_or(Members::first(replicas));
+        let mut nothing = Vec::new();
+        Self {
+            raft: Raft::recover(me, initial, parameters, Durable::default(), &mut nothing),
+            timers: Timers::default(),
+            noted: Noted::default(),
+            members: GroupMembers::first(replicas),
+            me,
+            initial,
+            parameters,
+            is_outdated: false,
+        }
+    }
+}
+
+impl Protocol for RaftReplica {
+    type Message = RaftMessage<Command, KeyValue>;
+    type Record = Record<Command, KeyValue>;
+    type Timer = Timer;
+    type Reply = ClientReply<CommandResult>;
+    type Input = Input<Command, KeyValue, TaskId>;
+
+    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
+        let durable = Durable::restored(log);
+        self.raft = Raft::recover(self.me, self.initial, self.parameters, durable, doing);
+        self.is_outdated = false;
+    }
+
+    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        self.raft.step(now, input, doing);
+    }
+
+    fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
+        self.timers.stop();
+        self.observe_crash(&Durable::restored(log).log, run);
+    }
+
+    fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
+        Ok(match command_of(request) {
+            ClientCommand::Read(query) => Input::Read {
+                request: task,
+                query,
+                seen: Token::of(request.value).position(),
+            },
+            command @ ClientCommand::Execute { .. } => Input::Request {
+                request: task,
+                command,
+            },
+        })
+    }
+
+    fn received(from: u32, message: Self::Message) -> Self::Input {
+        Input::Received { from, message }
+    }
+
+    fn synced(&mut self, _: u64, new: u64) -> Self::Input {
+        Input::Persisted { records: new }
+    }
+
+    fn setting(&mut self, timer: Timer) -> TimerKey {
+        self.timers.set(timer as usize)
+    }
+
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        let timer = self.timers.expired(key)?;
+        Some(Input::Timer(raft::TIMERS[timer]))
+    }
+
+    fn kind(message: &Self::Message) -> MessageKind {
+        raft::kind(message)
+    }
+
+    fn leads(&self) -> Option<u64> {
+        (self.raft.role() == Role::Leader).then(|| self.raft.term())
+    }
+
+    fn outcome(reply: &Self::Reply) -> (Outcome, u32) {
+        outcome_of(reply)
+    }
+
+    /// All that is carried out here by now, and so what was read or written.
+    fn seen(&self, _: &Self::Reply) -> u32 {
+        if self.parameters.read_mode == ReadMode::Causal {
+            self.raft.last_applied() as u32
+        } else {
+            0
+        }
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Parameters>() {
+            self.is_outdated |= self.parameters.members != settings.members;
+            self.parameters.members = settings.members;
+            // A replica that stands still is not told; it knows when it goes on.
+            self.raft.configure(settings.members);
+        }
+    }
+
+    fn configured(&mut self) -> Option<Self::Input> {
+        let is_outdated = std::mem::take(&mut self.is_outdated);
+        let members = self.parameters.members.filter(|_| is_outdated);
+        members.map(Input::Members)
+    }
+
+    fn observe_step(&mut self, run: &mut dyn Runtime) {
+        let (role, term) = (raft::role(self.raft.role()), self.raft.term() as u32);
+        self.noted.role(role, term, run);
+        self.observe_members(run);
+    }
+
+    fn observe_record(&mut self, record: &Self::Record, run: &mut dyn Runtime) {
+        self.observe_changes(record, run);
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        self.noted.applied(self.raft.last_applied() as u32, run);
+        let vote = self.raft.voted_for().map_or(0, |replica| replica + 1);
+        run.report(&[
+            (ReportName::Role, raft::role(self.raft.role()) as u64),
+            (ReportName::Term, self.raft.term()),
+            (ReportName::Vote, u64::from(vote)),
+            (ReportName::LogLength, self.raft.log().last().index),
+            (ReportName::CommitIndex, self.raft.commit_index()),
+        ]);
+        let snapshot = self.raft.log().start().index;
+        if snapshot > 0 {
+            run.report(&[(ReportName::Snapshot, snapshot)]);
+        }
+    }
+}
+
+impl MachineSettings for Parameters {
+    fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
+        let protocol = RaftReplica::new(number, processes, *self);
+        Box::new(Replica::new(number, protocol))
+    }
+
+    /// A sync; a leader's messages carry many requests at once.
+    fn expected_events(&self) -> f64 {
+        3.0
+    }
+
+    fn leadership(&self) -> Option<Leadership> {
+        Some(Leadership::ByMajority)
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        match self.read_mode {
+            ReadMode::LeaderLocal | ReadMode::ReadIndex | ReadMode::Any => ReadPromise::Unsaid,
+            ReadMode::Causal => ReadPromise::Causal,
+        }
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

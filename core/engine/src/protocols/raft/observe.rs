@@ -1,0 +1,77 @@
+//! Observations of a replica, taken from the records that it hands out and from its visible state.
+
+use netsplit_machines::consensus::key_value::{Command, KeyValue};
+use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Log, Members, Record};
+
+use super::RaftReplica;
+use crate::driver::Runtime;
+use crate::protocols::commands::written_by;
+use crate::protocols::noted::{LogEntry, shared};
+use crate::vocabulary::{GroupMembers, Observed, ReportName};
+
+impl RaftReplica {
+    /// Takes down what a record says of the log.
+    pub(super) fn observe_changes(
+        &mut self,
+        record: &Record<Command, KeyValue>,
+        run: &mut dyn Runtime,
+    ) {
+        if let Some(suffix) = &record.suffix {
+            self.noted.ends(suffix.after as u32, run);
+            for entry in suffix.entries.iter() {
+                self.noted.appended(log_entry(entry), run);
+            }
+        }
+        if let Some(snapshot) = &record.snapshot {
+            let last = snapshot.last;
+            self.noted
+                .has_state(last.index as u32, last.term as u32, run);
+        }
+    }
+
+    /// Takes down what a crash leaves of the log: up to where it stays, and what the disk has in place of the rest.
+    pub(super) fn observe_crash(&mut self, durable: &Log<Command>, run: &mut dyn Runtime) {
+        let log = self.raft.log();
+        let before = durable.start().index as u32;
+        // What the disk has in place of a new snapshot cannot be compared with it.
+        let same = if log.start() == durable.start() {
+            before + shared(log.iter(), durable.iter())
+        } else {
+            before
+        };
+        let rest = durable.iter().skip((same - before) as usize);
+        self.noted
+            .crashed(same, rest.map(|(_, entry)| log_entry(entry)), run);
+    }
+
+    /// Takes down who the members are, as this replica knows it.
+    pub(super) fn observe_members(&mut self, run: &mut dyn Runtime) {
+        let Configuration { members, outgoing } = self.raft.configuration();
+        let known = GroupMembers {
+            members: bits(members),
+            outgoing: bits(outgoing),
+            learners: bits(self.raft.learners()),
+        };
+        if std::mem::replace(&mut self.members, known) != known {
+            run.observe(Observed::Configured(known));
+            run.report(&[(ReportName::Group, known.packed())]);
+        }
+    }
+}
+
+/// A bit for each of the members: a store has few replicas.
+fn bits(members: Members) -> u16 {
+    members.bits() as u16
+}
+
+fn log_entry(entry: &Entry<Command>) -> LogEntry {
+    let (key, value) = match &entry.content {
+        Content::Payload(payload) => written_by(payload),
+        Content::Configuration(_) => (0, 0),
+    };
+    LogEntry {
+        term: entry.term as u32,
+        key,
+        value,
+    }
+}

@@ -1,0 +1,151 @@
+//! The live values of both sides of a saga.
+
+use std::any::Any;
+
+use netsplit_base::luck::Sampler;
+use netsplit_base::time::Span;
+use netsplit_machines::transactions::saga;
+
+use super::orchestrator::OrchestratorDriver;
+use super::participant::ParticipantDriver;
+use crate::driver::{Driver, MachineSettings};
+use crate::plan::Plan;
+
+/// The live values of an orchestrator.
+#[derive(Clone, Debug)]
+pub struct OrchestratorSettings {
+    /// Index of its node: the upper half of the numbers of its sagas.
+    pub node: u16,
+    /// How patient it is.
+    pub patience: saga::SagaSettings,
+    /// Time from the beginning of a saga until it turns back, if there is a limit.
+    pub limit: Option<Span>,
+    /// True if all steps are ordered at once.
+    pub at_once: bool,
+    /// Steps of a saga.
+    pub steps: Vec<OrderPlan>,
+    /// Amount that each step takes or gives.
+    pub amount: u32,
+}
+
+/// One step of a saga.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct OrderPlan {
+    /// The route to the participant. Both sides name each other by it.
+    pub route: u16,
+    /// Its effect on the account.
+    pub moves: Moves,
+    /// Accounts of the participant.
+    pub accounts: u32,
+}
+
+/// Effect of a step on the account of its participant.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Moves {
+    /// The amount is taken from it.
+    Debit,
+    /// It gets the amount.
+    Credit,
+    /// Nothing.
+    Nothing,
+}
+
+impl Moves {
+    /// The word for such a step.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Debit => "debit",
+            Self::Credit => "credit",
+            Self::Nothing => "action",
+        }
+    }
+}
+
+impl OrderPlan {
+    /// The command to the participant, for a request with this key.
+    pub fn command(&self, key: u32, amount: u32) -> saga::Command {
+        let account = key % self.accounts;
+        match self.moves {
+            Moves::Debit => saga::Command::Debit { account, amount },
+            Moves::Credit => saga::Command::Credit { account, amount },
+            Moves::Nothing => saga::Command::Credit { account, amount: 0 },
+        }
+    }
+}
+
+/// The live values of a participant.
+#[derive(Clone, Debug)]
+pub struct ParticipantSettings {
+    /// Number of accounts.
+    pub accounts: u32,
+    /// Balance of each at the start.
+    pub balance: u32,
+    /// Share of the sagas that it refuses.
+    pub refuse: f64,
+    /// Work of an order.
+    pub work: Sampler,
+}
+
+impl OrchestratorSettings {
+    /// Longest time that all attempts of one action take: a saga that is silent for longer gets no further by
+    /// waiting.
+    pub fn patience_with_an_action(&self) -> Span {
+        let saga::SagaSettings {
+            timeout,
+            longest,
+            attempts,
+            ..
+        } = self.patience;
+        let wait = |attempt: u32| (timeout * (1 << attempt.min(32))).min(longest).scaled(1.5);
+        (0..attempts).fold(Span::ZERO, |sum, attempt| sum + wait(attempt))
+    }
+}
+
+impl MachineSettings for OrchestratorSettings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(OrchestratorDriver::new(self.clone()))
+    }
+
+    /// A sync; for each step two messages, work, two syncs and a timer.
+    fn expected_events(&self) -> f64 {
+        1.0 + 6.0 * self.steps.len() as f64
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+impl MachineSettings for ParticipantSettings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(ParticipantDriver::new(self.clone()))
+    }
+
+    /// None: it takes orders, which their orchestrator counts.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+impl Plan {
+    /// The values of the orchestrator that a process is, at the start of the run.
+    pub fn orchestrator(&self, process: u32) -> Option<&OrchestratorSettings> {
+        let node = self.shape.processes[process as usize].node;
+        self.settings[0].nodes[node as usize].machine_as()
+    }
+
+    /// The process that an order goes to.
+    pub fn participant(&self, order: OrderPlan) -> u32 {
+        let node = self.shape.routes[order.route as usize].to;
+        self.shape.topology.nodes[node as usize].first
+    }
+
+    /// True if any node carries out sagas.
+    pub fn has_sagas(&self) -> bool {
+        self.nodes_with::<OrchestratorSettings>().next().is_some()
+    }
+}

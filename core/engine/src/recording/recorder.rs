@@ -1,0 +1,562 @@
+//! Takes down a run while it happens.
+
+use netsplit_base::time::{Instant, Span};
+
+use super::entry::{Entry, What};
+use super::memory::{ENTRY, OPERATION};
+use super::passing::{Passing, Place};
+use super::series::{Bins, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
+use super::{
+    Asked, Budget, ClientRequest, Guarded, Level, Observation, Recording, StoreCall, Told,
+};
+use crate::plan::{Plan, ResolvedTarget};
+use crate::vocabulary::{
+    BreakerState, Feedback, Observed, Outcome, ReportName, RequestKind, Status, Verb, written_by,
+};
+
+/// About how many entries a traced event has: most are a message that arrives, and another that leaves because of it.
+const ENTRIES_OF_AN_EVENT: f64 = 2.5;
+
+/// The most bytes for which room is made before a run.
+const ROOM: u64 = 32_000_000;
+
+/// Takes down a run while it happens.
+#[derive(Clone, Debug)]
+pub struct Recorder {
+    pub(super) recording: Recording,
+    level: Level,
+    /// Entries of the trace that were not kept.
+    untraced: u64,
+    /// Requests that were sent.
+    sent: u32,
+    passing: Passing,
+    /// The measured window.
+    window: (Instant, Instant),
+    /// Present queue of each node.
+    queues: Vec<Queue>,
+    /// Present load of each process.
+    loads: Vec<Load>,
+    /// Node of each process.
+    nodes: Vec<u16>,
+    bins: Bins,
+    load_gap: Span,
+    /// The next turn among all that happens to breakers.
+    turn: u32,
+    /// The last report of each process on each part of its state, and its time.
+    reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
+    /// By number, true for each request whose steps are taken down.
+    pub(super) followed: Vec<bool>,
+}
+
+/// Requests that wait in all processes of a node, and since when so many.
+#[derive(Clone, Copy, Debug, Default)]
+struct Queue {
+    since: Instant,
+    length: u32,
+}
+
+/// The present load of a process, and since when.
+#[derive(Clone, Copy, Debug, Default)]
+struct Load {
+    since: Instant,
+    busy: u32,
+    queued: u32,
+    /// The busy requests that hold a slot.
+    slots: u32,
+    /// When the load was last written to the trace.
+    noted: Option<Instant>,
+}
+
+impl Recorder {
+    /// A recorder for a run of that plan.
+    pub fn new(plan: &Plan, level: Level) -> Self {
+        let (bins, shape) = (plan.bins(), &plan.shape);
+        let entries = match level {
+            Level::Full => plan.expected.events * plan.tracing.share * ENTRIES_OF_AN_EVENT,
+            Level::Totals | Level::Sample(_) => 0.0,
+        };
+        let sampled = match level {
+            Level::Full | Level::Totals => 0,
+            Level::Sample(of) => of.max(1),
+        };
+        let requests = plan.expected.requests / f64::from(sampled.max(1));
+        Self {
+            recording: Recording {
+                bin: plan.bin,
+                sampled,
+                operations: Vec::with_capacity(room(requests, OPERATION)),
+                entries: Vec::with_capacity(room(entries, ENTRY)),
+                processes: vec![ProcessSeries::new(bins); shape.processes.len()],
+                nodes: vec![NodeTotals::default(); shape.traits.len()],
+                windows: vec![NodeWindow::default(); shape.traits.len()],
+                routes: vec![RouteSeries::new(bins); shape.routes.len()],
+                ..Recording::default()
+            },
+            level,
+            untraced: 0,
+            sent: 0,
+            passing: Passing::default(),
+            window: plan.window,
+            queues: vec![Queue::default(); shape.traits.len()],
+            loads: vec![Load::default(); shape.processes.len()],
+            nodes: shape.processes.iter().map(|process| process.node).collect(),
+            bins: Bins::new(plan.bin, bins, plan.window),
+            load_gap: plan.tracing.load_gap,
+            turn: 0,
+            reports: vec![[None; ReportName::COUNT]; shape.processes.len()],
+            followed: Vec::new(),
+        }
+    }
+
+    /// True if all is kept that verdicts need.
+    pub fn keeps_all(&self) -> bool {
+        self.recording.sampled == 0
+    }
+
+    /// A client's request of that type arrives. Returns its number.
+    pub fn invoke(
+        &mut self,
+        now: Instant,
+        (client, user): (u16, u32),
+        of: RequestKind,
+        kind: Verb,
+        key: u32,
+    ) -> u32 {
+        let request = self.sent;
+        self.sent += 1;
+        let value = match kind {
+            Verb::Read => 0,
+            Verb::Write | Verb::CompareAndSet | Verb::Event => written_by(request),
+        };
+        let operation = ClientRequest {
+            arrived: now,
+            completed: Instant::NEVER,
+            client,
+            user,
+            kind,
+            key,
+            value,
+            outcome: None,
+            endings: 0,
+        };
+        match self.place_of(request) {
+            Place::Kept(place) => {
+                self.recording.operations.push(operation);
+                self.note_kind(place, of);
+            }
+            Place::Passing(_) => self.passing.add(operation),
+        }
+        if !self.keeps_all() {
+            self.passing.note_kind(request, of);
+        }
+        request
+    }
+
+    #[inline]
+    fn place_of(&self, request: u32) -> Place {
+        Place::of(request, self.recording.sampled)
+    }
+
+    /// A request that was sent; `None` if it has ended and was not kept.
+    #[inline]
+    fn request(&self, request: u32) -> Option<&ClientRequest> {
+        match self.place_of(request) {
+            Place::Kept(place) => self.recording.operations.get(place),
+            Place::Passing(place) => self.passing.get(place),
+        }
+    }
+
+    /// Notes the type of a request that is kept, where there are types.
+    fn note_kind(&mut self, place: usize, kind: RequestKind) {
+        if kind != RequestKind::default() {
+            let kinds = &mut self.recording.kinds;
+            // Other clients may send plain requests.
+            kinds.resize(place, RequestKind::default());
+            kinds.push(kind);
+        }
+    }
+
+    /// The type of a request.
+    #[inline]
+    pub fn kind_of(&self, request: u32) -> RequestKind {
+        if !self.keeps_all() {
+            return self.passing.kind_of(request);
+        }
+        let kind = self.recording.kinds.get(request as usize);
+        kind.copied().unwrap_or_default()
+    }
+
+    /// The value that a request writes; 0 for a read.
+    pub fn value_of(&self, request: u32) -> u32 {
+        self.request(request).map_or(0, |request| request.value)
+    }
+
+    /// A client's request ends.
+    pub fn complete(&mut self, now: Instant, request: u32, outcome: Outcome, value: u32) {
+        let operation = match self.place_of(request) {
+            Place::Kept(place) => self.recording.operations.get_mut(place),
+            Place::Passing(place) => self.passing.get_mut(place),
+        };
+        let Some(operation) = operation else {
+            return;
+        };
+        operation.completed = now;
+        operation.outcome = Some(outcome);
+        operation.endings = operation.endings.saturating_add(1);
+        if operation.kind == Verb::Read {
+            operation.value = value;
+        }
+    }
+
+    /// A call to a store begins. Returns its number, if it is kept.
+    pub fn call_store(&mut self, call: StoreCall) -> Option<u32> {
+        let number = self.recording.store_calls.len() as u32;
+        self.keeps_all().then(|| {
+            self.recording.store_calls.push(call);
+            number
+        })
+    }
+
+    /// A call to a store has ended.
+    pub fn store_answered(
+        &mut self,
+        now: Instant,
+        number: u32,
+        outcome: Outcome,
+        value: u32,
+        attempts: u16,
+    ) {
+        let call = &mut self.recording.store_calls[number as usize];
+        (call.completed, call.outcome, call.attempts) = (now, Some(outcome), attempts);
+        if call.kind == Verb::Read && outcome.is_success() {
+            call.value = value;
+        }
+    }
+
+    /// Whose request it is, client and user, and when it arrived.
+    pub fn sender_of(&self, request: u32) -> (u16, u32, Instant) {
+        self.request(request)
+            .map_or((0, 0, Instant::ZERO), |request| {
+                (request.client, request.user, request.arrived)
+            })
+    }
+
+    /// Writes to the trace.
+    pub fn trace(&mut self, now: Instant, what: What) {
+        match self.level {
+            Level::Full => self.recording.entries.push(Entry { at: now, what }),
+            Level::Totals => self.untraced += 1,
+            Level::Sample(_) => {}
+        }
+    }
+
+    /// A process is up, down or paused from now on.
+    pub fn status(&mut self, now: Instant, process: u32, status: Status) {
+        self.trace(now, What::Status { process, status });
+    }
+
+    /// A fault begins, and it is known now whom it hits.
+    pub fn resolve_target(&mut self, target: ResolvedTarget) {
+        self.recording.resolved_targets.push(target);
+    }
+
+    /// Whom the faults hit that began so far, where that was not known before.
+    pub fn resolved_targets(&self) -> &[ResolvedTarget] {
+        &self.recording.resolved_targets
+    }
+
+    /// A machine did something that a verdict is about.
+    pub fn observe(&mut self, at: Instant, process: u32, what: Observed) {
+        if self.keeps_all() {
+            let observation = Observation { at, process, what };
+            self.recording.observations.push(observation);
+        }
+    }
+
+    /// A turn among all that happens to breakers.
+    pub fn next_turn(&mut self) -> u32 {
+        self.turn += 1;
+        self.turn
+    }
+
+    /// A call asks a breaker whether it may be made. Returns its number, if it is kept.
+    pub fn asked(&mut self, asked: Asked) -> u32 {
+        let number = self.recording.guarded.len() as u32;
+        let turn = self.next_turn();
+        if !self.keeps_all() {
+            return number;
+        }
+        self.recording.guarded.push(Guarded {
+            asked,
+            turn,
+            told: None,
+        });
+        number
+    }
+
+    /// A call that a breaker let pass has ended; `local` is the caller's clock.
+    pub fn told(&mut self, number: u32, at: Instant, local: Instant, shows: Feedback) {
+        let turn = self.next_turn();
+        if let Some(guarded) = self.recording.guarded.get_mut(number as usize) {
+            guarded.told = Some(Told {
+                at,
+                local,
+                turn,
+                shows,
+            });
+        }
+    }
+
+    /// A breaker of a process is in another state from now on.
+    pub fn breaker(&mut self, now: Instant, process: u32, route: u16, state: BreakerState) {
+        self.trace(
+            now,
+            What::Breaker {
+                process,
+                route,
+                state,
+            },
+        );
+    }
+
+    /// A machine reports parts of its state; what has not changed is not written again.
+    pub fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
+        let gap = self.load_gap;
+        for (name, value) in parts.iter().copied() {
+            let last = &mut self.reports[process as usize][name as usize];
+            if last.is_some_and(|(noted, known)| known == value || now - noted < gap) {
+                continue;
+            }
+            *last = Some((now, value));
+            self.trace(
+                now,
+                What::Report {
+                    process,
+                    name,
+                    value,
+                },
+            );
+        }
+    }
+
+    /// The load of a process is another from now on.
+    #[inline]
+    pub fn load(&mut self, now: Instant, process: u32, busy: u32, queued: u32) {
+        self.load_with_slots(now, process, busy, queued, busy);
+    }
+
+    /// As [`Self::load`], where only `slots` of the busy requests hold a slot.
+    #[inline]
+    pub(crate) fn load_with_slots(
+        &mut self,
+        now: Instant,
+        process: u32,
+        busy: u32,
+        queued: u32,
+        slots: u32,
+    ) {
+        let load = &mut self.loads[process as usize];
+        let before = *load;
+        let changed = (before.busy, before.queued) != (busy, queued);
+        if !changed && before.slots == slots {
+            return;
+        }
+        let is_due = |noted| now - noted >= self.load_gap;
+        let due = changed && before.noted.is_none_or(is_due);
+        *load = Load {
+            since: now,
+            busy,
+            queued,
+            slots,
+            noted: if due { Some(now) } else { before.noted },
+        };
+        self.integrate(now, process, before);
+        if before.queued != queued {
+            self.queue(now, process, before.queued, queued);
+        }
+        if due {
+            self.trace(
+                now,
+                What::Load {
+                    process,
+                    busy,
+                    queued,
+                },
+            );
+        }
+    }
+
+    /// Counts a load that ends now.
+    #[inline]
+    fn integrate(&mut self, now: Instant, process: u32, load: Load) {
+        if load.since == now || load.busy + load.queued == 0 {
+            return;
+        }
+        let index = self.bins.at(now);
+        if self.bins.need_no_parts_since(load.since) {
+            let series = &mut self.recording.processes[process as usize];
+            series.add(index, now - load.since, load.busy, load.queued, load.slots);
+        } else {
+            self.share_out(now, process, load);
+        }
+    }
+
+    /// Counts a load bin by bin. What the window has of a bin is known at the end if it has all of it, and else only here.
+    #[cold]
+    fn share_out(&mut self, now: Instant, process: u32, load: Load) {
+        let node = self.nodes[process as usize];
+        let window = &mut self.recording.windows[node as usize];
+        let series = &mut self.recording.processes[process as usize];
+        for (index, from, to) in self.bins.parts(load.since, now) {
+            series.add(index, to - from, load.busy, load.queued, load.slots);
+            if !self.bins.measured().contains(&index) {
+                let time = u128::from(time_in(self.window, from, to));
+                window.busy_area += time * u128::from(load.busy);
+                window.slot_area += time * u128::from(load.slots);
+                window.queue_area += time * u128::from(load.queued);
+            }
+        }
+    }
+
+    fn is_in_window(&self, at: Instant) -> bool {
+        self.window.0 <= at && at < self.window.1
+    }
+
+    /// Of a node's processes one has another queue from now on.
+    fn queue(&mut self, now: Instant, process: u32, before: u32, after: u32) {
+        let node = self.nodes[process as usize] as usize;
+        let Queue { since, length } = self.queues[node];
+        if time_in(self.window, since, now) > 0 {
+            let window = &mut self.recording.windows[node];
+            window.queue_max = window.queue_max.max(length);
+        }
+        self.queues[node] = Queue {
+            since: now,
+            length: length - before + after,
+        };
+    }
+
+    /// A request was let into a process.
+    pub fn entered(&mut self, process: u32) {
+        let node = self.nodes[process as usize];
+        self.recording.nodes[node as usize].arrived += 1;
+    }
+
+    /// A request that was let in at `arrived` left a process.
+    pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
+        let (leaves, came) = (self.is_in_window(now), self.is_in_window(arrived));
+        let index = self.nodes[process as usize] as usize;
+        let node = &mut self.recording.nodes[index];
+        node.left += 1;
+        node.time_inside += u128::from((now - arrived).0);
+        let window = &mut self.recording.windows[index];
+        window.left += u64::from(leaves);
+        if came {
+            window.leave(now - arrived);
+        }
+    }
+
+    /// A request that was let in at `arrived` is still inside at the end.
+    pub fn still_inside(&mut self, end: Instant, process: u32, arrived: Instant) {
+        let came = self.is_in_window(arrived);
+        let index = self.nodes[process as usize] as usize;
+        self.recording.nodes[index].time_inside += u128::from((end - arrived).0);
+        if came {
+            self.recording.windows[index].remain(end - arrived);
+        }
+    }
+
+    /// A process has done a piece of work, and somebody still waits for what it is part of, or nobody does.
+    pub fn worked(&mut self, process: u32, work: Span, waits: bool) {
+        let node = &mut self.recording.nodes[self.nodes[process as usize] as usize];
+        node.worked += u128::from(work.0);
+        node.wasted += if waits { 0 } else { u128::from(work.0) };
+    }
+
+    /// True if a client's request has ended.
+    pub fn has_ended(&self, request: u32) -> bool {
+        self.request(request)
+            .is_none_or(|request| request.outcome.is_some())
+    }
+
+    /// An attempt begins. `original`: neither a retry nor because of one.
+    pub fn attempt(&mut self, now: Instant, route: u16, original: bool) {
+        let bin = self.bins.at(now);
+        let is_measured = self.is_in_window(now);
+        let series = &mut self.recording.routes[route as usize];
+        series.attempts[bin] += 1;
+        series.originals += u64::from(original);
+        if is_measured {
+            series.window.attempts += 1;
+            series.window.originals += u64::from(original);
+        }
+    }
+
+    /// An attempt begins that its caller's own gates refuse: nothing is sent.
+    pub fn refused(&mut self, now: Instant, route: u16, original: bool) {
+        let bin = self.bins.at(now);
+        let series = &mut self.recording.routes[route as usize];
+        series.attempts[bin] += 1;
+        series.refused[bin] += 1;
+        series.originals += u64::from(original);
+    }
+
+    /// An attempt ends.
+    #[inline]
+    pub fn attempt_ended(&mut self, now: Instant, route: u16, outcome: Outcome) {
+        let bin = self.bins.at(now);
+        let series = &mut self.recording.routes[route as usize];
+        series.count_outcome(outcome);
+        series.ended[bin] += 1;
+        series.failures[bin] += u32::from(outcome.is_failure());
+    }
+
+    /// Bytes that were written down so far. What is not kept counts as if it were: a run ends at the same event, at
+    /// whatever level it is recorded.
+    pub fn memory(&self) -> u64 {
+        self.recording.memory() + self.untraced * ENTRY + self.passing.count() as u64 * OPERATION
+    }
+
+    /// Ends the recording.
+    pub fn close(
+        mut self,
+        end: Instant,
+        events: u64,
+        in_flight: u64,
+        truncated: Option<Budget>,
+    ) -> Recording {
+        for process in 0..self.loads.len() as u32 {
+            self.integrate(end, process, self.loads[process as usize]);
+            // As if nothing changed, so that the last stretch counts.
+            self.queue(end, process, 0, 0);
+            let node = self.nodes[process as usize] as usize;
+            let series = &self.recording.processes[process as usize];
+            self.recording.nodes[node].area += series.area();
+            let window = &mut self.recording.windows[node];
+            for bin in &series.bins[self.bins.measured()] {
+                window.busy_area += u128::from(bin.busy_area);
+                window.slot_area += u128::from(bin.slot_area);
+                window.queue_area += u128::from(bin.queue_area);
+            }
+        }
+        Recording {
+            end,
+            truncated,
+            events,
+            in_flight,
+            ..self.recording
+        }
+    }
+}
+
+/// The part of a stretch of time that lies in a window, in nanoseconds.
+fn time_in(window: (Instant, Instant), from: Instant, to: Instant) -> u64 {
+    let (from, to) = (from.max(window.0), to.min(window.1));
+    to.0.saturating_sub(from.0)
+}
+
+/// For how many things room is made beforehand if about so many are expected: what grows by doubling is copied each time.
+fn room(expected: f64, size: u64) -> usize {
+    const MARGIN: f64 = 1.05;
+    ((expected * MARGIN) as u64).min(ROOM / size) as usize
+}

@@ -1,0 +1,42 @@
+//! Work that is unfinished when a run ends: verdicts must not mistake a backlog for a violation.
+
+use std::collections::BTreeSet;
+
+/// Queued, running and deferred work at the end of a run.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Unfinished {
+    /// Pairs of a client request and a node that has work for it.
+    work: BTreeSet<(u32, u16)>,
+    /// Processes that are down or still restoring their state.
+    unready: BTreeSet<u32>,
+}
+
+impl Unfinished {
+    pub(crate) fn add_work(&mut self, request: u32, node: u16) {
+        self.work.insert((request, node));
+    }
+
+    pub(crate) fn add_unready(&mut self, process: u32) {
+        self.unready.insert(process);
+    }
+
+    /// True if any node has work for the request.
+    #[doc(hidden)]
+    pub fn has(&self, request: u32) -> bool {
+        let mut work = self.work.range((request, 0)..=(request, u16::MAX));
+        work.next().is_some()
+    }
+
+    /// True if the node has work for the request.
+    #[doc(hidden)]
+    pub fn has_at(&self, request: u32, node: u16) -> bool {
+        self.work.contains(&(request, node))
+    }
+
+    /// True if the process is down or still restoring its state.
+    #[doc(hidden)]
+    pub fn is_unready(&self, process: u32) -> bool {
+        self.unready.contains(&process)
+    }
+}

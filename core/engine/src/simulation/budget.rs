@@ -1,0 +1,92 @@
+//! Limits of a run: events, and memory.
+//!
+//! Memory is counted by things, each at a fixed size, never by what a platform or an allocator makes of them: a run must end
+//! at the same event on every machine. The sizes are upper bounds, held to by a test.
+
+use super::event_loop::Simulation;
+use crate::recording::Budget;
+
+/// Memory is looked at every so many events: one event may begin a thousand calls.
+const NOW_AND_THEN: u64 = 256;
+
+/// A request inside a process, with its place in the queue before the slots.
+const TASK: u64 = 136;
+/// A call that somebody waits for.
+const CALL: u64 = 208;
+/// An event to come, or one that waits at a process that stands still.
+const EVENT: u64 = 72;
+/// A message that a stream keeps while its link is cut.
+const HELD: u64 = 72;
+/// A letter: most are far smaller, some carry many entries of a log.
+const LETTER: u64 = 1000;
+/// A record on the disk of a machine, and what the machine keeps because of it.
+const RECORD: u64 = 200;
+
+impl Simulation {
+    /// Number of protocol messages that are in flight or held at a link.
+    #[doc(hidden)]
+    pub fn payloads_in_flight(&self) -> u64 {
+        self.letters.count() as u64
+    }
+
+    /// Returns the budget that is used up, if one is. Memory is looked at now and then, always at the same events.
+    pub(super) fn over_budget(&mut self) -> Option<Budget> {
+        if self.events >= self.budget {
+            self.truncated = Some(Budget::Events);
+        } else if self.events.is_multiple_of(NOW_AND_THEN)
+            && self.memory() > self.plan.limits.memory.0
+        {
+            self.truncated = Some(Budget::Memory);
+        }
+        self.truncated
+    }
+
+    #[doc(hidden)]
+    pub fn memory(&self) -> u64 {
+        self.recorder.memory()
+            + self.tasks.len() as u64 * TASK
+            + self.calls.len() as u64 * CALL
+            + (self.queue.len() as u64 + self.held) * EVENT
+            + self.network.held() as u64 * HELD
+            + self.letters.count() as u64 * LETTER
+            + self.records * RECORD
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use netsplit_machines::consensus::key_value::{Command, KeyValue};
+    use netsplit_machines::consensus::raft::RaftMessage;
+
+    use super::*;
+    use crate::driver::TaskId;
+
+    use crate::simulation::call::Call;
+    use crate::simulation::event::Event;
+    use crate::simulation::task::Task;
+
+    /// Size of one thing in a map of slots.
+    const fn slot<T>() -> u64 {
+        size_of::<T>() as u64 + 8
+    }
+
+    #[test]
+    fn nothing_is_larger_than_it_is_counted() {
+        let ticket = size_of::<TaskId>() as u64;
+        let place_in_queue = 16;
+        for (name, counted, real) in [
+            ("task", TASK, slot::<Task>() + ticket),
+            ("call", CALL, slot::<Call>()),
+            ("event", EVENT, size_of::<Event>() as u64 + place_in_queue),
+            (
+                "held message",
+                HELD,
+                size_of::<Event>() as u64 + place_in_queue,
+            ),
+            ("letter", LETTER, slot::<RaftMessage<Command, KeyValue>>()),
+        ] {
+            assert!(real <= counted, "{name}: {real}, counted as {counted}");
+        }
+    }
+}

@@ -1,0 +1,221 @@
+//! Connections that gates hold: a caller opens one by a message, and the callee accepts or refuses it.
+//!
+//! ```text
+//! caller --- connect ---> callee: room? then work for it
+//!        <-- success ----
+//!        --- calls ----->          one at a time
+//!        --- close -----> (or the callee closes it, because it is gone)
+//! ```
+//!
+//! A connection has the name of the call by which it was opened. That call passes no gate, and is no attempt of anybody's.
+
+use netsplit_base::luck::{DrawKey, Fortune, Purpose};
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::Deadline;
+
+use super::{Attempt, Call, CallContext, Caller, Tickets, UnderWay};
+use crate::gate::{Connection, GATES};
+use crate::packet::{Body, CallId, Packet, Request, TimeLeft};
+use crate::simulation::event::Event;
+use crate::simulation::event_loop::Simulation;
+use crate::vocabulary::{MessageKind, NO_REQUEST, Outcome, Verb};
+
+impl Simulation {
+    /// A gate of a process begins to open a connection on a route.
+    pub(super) fn connect(&mut self, process: u32, route: u16, gate: u8) {
+        let (id, call) = self.new_connection(process, route, gate);
+        let context = call.context;
+        let caller = self.shape.processes[process as usize].replica;
+        let request = Request {
+            fortune: context.fortune,
+            call: id,
+            link: self.shape.routes[route as usize].link(caller, call.callee),
+            request: NO_REQUEST,
+            key: 0,
+            value: 0,
+            attempt: call.attempt,
+            left: TimeLeft::UNSAID,
+            verb: context.verb,
+            original: false,
+            traced: context.traced,
+        };
+        self.send(Packet {
+            kind: MessageKind::Connect,
+            ..request.packet()
+        });
+        if let Some(limit) = self.settings.routes[route as usize].timeout {
+            let attempt = call.attempt;
+            self.schedule_locally(process, limit, Event::TimedOut { call: id, attempt });
+        }
+    }
+
+    /// The call by which a connection is opened, to a process that the caller chooses.
+    fn new_connection(&mut self, process: u32, route: u16, gate: u8) -> (CallId, Call) {
+        let number = self.next_connection(process);
+        let (entity, place) = (
+            self.shape.processes[process as usize].entity,
+            self.shape.routes[route as usize].entity,
+        );
+        // Apart from the calls that a machine makes on this route.
+        let fortune = Fortune::of_request(entity, u32::from(route), number).call(place, u64::MAX);
+        let key = DrawKey::leg(fortune, 0, 0);
+        let draw = self.luck.draw(place, Purpose::Balance, key);
+        let policy = self.settings.routes[route as usize].policy;
+        let callee = self.load_balancer(process, route).spread(policy, draw, &[]);
+        let mut under_way = UnderWay::default();
+        under_way.add(Attempt {
+            number: 1,
+            callee,
+            tickets: Tickets::default(),
+            sent: self.now,
+            is_second: false,
+            has_begun: false,
+        });
+        let call = Call {
+            caller: Caller::Gate(gate),
+            process,
+            route,
+            attempt: 1,
+            redirections: 0,
+            callee,
+            under_way,
+            at_gate: None,
+            waited: Span::ZERO,
+            number: None,
+            deadline: Deadline::NONE,
+            is_retry: false,
+            context: CallContext {
+                fortune,
+                lineage: fortune,
+                request: NO_REQUEST,
+                key: 0,
+                value: 0,
+                verb: Verb::Read,
+                original: false,
+                traced: self.is_traced(entity, key),
+            },
+        };
+        let id = self.calls.insert(call);
+        self.calls_of.add(process, id, &self.calls);
+        (id, call)
+    }
+
+    /// A connection is open, or it was refused, or nobody has answered in time.
+    pub(super) fn connected(&mut self, id: CallId, outcome: Outcome) {
+        let Some(call) = self.calls.remove(id) else {
+            return;
+        };
+        self.forget_connecting(&call, outcome);
+        let Caller::Gate(gate) = call.caller else {
+            return;
+        };
+        let connection = Connection {
+            call: id,
+            callee: call.callee,
+        };
+        let is_open = outcome.is_success();
+        if !is_open && outcome != Outcome::Refused {
+            // The callee may have accepted it all the same.
+            self.disconnect(call.process, call.route, connection);
+        }
+        let gate = usize::from(gate);
+        self.at_gate(call.by(), gate, |own, run| {
+            own.connected(connection, is_open, run);
+        });
+        self.call_up_waiting(call.by(), gate);
+    }
+
+    /// The process that was opening a connection is gone. The callee may have accepted it, or be about to.
+    pub(super) fn give_up_connecting(&mut self, id: CallId, call: &Call) {
+        self.forget_connecting(call, Outcome::Refused);
+        let connection = Connection {
+            call: id,
+            callee: call.callee,
+        };
+        self.disconnect(call.process, call.route, connection);
+    }
+
+    /// Nobody opens a connection any more by this call.
+    fn forget_connecting(&mut self, call: &Call, outcome: Outcome) {
+        self.load_balancer(call.process, call.route)
+            .done(call.callee, outcome.is_success());
+    }
+
+    /// A connection that a process had when the run began, if there was room for it.
+    pub(super) fn connected_before(
+        &mut self,
+        process: u32,
+        route: u16,
+        gate: u8,
+    ) -> Option<Connection> {
+        let (id, call) = self.new_connection(process, route, gate);
+        self.calls.remove(id);
+        self.forget_connecting(&call, Outcome::Success);
+        let caller = self.shape.processes[process as usize].replica;
+        let link = self.shape.routes[route as usize].link(caller, call.callee);
+        self.accepts(id, link).then_some(Connection {
+            call: id,
+            callee: call.callee,
+        })
+    }
+
+    /// A caller closes a connection, if its host is still there.
+    pub(super) fn disconnect(&mut self, process: u32, route: u16, connection: Connection) {
+        if self.conditions.processes[process as usize].host_down {
+            return;
+        }
+        let caller = self.shape.processes[process as usize].replica;
+        let link = self.shape.routes[route as usize].link(caller, connection.callee);
+        self.send_close(link, connection.call);
+    }
+
+    /// One side tells the other that a connection is closed.
+    pub(in crate::simulation) fn send_close(&mut self, link: u32, call: CallId) {
+        let sender = self.shape.topology.links[link as usize].from;
+        let entity = self.shape.processes[sender as usize].entity;
+        let number = self.next_connection(sender);
+        let fortune = Fortune::of_request(entity, link, number);
+        self.send(Packet {
+            fortune,
+            link,
+            request: NO_REQUEST,
+            attempt: 0,
+            kind: MessageKind::Close,
+            traced: self.is_traced(entity, DrawKey::leg(fortune, 0, 0)),
+            body: Body::Close { call },
+        });
+    }
+
+    /// The callee of a connection has closed it.
+    pub(in crate::simulation) fn disconnected(&mut self, process: u32, route: u16, call: CallId) {
+        for gate in 0..GATES {
+            let caller = (process, route, NO_REQUEST);
+            self.at_gate(caller, gate, |own, run| own.disconnected(call, run));
+        }
+    }
+
+    /// Names the luck of what a process does with connections.
+    fn next_connection(&mut self, process: u32) -> u32 {
+        let own = &mut self.processes[process as usize];
+        own.connections.acts += 1;
+        own.connections.acts
+    }
+
+    /// Lets the gates of a process that hold connections begin.
+    pub(in crate::simulation) fn start_gates(&mut self, process: u32) {
+        self.at_holding_gates(process, |own, run| own.start(run));
+    }
+
+    /// The run begins, and a process has the connections that it keeps. Returns false if it could not have them all.
+    pub(in crate::simulation) fn resume_gates(&mut self, process: u32) -> bool {
+        self.at_holding_gates(process, |own, run| own.resume(run));
+        self.is_complete(process)
+    }
+
+    /// True if a process has the connections that it needs before it can serve.
+    pub(in crate::simulation) fn is_complete(&mut self, process: u32) -> bool {
+        let mut complete = true;
+        self.at_holding_gates(process, |own, _| complete &= own.is_complete());
+        complete
+    }
+}

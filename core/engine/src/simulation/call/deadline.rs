@@ -1,0 +1,38 @@
+//! Deadlines: how long a caller waits, how the callee learns of that, and how work stops when the time is over.
+//!
+//! Messages carry the time that is left, because clocks differ; the time on the way is lost.
+
+use netsplit_machines::resilience::Deadline;
+
+use super::Caller;
+use crate::packet::Request;
+use crate::simulation::event_loop::Simulation;
+
+impl Simulation {
+    /// Deadline of a call on a route, by the caller's clock.
+    pub(super) fn deadline_of_call(&self, caller: Caller, process: u32, route: u16) -> Deadline {
+        let task = caller.task().and_then(|task| self.tasks.get(task));
+        let inherited = match caller {
+            Caller::Lookup { route } => self.deadline_of_lookup(process, route),
+            _ => task.map_or(Deadline::NONE, |task| task.deadline),
+        };
+        match self.settings.routes[route as usize].deadline {
+            Some(own) => inherited.within(self.local_now(process), own),
+            None => inherited,
+        }
+    }
+
+    /// Deadline of a request that arrives now, by the receiver's clock.
+    pub(in crate::simulation) fn deadline_of_request(
+        &self,
+        process: u32,
+        request: &Request,
+    ) -> Deadline {
+        Deadline::on_arrival(self.local_now(process), request.left.span())
+    }
+
+    /// True if nobody waits any more for work of a process with that deadline.
+    pub(in crate::simulation) fn is_over(&self, process: u32, deadline: Deadline) -> bool {
+        deadline != Deadline::NONE && deadline.is_over(self.local_now(process))
+    }
+}

@@ -1,0 +1,88 @@
+//! Discovery: a caller chooses among the processes that its list has, and asks a registry when the list is old.
+//!
+//! The question is a call like any other, and nothing waits for it: until the answer comes the old list holds.
+
+use netsplit_machines::resilience::Deadline;
+use netsplit_machines::traffic::{Endpoints, Listing};
+
+use super::{Call, Caller};
+use crate::driver::Errand;
+use crate::simulation::event_loop::Simulation;
+use crate::vocabulary::{Observed, Outcome, Verb};
+
+impl Simulation {
+    /// The processes of the callee that a caller does not know, in their order.
+    pub(super) fn unlisted(&mut self, process: u32, route: u16) -> Vec<u32> {
+        if self.settings.routes[route as usize].discovery.is_none() {
+            return Vec::new();
+        }
+        self.look_up(process, route);
+        let (first, last) = self.shape.routes[route as usize].endpoints;
+        let own = &self.learned[self.place(process, route)].endpoints;
+        let listed = own.as_ref().map_or(Listing(u32::MAX), Endpoints::listed);
+        (first..last).filter(|place| !listed.has(*place)).collect()
+    }
+
+    /// Asks the registry for the processes of a callee, if the caller's list of them is too old.
+    fn look_up(&mut self, process: u32, route: u16) {
+        let Some(settings) = self.settings.routes[route as usize].discovery else {
+            return;
+        };
+        let (now, place) = (self.local_now(process), self.place(process, route));
+        let own = &mut self.learned[place].endpoints;
+        let own = own.get_or_insert_with(|| Endpoints::new(now));
+        let Some(number) = own.ask(now) else {
+            return;
+        };
+        let errand = Errand {
+            // One registry may have the lists of several callees.
+            number: u32::from(route) << 20 | number,
+            route: settings.registry,
+            task: None,
+            writer: None,
+            verb: Verb::Read,
+            key: u32::from(self.shape.routes[route as usize].to),
+            value: 0,
+        };
+        let context = self.context_of_none(process, &errand);
+        self.call(Caller::Lookup { route }, process, errand.route, 0, context);
+    }
+
+    /// Time at which the next question is due, without an answer to this one.
+    pub(super) fn deadline_of_lookup(&self, process: u32, route: u16) -> Deadline {
+        let discovery = self.settings.routes[route as usize].discovery;
+        discovery.map_or(Deadline::NONE, |own| {
+            Deadline::NONE.within(self.local_now(process), own.refresh)
+        })
+    }
+
+    /// Such a question has ended; `value` is the list, if there was an answer.
+    pub(super) fn learn_endpoints(
+        &mut self,
+        call: &Call,
+        route: u16,
+        outcome: Outcome,
+        value: u32,
+    ) {
+        let now = self.local_now(call.process);
+        let place = self.place(call.process, route);
+        let settings = self.settings.routes[route as usize].discovery;
+        if let (Some(settings), Some(own)) = (settings, &mut self.learned[place].endpoints) {
+            let listed = (outcome == Outcome::Success).then_some(Listing(value));
+            own.learn(listed, now + settings.refresh);
+        }
+    }
+
+    /// Notes a request to a process that is down or not ready, if the caller has that process from a list.
+    pub(super) fn note_misdirected(&mut self, process: u32, route: u16, callee: u32) {
+        if self.settings.routes[route as usize].discovery.is_none() {
+            return;
+        }
+        let node = self.shape.routes[route as usize].to;
+        let callee = self.shape.topology.nodes[node as usize].first + callee;
+        if !self.conditions.processes[callee as usize].is_running() || self.is_starting(callee) {
+            let what = Observed::Misdirected { callee };
+            self.recorder.observe(self.now, process, what);
+        }
+    }
+}

@@ -1,0 +1,388 @@
+//! Gates of callers: an attempt passes them one by one, waits at one, or is refused and never sent.
+
+use std::sync::Arc;
+
+use netsplit_base::luck::{Draw, DrawKey, Purpose};
+use netsplit_base::time::{Instant, Span};
+
+use super::{Call, Learned};
+use crate::gate::{Admission, Caller, Connection, GATES, Gate, Ticket};
+use crate::packet::CallId;
+use crate::recording::Asked;
+use crate::simulation::event::Event;
+use crate::simulation::event_loop::Simulation;
+use crate::vocabulary::{BreakerState, Cause, Feedback, NO_REQUEST, Observed, Outcome};
+
+/// The tickets of an attempt, one for each gate that it has passed.
+pub(super) type Tickets = [Option<Ticket>; GATES];
+
+/// An attempt that waits at a gate.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct AtGate {
+    gate: u8,
+    /// Tickets of the gates before, and of this one once it may go on.
+    tickets: Tickets,
+}
+
+/// A calling process on one route, as its gates reach the rest.
+pub(super) struct Context<'a> {
+    run: &'a mut Simulation,
+    process: u32,
+    route: u16,
+    /// The gate that acts.
+    gate: u8,
+    /// The client's request that the attempt is for.
+    request: u32,
+    /// The call that asks to pass, if one does.
+    call: CallId,
+}
+
+impl Caller for Context<'_> {
+    fn local_now(&self) -> Instant {
+        self.run.local_now(self.process)
+    }
+
+    fn time_left(&self) -> Span {
+        let call = self.run.calls.get(self.call);
+        let left = call.and_then(|call| call.deadline.left(self.local_now()));
+        left.unwrap_or(Span(u64::MAX))
+    }
+
+    fn draw(&self) -> Draw {
+        let call = self.run.calls.get(self.call);
+        let key = call.map_or(DrawKey::ordinal(0), |call| {
+            DrawKey::leg(call.context.fortune, call.attempt, 0)
+        });
+        let entity = self.run.shape.routes[self.route as usize].entity;
+        self.run.luck.draw(entity, Purpose::Limit, key)
+    }
+
+    fn asked(&mut self, passed: bool) -> u32 {
+        let asked = Asked {
+            process: self.process,
+            route: self.route,
+            request: self.request,
+            at: self.run.now,
+            local: self.local_now(),
+            passed,
+        };
+        self.run.recorder.asked(asked)
+    }
+
+    fn told(&mut self, number: u32, shows: Feedback) {
+        let local = self.local_now();
+        self.run.recorder.told(number, self.run.now, local, shows);
+    }
+
+    fn connect(&mut self) {
+        self.run.connect(self.process, self.route, self.gate);
+    }
+
+    fn connected_before(&mut self) -> Option<Connection> {
+        self.run
+            .connected_before(self.process, self.route, self.gate)
+    }
+
+    fn disconnect(&mut self, connection: Connection) {
+        self.run.disconnect(self.process, self.route, connection);
+    }
+
+    fn wake_after(&mut self, span: Span, number: u32) {
+        let event = Event::WakeGate {
+            process: self.process,
+            route: self.route,
+            gate: self.gate,
+            number,
+        };
+        self.run.schedule_locally(self.process, span, event);
+    }
+
+    fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause) {
+        let (now, process, route) = (self.run.now, self.process, self.route);
+        let turn = self.run.recorder.next_turn();
+        let what = Observed::Breaker {
+            route,
+            to,
+            cause,
+            local: at,
+            turn,
+        };
+        self.run.recorder.observe(now, process, what);
+        self.run.recorder.breaker(now, process, route, to);
+    }
+}
+
+impl Simulation {
+    /// Lets a gate of a caller act, if it has settings now or was ever asked.
+    pub(super) fn at_gate<R>(
+        &mut self,
+        (process, route, request): (u32, u16, u32),
+        gate: usize,
+        act: impl FnOnce(&mut dyn Gate, &mut Context<'_>) -> R,
+    ) -> Option<R> {
+        let place = self.place(process, route);
+        let kept = self.gates[place][gate].take();
+        let settings = self.settings.routes[route as usize].gates[gate].as_deref();
+        let mut own = match (kept, settings) {
+            (None, None) => return None,
+            (Some(own), _) => own,
+            (None, Some(settings)) => settings.gate(self.local_now(process)),
+        };
+        if let Some(settings) = settings {
+            own.configure(settings);
+        }
+        let run = self;
+        let result = act(
+            &mut *own,
+            &mut Context {
+                run,
+                process,
+                route,
+                gate: gate as u8,
+                request,
+                call: CallId::default(),
+            },
+        );
+        run.gates[place][gate] = Some(own);
+        Some(result)
+    }
+
+    /// Lets those gates of a process act that hold connections.
+    pub(super) fn at_holding_gates(
+        &mut self,
+        process: u32,
+        mut act: impl FnMut(&mut dyn Gate, &mut Context<'_>),
+    ) {
+        let shape = Arc::clone(&self.shape);
+        let node = self.processes[process as usize].node;
+        for &route in &shape.routes_of[node as usize] {
+            for gate in 0..GATES {
+                let settings = self.settings.routes[route as usize].gates[gate].as_ref();
+                if settings.is_some_and(|own| own.holds_connections()) {
+                    let caller = (process, route, NO_REQUEST);
+                    self.at_gate(caller, gate, &mut act);
+                }
+            }
+        }
+    }
+
+    /// It is time for a gate to look after what it holds, unless it is gone.
+    pub(in crate::simulation) fn wake_gate(
+        &mut self,
+        (process, route): (u32, u16),
+        gate: u8,
+        number: u32,
+    ) {
+        let (place, gate) = (self.place(process, route), usize::from(gate));
+        if self.gates[place][gate].is_some() {
+            let caller = (process, route, NO_REQUEST);
+            self.at_gate(caller, gate, |own, run| own.woken(number, run));
+        }
+    }
+
+    /// The process of the callee to which the gates of a caller have bound an attempt, if one has.
+    pub(super) fn bound_to(&mut self, id: CallId, tickets: Tickets) -> Option<u32> {
+        let call = self.calls.get(id)?;
+        let (caller, context) = (call.by(), call.context);
+        let (process, route, _) = caller;
+        let appointed = self.appointed(process, route, context.key, context.value);
+        if appointed.is_some() {
+            return appointed;
+        }
+        let mut tickets = tickets.into_iter().enumerate();
+        tickets.find_map(|(gate, ticket)| {
+            let ticket = ticket?;
+            self.at_gate(caller, gate, |own, _| own.bound_to(ticket))?
+        })
+    }
+
+    /// Asks the gates of a caller from one on, and sends the attempt where all let it pass.
+    pub(super) fn pass_gates(&mut self, id: CallId, mut tickets: Tickets, from: usize) {
+        let Some(call) = self.calls.get(id) else {
+            return;
+        };
+        let caller = (call.process, call.route, call.request());
+        for gate in from..GATES {
+            if self.settings.routes[caller.1 as usize].gates[gate].is_none() {
+                continue;
+            }
+            let admission = self.at_gate(caller, gate, |own, run| {
+                run.call = id;
+                own.admit(id, run)
+            });
+            match admission {
+                None => {}
+                Some(Admission::Passes(ticket)) => tickets[gate] = Some(ticket),
+                Some(Admission::PassesAfter(wait, ticket)) => {
+                    tickets[gate] = Some(ticket);
+                    return self.pass_after(id, gate, tickets, wait);
+                }
+                Some(Admission::Waits(wait)) => return self.wait_at(id, gate, tickets, wait),
+                Some(Admission::Refused(outcome)) => {
+                    self.give_back(caller, tickets, outcome);
+                    return self.fail_fast(id, outcome);
+                }
+            }
+        }
+        self.choose_and_send(id, tickets);
+    }
+
+    /// An attempt has its ticket, and goes on after a time.
+    fn pass_after(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
+        if let Some(call) = self.calls.get_mut(id) {
+            let gate = gate as u8;
+            call.at_gate = Some(AtGate { gate, tickets });
+            let process = call.process;
+            self.schedule_locally(process, wait, Event::Admitted { call: id });
+        }
+    }
+
+    fn wait_at(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
+        let Some(call) = self.calls.get_mut(id) else {
+            return;
+        };
+        call.at_gate = Some(AtGate {
+            gate: gate as u8,
+            tickets,
+        });
+        let (process, attempt, deadline) = (call.process, call.attempt, call.deadline);
+        let wait = deadline.limit(self.local_now(process), Some(wait));
+        if let Some(wait) = wait {
+            self.schedule_locally(process, wait, Event::WaitedEnough { call: id, attempt });
+        }
+    }
+
+    /// An attempt that waited at a gate may go on.
+    pub(in crate::simulation) fn admitted(&mut self, id: CallId) {
+        if let Some(call) = self.calls.get_mut(id)
+            && let Some(at) = call.at_gate.take()
+        {
+            self.pass_gates(id, at.tickets, usize::from(at.gate) + 1);
+        }
+    }
+
+    /// An attempt has waited at a gate as long as it may, if it still waits.
+    pub(in crate::simulation) fn waited_enough(&mut self, id: CallId, attempt: u16) {
+        let Some(call) = self.calls.get(id) else {
+            return;
+        };
+        let (Some(at), true) = (call.at_gate, call.attempt == attempt) else {
+            return;
+        };
+        let (caller, deadline) = ((call.process, call.route, call.request()), call.deadline);
+        let gate = usize::from(at.gate);
+        // One that was called up in this very moment goes on.
+        let Some(Some(full)) = self.at_gate(caller, gate, |own, _| own.give_up(id)) else {
+            return;
+        };
+        if let Some(call) = self.calls.get_mut(id) {
+            call.at_gate = None;
+        }
+        let outcome = if self.is_over(caller.0, deadline) {
+            Outcome::Timeout
+        } else {
+            full
+        };
+        self.give_back(caller, at.tickets, outcome);
+        self.fail_fast(id, outcome);
+    }
+
+    /// An attempt has ended: its gates learn how, and let others pass that waited for it.
+    pub(super) fn give_back(
+        &mut self,
+        caller: (u32, u16, u32),
+        tickets: Tickets,
+        outcome: Outcome,
+    ) {
+        for (gate, ticket) in tickets.into_iter().enumerate() {
+            let Some(ticket) = ticket else {
+                continue;
+            };
+            self.at_gate(caller, gate, |own, run| own.ended(ticket, outcome, run));
+            self.call_up_waiting(caller, gate);
+        }
+    }
+
+    /// Lets those go on that waited at a gate and may pass now.
+    pub(super) fn call_up_waiting(&mut self, caller: (u32, u16, u32), gate: usize) {
+        while let Some(Some((next, ticket))) = self.at_gate(caller, gate, |own, _| own.next()) {
+            self.call_up(next, gate, ticket);
+        }
+    }
+
+    /// A call that waited has its ticket. It goes on as the next event, not by recursion: it may be refused further on.
+    fn call_up(&mut self, id: CallId, gate: usize, ticket: Ticket) {
+        if let Some(at) = self
+            .calls
+            .get_mut(id)
+            .and_then(|call| call.at_gate.as_mut())
+        {
+            at.tickets[gate] = Some(ticket);
+            self.schedule(self.now, Event::Admitted { call: id });
+        }
+    }
+
+    /// A gate refuses the attempt: it is over before it began.
+    fn fail_fast(&mut self, id: CallId, outcome: Outcome) {
+        let Some(call) = self.calls.get_mut(id) else {
+            return;
+        };
+        call.attempt += 1;
+        let (route, original) = (call.route, call.is_original());
+        let (request, attempt) = (call.request(), call.attempt);
+        self.note_over(id, request, attempt, outcome);
+        self.recorder.refused(self.now, route, original);
+        self.recorder.attempt_ended(self.now, route, outcome);
+        // Not at once, but as the next event: whoever calls may still be setting up the other calls of its step.
+        self.schedule(self.now, Event::FailedFast { call: id, outcome });
+    }
+
+    /// A call that a gate refused goes on.
+    pub(in crate::simulation) fn failed_fast(&mut self, id: CallId, outcome: Outcome) {
+        self.learn(id, outcome);
+        self.go_on(id, outcome, 0);
+    }
+
+    /// A call has ended while an attempt of it was at a gate.
+    pub(super) fn leave_gate(&mut self, id: CallId, call: &Call) {
+        let Some(at) = call.at_gate else {
+            return;
+        };
+        let gate = usize::from(at.gate);
+        if at.tickets[gate].is_none() {
+            self.at_gate(call.by(), gate, |own, _| own.give_up(id));
+        }
+        self.give_back(call.by(), at.tickets, Outcome::Cancelled);
+    }
+
+    /// A process is gone, and with it what its gates and budgets knew. Only lists of processes are on disk.
+    pub(in crate::simulation) fn forget_policies_of(&mut self, process: u32) {
+        let (shape, node) = (
+            Arc::clone(&self.shape),
+            self.processes[process as usize].node,
+        );
+        for &route in &shape.routes_of[node as usize] {
+            let place = self.place(process, route);
+            let now = self.local_now(process);
+            let endpoints = self.learned[place].endpoints.take();
+            self.learned[place] = Learned {
+                endpoints: endpoints.map(|own| own.restarted(now)),
+                ..Learned::default()
+            };
+            let gates = std::mem::take(&mut self.gates[place]).into_iter();
+            for (index, mut gate) in gates
+                .enumerate()
+                .filter_map(|(index, own)| Some((index, own?)))
+            {
+                gate.crash(&mut Context {
+                    run: self,
+                    process,
+                    route,
+                    gate: index as u8,
+                    request: NO_REQUEST,
+                    call: CallId::default(),
+                });
+            }
+        }
+    }
+}

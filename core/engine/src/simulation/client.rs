@@ -1,0 +1,241 @@
+//! Clients: requests come at a rate, or from users who wait for each answer.
+
+use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose};
+
+use super::call::{CallContext, Caller};
+use super::event::Event;
+use super::event_loop::Simulation;
+use crate::packet::Token;
+use crate::plan::{Load, MixSettings, TypeSettings, WorkloadSettings};
+use crate::recording::What;
+use crate::vocabulary::{Outcome, RequestKind, Verb};
+
+/// A user who comes back: one who waits for each answer, or one of those whom an open loop has.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct User {
+    /// Requests that have ended.
+    sent: u32,
+    /// The value of the last write that was confirmed; 0 if there is none.
+    written: u32,
+    /// The position in a log up to which later reads must show everything; 0 if no answer has told.
+    seen: u32,
+}
+
+impl User {
+    /// An answer tells what later reads must show.
+    pub(super) fn see(&mut self, position: u32) {
+        self.seen = self.seen.max(position);
+    }
+}
+
+impl Simulation {
+    /// Lets every client begin.
+    pub(super) fn start_clients(&mut self) {
+        for client in 0..self.shape.traits.len() as u16 {
+            let Some(workload) = self.workload(client) else {
+                continue;
+            };
+            match &workload.load {
+                Load::Open { users, .. } => {
+                    self.users[client as usize] = vec![User::default(); *users as usize];
+                    self.schedule_arrival(client, 0);
+                }
+                Load::Closed { users, .. } => {
+                    let users = *users;
+                    self.users[client as usize] = vec![User::default(); users as usize];
+                    for user in 0..users {
+                        self.schedule_thought(client, user, 0);
+                    }
+                }
+            }
+        }
+    }
+
+    fn workload(&self, client: u16) -> Option<&WorkloadSettings> {
+        self.settings.nodes[client as usize].workload.as_ref()
+    }
+
+    /// Schedules the next request of an open loop.
+    fn schedule_arrival(&mut self, client: u16, ordinal: u32) {
+        let gap = self.gaps[client as usize].take();
+        let Some(WorkloadSettings {
+            load: Load::Open { curve, poisson, .. },
+            ..
+        }) = self.workload(client)
+        else {
+            return;
+        };
+        let at = curve.after(self.now, if *poisson { gap } else { 1.0 });
+        self.schedule(at, Event::Arrival { client, ordinal });
+    }
+
+    /// A request of an open loop arrives, whatever became of those before it.
+    pub(super) fn open_arrival(&mut self, client: u16, ordinal: u32) {
+        self.invoke(client, 0, ordinal);
+        self.schedule_arrival(client, ordinal + 1);
+    }
+
+    /// A user thinks, then sends.
+    fn schedule_thought(&mut self, client: u16, user: u32, ordinal: u32) {
+        let key = DrawKey::ordinal(u64::from(user) << 32 | u64::from(ordinal));
+        let draw = self
+            .luck
+            .draw(self.shape.entities[client as usize], Purpose::Think, key);
+        let Some(WorkloadSettings {
+            load: Load::Closed { think, .. },
+            ..
+        }) = self.workload(client)
+        else {
+            return;
+        };
+        let at = self.now + think.sample(draw);
+        self.schedule(
+            at,
+            Event::Thought {
+                client,
+                user,
+                ordinal,
+            },
+        );
+    }
+
+    /// A client sends a request.
+    pub(super) fn invoke(&mut self, client: u16, user: u32, ordinal: u32) {
+        let entity = self.shape.entities[client as usize];
+        let fortune = Fortune::of_request(entity, user, ordinal);
+        let draw = |purpose| self.luck.draw(entity, purpose, DrawKey::leg(fortune, 0, 0));
+        let (Some(workload), Some(route)) = (
+            self.workload(client),
+            self.shape.client_routes[client as usize],
+        ) else {
+            return;
+        };
+        let (kind, verb, keys) = match &workload.mix {
+            MixSettings::Plain { reads, keys } => {
+                let is_read = |draw: Draw| draw.chance(*reads);
+                let chosen = if is_read(draw(Purpose::Operation)) {
+                    Verb::Read
+                } else {
+                    Verb::Write
+                };
+                (RequestKind::default(), chosen, keys)
+            }
+            MixSettings::Types(types) => {
+                let chosen = TypeSettings::choose(types, draw(Purpose::Operation));
+                (chosen.kind, chosen.verb, &chosen.keys)
+            }
+        };
+        let verb = workload.load.verb(ordinal).unwrap_or(verb);
+        let key = workload.first + keys.sample(draw(Purpose::Key).uniform());
+        let traced = self.is_traced(entity, DrawKey::leg(fortune, 0, 0));
+        let user = match &workload.load {
+            Load::Open { users: 0, .. } => ordinal,
+            Load::Open { users, .. } => draw(Purpose::User).below(*users),
+            Load::Closed { .. } => user,
+        };
+        let request = self
+            .recorder
+            .invoke(self.now, (client, user), kind, verb, key);
+        self.bring_versions(request, (client, user), key);
+        let value = match verb {
+            Verb::Read => self.token(client, user),
+            Verb::Write | Verb::CompareAndSet | Verb::Event => self.recorder.value_of(request),
+        };
+        if traced {
+            self.recorder.trace(self.now, What::Invoked { request });
+        }
+        self.count_open(client, 1);
+        let context = CallContext {
+            fortune,
+            lineage: fortune,
+            request,
+            key,
+            value,
+            verb,
+            original: true,
+            traced,
+        };
+        let process = self.shape.topology.nodes[client as usize].first;
+        self.recorder.entered(process);
+        self.call(Caller::Client, process, route, 0, context);
+    }
+
+    /// The token of a read: the least that it must show its user, as a value.
+    fn token(&self, client: u16, user: u32) -> u32 {
+        let load = self.workload(client).map(|workload| &workload.load);
+        let own = self.users[client as usize].get(user as usize);
+        match (load, own) {
+            (Some(Load::Closed { tokens: true, .. }), Some(own)) => own.written,
+            (_, Some(own)) => Token::Position(own.seen).value(),
+            (_, None) => 0,
+        }
+    }
+
+    /// A client's request has ended.
+    pub(super) fn complete(&mut self, context: CallContext, outcome: Outcome, value: u32) {
+        let (client, user, arrived) = self.recorder.sender_of(context.request);
+        self.recorder
+            .complete(self.now, context.request, outcome, value);
+        if context.traced {
+            self.recorder.trace(
+                self.now,
+                What::Completed {
+                    request: context.request,
+                    outcome,
+                },
+            );
+        }
+        self.keep_versions((client, user), &context, outcome, value);
+        let process = self.shape.topology.nodes[client as usize].first;
+        self.recorder.left(self.now, process, arrived);
+        self.count_open(client, -1);
+        if let Some(own) = self.users[client as usize].get_mut(user as usize) {
+            own.sent += 1;
+            if context.verb.mutates() && outcome.is_success() {
+                own.written = context.value;
+            }
+            let ordinal = own.sent;
+            if self.goes_on(client, ordinal) {
+                self.schedule_thought(client, user, ordinal);
+            }
+        }
+    }
+
+    /// True if a user who has sent this number of requests sends another.
+    fn goes_on(&self, client: u16, sent: u32) -> bool {
+        let load = self.workload(client).map(|workload| &workload.load);
+        match load {
+            Some(Load::Closed { requests, .. }) => requests.is_none_or(|all| sent < all),
+            Some(Load::Open { .. }) | None => false,
+        }
+    }
+
+    fn count_open(&mut self, client: u16, change: i32) {
+        let open = &mut self.open_requests[client as usize];
+        *open = open.saturating_add_signed(change);
+        let (process, open) = (self.shape.topology.nodes[client as usize].first, *open);
+        self.recorder.load(self.now, process, open, 0);
+    }
+}
+
+impl TypeSettings {
+    /// The type of a request.
+    fn choose(types: &[Self], draw: Draw) -> &Self {
+        let share = draw.uniform();
+        let place = types.partition_point(|one| one.up_to <= share);
+        // Rounding may leave the last share a little below one.
+        &types[place.min(types.len() - 1)]
+    }
+}
+
+impl Load {
+    /// The operation of a user's request of that number, unless chance decides.
+    fn verb(&self, ordinal: u32) -> Option<Verb> {
+        match self {
+            Self::Closed { journey, .. } if !journey.is_empty() => {
+                Some(journey[ordinal as usize % journey.len()])
+            }
+            Self::Closed { .. } | Self::Open { .. } => None,
+        }
+    }
+}

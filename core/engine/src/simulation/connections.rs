@@ -1,0 +1,107 @@
+//! Connections that a process has accepted: how many there may be, and what each costs.
+//!
+//! A host that is gone closes nothing: whoever accepted its connections keeps them, and their places. Those that it had accepted itself
+//! are closed when it is back and knows nothing of them.
+
+use std::collections::BTreeMap;
+
+use super::event_loop::Simulation;
+use crate::packet::{CallId, Request};
+use crate::vocabulary::{ConnectionChange, Observed, Outcome, ReportName};
+
+/// Connections of a process.
+#[derive(Default)]
+pub(super) struct Connections {
+    /// Those that it has accepted, each with the link from its caller.
+    accepted: BTreeMap<CallId, u32>,
+    /// Those that were lost with its host, and whose callers have not heard of it.
+    lost: BTreeMap<CallId, u32>,
+    /// Number of connections opened and closed so far.
+    pub(super) acts: u32,
+}
+
+impl Simulation {
+    /// Somebody opens a connection to a process that serves.
+    pub(super) fn accept_connection(&mut self, request: &Request) {
+        if !self.accepts(request.call, request.link) {
+            return self.send(request.response(Outcome::Refused, 0));
+        }
+        let process = self.receiver(request.link);
+        let node = self.processes[process as usize].node;
+        if self.settings.nodes[node as usize].accepts.is_some() {
+            self.greet(*request);
+        } else {
+            self.send(request.response(Outcome::Success, 0));
+        }
+    }
+
+    /// Gives a connection a place at its callee. Returns false if there is none.
+    pub(super) fn accepts(&mut self, call: CallId, link: u32) -> bool {
+        let process = self.receiver(link);
+        let node = self.processes[process as usize].node;
+        let most = self.settings.nodes[node as usize].accepts;
+        let accepted = &mut self.processes[process as usize].connections.accepted;
+        let has_room = most.is_none_or(|most| (accepted.len() as u32) < most);
+        if has_room {
+            accepted.insert(call, link);
+        }
+        self.note_connections(
+            process,
+            if has_room {
+                ConnectionChange::Opened
+            } else {
+                ConnectionChange::Refused
+            },
+        );
+        has_room
+    }
+
+    /// The other side has closed a connection: on the way out it was the caller, on the way back the callee.
+    pub(super) fn close_connection(&mut self, process: u32, link: u32, call: CallId) {
+        if !link.is_multiple_of(2) {
+            return self.disconnected(process, self.route_of(link), call);
+        }
+        let accepted = &mut self.processes[process as usize].connections.accepted;
+        if accepted.remove(&call).is_some() {
+            self.note_connections(process, ConnectionChange::Closed);
+        }
+    }
+
+    /// A process is gone. Its host, if it is there, closes the connections that it had accepted.
+    pub(super) fn drop_connections_of(&mut self, process: u32, host_is_there: bool) {
+        let own = &mut self.processes[process as usize].connections;
+        let accepted = std::mem::take(&mut own.accepted);
+        if accepted.is_empty() {
+            return;
+        }
+        self.note_connections(process, ConnectionChange::Closed);
+        if host_is_there {
+            self.close_all(accepted);
+        } else {
+            self.processes[process as usize]
+                .connections
+                .lost
+                .extend(accepted);
+        }
+    }
+
+    /// A process is up again, and knows none of the connections that were lost with its host.
+    pub(super) fn close_lost_connections(&mut self, process: u32) {
+        let lost = std::mem::take(&mut self.processes[process as usize].connections.lost);
+        self.close_all(lost);
+    }
+
+    fn close_all(&mut self, accepted: BTreeMap<CallId, u32>) {
+        for (call, link) in accepted {
+            self.send_close(link ^ 1, call);
+        }
+    }
+
+    fn note_connections(&mut self, process: u32, change: ConnectionChange) {
+        let open = self.processes[process as usize].connections.accepted.len() as u32;
+        let what = Observed::Connections { open, change };
+        self.recorder.observe(self.now, process, what);
+        let report = (ReportName::Connections, u64::from(open));
+        self.recorder.report(self.now, process, &[report]);
+    }
+}

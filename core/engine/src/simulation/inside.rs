@@ -1,0 +1,78 @@
+//! Keys of the work inside each process, so that a crash looks at nothing else.
+
+use netsplit_base::sort;
+use slotmap::{Key, SlotMap};
+
+use crate::plan::Plan;
+
+/// Keys of what each process has begun. Those of what has ended since are dropped when a list is full.
+pub(super) struct Inside<K>(Vec<Vec<K>>);
+
+impl<K: Key> Inside<K> {
+    /// Empty lists; none if no process can stop, so that calls cost nothing more.
+    pub(super) fn new(plan: &Plan) -> Self {
+        let mut nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
+        let may_stop = nodes.any(|node| node.startup.is_some())
+            || plan
+                .faults
+                .iter()
+                .any(|fault| fault.effect.is_some_and(crate::kernel::Effect::stops));
+        let processes = if may_stop {
+            plan.shape.processes.len()
+        } else {
+            0
+        };
+        Self(vec![Vec::new(); processes])
+    }
+
+    /// A process has begun something, which is among `all` until it ends.
+    #[inline]
+    pub(super) fn add<V>(&mut self, process: u32, key: K, all: &SlotMap<K, V>) {
+        let Some(keys) = self.0.get_mut(process as usize) else {
+            return;
+        };
+        if keys.len() == keys.capacity() {
+            keys.retain(|key| all.contains_key(*key));
+            // As much room as there are keys: the next look at all of them is that far away.
+            keys.reserve(keys.len() + 1);
+        }
+        keys.push(key);
+    }
+
+    /// Takes all that a process has begun and not ended, in the order of `all`. Its list is empty then.
+    pub(super) fn take<V>(&mut self, process: u32, all: &SlotMap<K, V>) -> Vec<K> {
+        let mut keys = self
+            .0
+            .get_mut(process as usize)
+            .map(std::mem::take)
+            .unwrap_or_default();
+        keys.retain(|key| all.contains_key(*key));
+        sort::by_key(&mut keys, |key| *key);
+        keys
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::driver::TaskId;
+
+    #[test]
+    fn what_has_ended_is_dropped_and_the_rest_is_in_order() {
+        let mut all = SlotMap::<TaskId, u32>::with_key();
+        let mut inside = Inside(vec![Vec::new(); 2]);
+        for number in 0..1000 {
+            let key = all.insert(number);
+            inside.add(number % 2, key, &all);
+            if number % 10 != 0 {
+                all.remove(key);
+            }
+        }
+        assert!(inside.0[0].capacity() < 400, "ended work piles up");
+        let left = inside.take(0, &all);
+        let expected: Vec<_> = all.keys().collect();
+        assert_eq!(left, expected);
+        assert!(inside.take(0, &all).is_empty());
+        assert!(inside.take(1, &all).is_empty());
+    }
+}

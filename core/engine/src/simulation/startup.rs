@@ -1,0 +1,188 @@
+//! Starts of processes: what one needs before it serves, and who restarts it if it does not get that.
+//!
+//! ```text
+//! up -> boots -> opens its connections -> probe: has it all? -> serves
+//!  ^                                        | too often not
+//!  +------------ after a back-off ----------+
+//! ```
+//!
+//! Until it serves it refuses requests. The probes are those of [`netsplit_machines::resilience::StartupProbe`], and run by nobody's clock.
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::{Probed, StartupProbe};
+
+use super::event::Event;
+use super::event_loop::Simulation;
+use crate::kernel::{Effect, ProcessCondition};
+use crate::vocabulary::{Observed, StartupChange, Status};
+
+/// State of the starts of a process.
+#[derive(Default)]
+pub(super) struct Startup {
+    /// True while it is not ready.
+    is_going_on: bool,
+    /// Number of starts and stops of the process: plans made before the last one are void.
+    starts: u32,
+    probe: StartupProbe,
+}
+
+/// In place of the number of a fault: a process is stopped by its supervisor.
+const SUPERVISOR: u32 = u32::MAX;
+
+impl Simulation {
+    /// The run begins, and all processes have been up for long. Those that could not have what they need are restarted.
+    pub(super) fn resume_processes(&mut self) {
+        for process in 0..self.processes.len() as u32 {
+            let is_complete = self.resume_gates(process);
+            if self.has_probe(process) {
+                if is_complete {
+                    self.note_startup(process, StartupChange::Done);
+                } else {
+                    self.restart_after(process, Span::ZERO);
+                }
+            } else if !is_complete {
+                self.start_gates(process);
+            }
+        }
+    }
+
+    fn has_probe(&self, process: u32) -> bool {
+        let node = self.processes[process as usize].node;
+        self.settings.nodes[node as usize].startup.is_some()
+    }
+
+    /// True if a process runs and is not ready.
+    #[inline]
+    pub(super) fn is_starting(&self, process: u32) -> bool {
+        self.processes[process as usize].startup.is_going_on
+    }
+
+    /// The condition of a process in one word.
+    pub(super) fn status_of(&self, process: u32, condition: &ProcessCondition) -> Status {
+        match condition.status() {
+            Status::Up if self.is_starting(process) => Status::Starting,
+            status => status,
+        }
+    }
+
+    /// The same after its condition has changed: who comes up may have to start first.
+    pub(super) fn status_after(
+        &self,
+        process: u32,
+        old: &ProcessCondition,
+        new: &ProcessCondition,
+    ) -> Status {
+        let comes_up = new.status() == Status::Up && !old.is_running();
+        if comes_up && self.has_probe(process) {
+            return Status::Starting;
+        }
+        self.status_of(process, new)
+    }
+
+    /// A process is up again.
+    pub(super) fn start_process(&mut self, process: u32) {
+        if !self.has_probe(process) {
+            self.drive(process, |driver, run| driver.ready(run));
+        }
+        self.close_lost_connections(process);
+        let own = &mut self.processes[process as usize];
+        own.startup.starts += 1;
+        let (node, starts) = (own.node, own.startup.starts);
+        let Some(settings) = &self.settings.nodes[node as usize].startup else {
+            self.start_gates(process);
+            return self.count_serving(process, 1);
+        };
+        let entity = self.shape.processes[process as usize].entity;
+        let key = DrawKey::ordinal(u64::from(starts));
+        let boot = settings
+            .takes
+            .sample(self.luck.draw(entity, Purpose::Boot, key));
+        self.processes[process as usize].startup.is_going_on = true;
+        self.note_startup(process, StartupChange::Begun);
+        self.schedule(self.now + boot, Event::Booted { process, starts });
+    }
+
+    /// A process is gone, ready or not.
+    pub(super) fn stop_starting(&mut self, process: u32) {
+        if self.has_probe(process) {
+            self.note_startup(process, StartupChange::Stopped);
+        }
+        let own = &mut self.processes[process as usize].startup;
+        own.starts += 1;
+        if !std::mem::take(&mut own.is_going_on) {
+            self.count_serving(process, -1);
+        }
+    }
+
+    /// A process has its program, and opens its connections.
+    pub(super) fn booted(&mut self, process: u32, starts: u32) {
+        let own = &mut self.processes[process as usize];
+        let settings = &self.settings.nodes[own.node as usize].startup;
+        let (Some(settings), true) = (settings, own.startup.starts == starts) else {
+            return;
+        };
+        let first = own.startup.probe.started(self.now, &settings.probe);
+        self.schedule(self.now + first, Event::Probe { process, starts });
+        self.start_gates(process);
+    }
+
+    /// Asks a process whether it is ready.
+    pub(super) fn probe(&mut self, process: u32, starts: u32) {
+        if self.processes[process as usize].startup.starts != starts {
+            return;
+        }
+        let answers = !self.conditions.processes[process as usize].stands_still();
+        let is_ready = answers && self.is_complete(process);
+        let own = &mut self.processes[process as usize];
+        let Some(settings) = &self.settings.nodes[own.node as usize].startup else {
+            return self.serve(process);
+        };
+        match own
+            .startup
+            .probe
+            .probed(is_ready, self.now, &settings.probe)
+        {
+            Probed::Serves => self.serve(process),
+            Probed::Again(after) => {
+                self.schedule(self.now + after, Event::Probe { process, starts });
+            }
+            Probed::Restart(wait) => {
+                self.note_startup(process, StartupChange::GivenUp);
+                self.restart_after(process, wait);
+            }
+        }
+    }
+
+    fn serve(&mut self, process: u32) {
+        self.processes[process as usize].startup.is_going_on = false;
+        let status = self.conditions.processes[process as usize].status();
+        self.recorder.status(self.now, process, status);
+        self.note_startup(process, StartupChange::Done);
+        self.drive(process, |driver, run| driver.ready(run));
+        self.count_serving(process, 1);
+    }
+
+    fn note_startup(&mut self, process: u32, change: StartupChange) {
+        self.recorder
+            .observe(self.now, process, Observed::Startup(change));
+    }
+
+    /// Stops a process, and starts it again after so long.
+    pub(super) fn restart_after(&mut self, process: u32, wait: Span) {
+        self.effects
+            .begin(SUPERVISOR, Effect::Crash, &[process], &[]);
+        self.renew_conditions(&[process], &[]);
+        let starts = self.processes[process as usize].startup.starts;
+        self.schedule(self.now + wait, Event::Restart { process, starts });
+    }
+
+    /// A process that was stopped is started again, unless it already was, or a fault keeps it down.
+    pub(super) fn restart(&mut self, process: u32, starts: u32) {
+        if self.processes[process as usize].startup.starts != starts {
+            return;
+        }
+        self.effects.end(SUPERVISOR, &[process], &[]);
+        self.renew_conditions(&[process], &[]);
+    }
+}

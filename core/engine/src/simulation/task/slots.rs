@@ -1,0 +1,209 @@
+//! Slots: who gets one, who waits for it or is sent away, and who leaves.
+
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::Deadline;
+use netsplit_machines::traffic::{Admission, Next};
+
+use super::{Stand, Task};
+use crate::driver::TaskId;
+use crate::packet::Request;
+use crate::recording::Stepped;
+use crate::simulation::event_loop::Simulation;
+use crate::vocabulary::{Outcome, RequestKind};
+
+impl Simulation {
+    /// A request reached a process that runs.
+    pub(in crate::simulation) fn accept(&mut self, request: Request) {
+        let process = self.receiver(request.link);
+        if self.fails_by_itself(process, &request) {
+            return self.send(request.response(Outcome::Error, 0));
+        }
+        let task = Task {
+            deadline: self.deadline_of_request(process, &request),
+            ..self.task(process, request)
+        };
+        let priority = self.settings.priorities[usize::from(task.kind.0)];
+        self.queue_task(task, priority);
+    }
+
+    /// A connection is opened to a process, which works on it as on a request.
+    pub(in crate::simulation) fn greet(&mut self, request: Request) {
+        let task = Task {
+            kind: RequestKind::CONNECTION,
+            ..self.task(self.receiver(request.link), request)
+        };
+        self.queue_task(task, 0);
+    }
+
+    /// A request gets a slot, or waits for one, or is sent away.
+    #[inline]
+    fn queue_task(&mut self, task: Task, priority: u8) {
+        let (process, request) = (task.process, task.request);
+        let settings = self.settings.nodes[self.processes[process as usize].node as usize].pool;
+        let id = self.tasks.insert(task);
+        self.tasks_of.add(process, id, &self.tasks);
+        let pool = &mut self.processes[process as usize].pool;
+        match pool.arrive(id, self.now, priority, &settings) {
+            Admission::Started => self.begin(id),
+            Admission::Queued => {}
+            Admission::Displaced(other) => self.shed(other),
+            Admission::Rejected => {
+                self.tasks.remove(id);
+                return self.send(request.response(Outcome::Rejected, 0));
+            }
+        }
+        self.note_task(id, &request);
+        let entered = Stepped::Entered {
+            task: id,
+            call: request.call,
+            attempt: request.attempt,
+        };
+        self.recorder.step(self.now, request.request, entered);
+        self.recorder.entered(process);
+        self.note_load(process);
+    }
+
+    /// A request has a slot. Where attempts are tied its caller is told, unless nobody waits any more.
+    #[inline]
+    fn begin(&mut self, id: TaskId) {
+        self.ready.push_back(id);
+        if self.ties {
+            self.tell_begun(id);
+        }
+    }
+
+    fn tell_begun(&mut self, id: TaskId) {
+        let Some(task) = self.tasks.get(id) else {
+            return;
+        };
+        let (request, deadline) = (task.request, task.deadline);
+        let route = self.route_of(request.link);
+        let hedge = self.settings.routes[route as usize].hedge;
+        if hedge.is_some_and(|hedge| hedge.tied) && !self.is_over(task.process, deadline) {
+            self.send(request.begun());
+        }
+    }
+
+    /// A request leaves the queue without an answer to make room, or because it has waited too long.
+    fn shed(&mut self, id: TaskId) {
+        let Some(task) = self.tasks.remove(id) else {
+            return;
+        };
+        self.forget_task(id, &task.request);
+        self.note_left(id, &task);
+        self.recorder.left(self.now, task.process, task.arrived);
+        self.send(task.request.response(Outcome::Rejected, 0));
+    }
+
+    /// A request leaves a process, and its answer too.
+    fn note_left(&mut self, id: TaskId, task: &Task) {
+        let left = Stepped::Left { task: id };
+        self.recorder.step(self.now, task.request.request, left);
+    }
+
+    /// Answers a request, frees its slot and gives it to the next.
+    pub(in crate::simulation) fn finish_task(&mut self, id: TaskId, outcome: Outcome, value: u32) {
+        let Some(task) = self.remove_task(id) else {
+            return;
+        };
+        self.note_left(id, &task);
+        let is_told = self.repeats && self.recorder.keeps_all();
+        if is_told && outcome.is_success() && task.request.verb.mutates() {
+            self.note_execution(&task);
+        }
+        if let Stand::Background(program) = task.stand {
+            return self.drive(task.process, |driver, run| {
+                driver.finished(program, &task.request, outcome, value, run);
+            });
+        }
+        if outcome.is_success() {
+            self.note_event(&task);
+        }
+        let value = task.request.event().map_or(value, |_| task.enclosed);
+        self.send(task.request.answer(outcome, value, task.seen));
+    }
+
+    /// Takes a task out of its process, and gives its slot to the next.
+    pub(super) fn remove_task(&mut self, id: TaskId) -> Option<Task> {
+        let task = self.tasks.remove(id)?;
+        match task.stand {
+            Stand::Slot => self.processes[task.process as usize].pool.leave(),
+            Stand::Parked => self.processes[task.process as usize].parked -= 1,
+            Stand::Background(_) => return Some(task),
+        }
+        self.forget_task(id, &task.request);
+        self.recorder.left(self.now, task.process, task.arrived);
+        self.start_waiting(task.process);
+        Some(task)
+    }
+
+    /// Nobody waits for a task any more: it ends where it is, and says nothing. One that has not begun, or that a machine has, ends
+    /// when it is looked at next.
+    pub(in crate::simulation) fn stop_task(&mut self, id: TaskId) {
+        let now = self.now;
+        let Some(task) = self.tasks.get_mut(id) else {
+            return;
+        };
+        if task.work == Span::ZERO && task.waiting == 0 {
+            let process = task.process;
+            let over = Deadline::NONE.within(self.local_now(process), Span::ZERO);
+            if let Some(task) = self.tasks.get_mut(id) {
+                task.deadline = over;
+            }
+            return;
+        }
+        task.work = task.work.min(now - task.began);
+        self.note_work(id);
+        self.remove_task(id);
+    }
+
+    /// Gives the slot of a task to the next, while it waits for others.
+    pub(in crate::simulation) fn park(&mut self, id: TaskId) {
+        let Some(task) = self.tasks.get_mut(id) else {
+            return;
+        };
+        if std::mem::replace(&mut task.stand, Stand::Parked) == Stand::Slot {
+            let process = task.process;
+            self.processes[process as usize].parked += 1;
+            self.processes[process as usize].pool.leave();
+            self.start_waiting(process);
+        }
+    }
+
+    /// Gives free slots of a process to those that wait.
+    pub(in crate::simulation) fn start_waiting(&mut self, process: u32) {
+        let node = self.processes[process as usize].node;
+        let settings = self.settings.nodes[node as usize].pool;
+        while let Some(next) = self.processes[process as usize]
+            .pool
+            .next(self.now, &settings)
+        {
+            match next {
+                Next::Starts(next) => self.begin(next),
+                Next::Shed(next) => self.shed(next),
+            }
+        }
+        self.note_load(process);
+    }
+
+    /// A process is gone, and with it the requests inside. If its host is still there it breaks their
+    /// connections, which callers notice.
+    pub(in crate::simulation) fn drop_tasks_of(&mut self, process: u32, host_is_there: bool) {
+        for id in self.tasks_of.take(process, &self.tasks) {
+            let Some(task) = self.tasks.remove(id) else {
+                continue;
+            };
+            if task.is_background() {
+                continue;
+            }
+            self.forget_task(id, &task.request);
+            self.recorder.left(self.now, process, task.arrived);
+            if host_is_there {
+                self.send(task.request.response(Outcome::Refused, 0));
+            }
+        }
+        self.processes[process as usize].pool = netsplit_machines::traffic::Pool::default();
+        self.processes[process as usize].parked = 0;
+        self.note_load(process);
+    }
+}

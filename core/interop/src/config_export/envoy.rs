@@ -1,0 +1,439 @@
+//! Envoy: a whole file, with a listener for each caller and a cluster for each call.
+
+use netsplit_base::params::Share;
+use netsplit_base::time::Span;
+use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter};
+use serde_json::{Value, json};
+
+use super::policies::{
+    Policies, backs_off, breaks_when_slow, bucket, heeds_retry_after, is_adaptive, is_retried,
+    only_attempt, queues, repeats_refusals, seconds, slides, statuses, waits_for_turn, whole,
+};
+use super::yaml::{Map, Yaml};
+use super::{BREAKERS, Difference, Export, Product, TIED};
+
+pub(super) const PRODUCT: Product = Product {
+    comment: Some("#"),
+    about: &[
+        "For Envoy 1.36 and later (API v3). Values that are left out are Envoy's own, such as 1024 requests at once.",
+        "Each caller has a listener, which leads to its callees by their host names. Addresses and ports are made up.",
+    ],
+    differences: &[PROXY, OWN, BREAKERS],
+    write,
+};
+
+/// Differences of all proxies that are Envoy inside.
+pub(super) const PROXY: &[Difference] = &[
+    (
+        |call| call.connections.is_some(),
+        "connections: no equivalent but of its size, connections are opened as they are needed",
+    ),
+    (
+        |call| call.fallback != Fallback::None,
+        "fallback: no equivalent, the caller's code has to answer",
+    ),
+    (
+        |call| call.propagate,
+        "propagate: the callee is told by x-envoy-expected-rq-timeout-ms, and has to heed it itself",
+    ),
+    (
+        |call| call.cancel,
+        "cancel: requests that nobody waits for are always reset",
+    ),
+    (
+        |call| call.breaker.is_some(),
+        "breaker: each process of the callee is shut out for itself, not the callee as a whole",
+    ),
+    (
+        |call| call.breaker.is_some(),
+        "breaker.probes, breaker.successes: no equivalent, a process is back as soon as its time is over",
+    ),
+    (
+        breaks_when_slow,
+        "breaker.slow, breaker.rate.slow: no equivalent, a slow answer is no failure",
+    ),
+    (
+        |call| call.balance == Balance::LeastOutstanding,
+        "balance: the best of two processes at random, not of all",
+    ),
+    (
+        |call| call.balance == Balance::Nearest,
+        "balance: the nearest first needs the localities of the endpoints",
+    ),
+    (
+        queues,
+        "bulkhead.wait: no equivalent, whoever waits for a connection may do so as long as the call may take",
+    ),
+    (
+        |call| backs_off(call) && call.retry.jitter != Jitter::Full,
+        "retry.jitter: always full, which is anything up to the wait",
+    ),
+    (
+        |call| backs_off(call) && call.retry.factor != 2.0,
+        "retry.factor: always 2",
+    ),
+    (
+        |call| call.retry.budget.is_some(),
+        "retry.budget.minimum, retry.budget.window: no equivalent, the share is of the requests under way; newer versions can take an interval",
+    ),
+    (
+        |call| call.retry.tokens.is_some(),
+        "retry.tokens: no equivalent, the proxy's own limit of retries holds",
+    ),
+    (
+        repeats_refusals,
+        "retry.on: requests that the proxy itself refuses are not retried",
+    ),
+];
+
+const OWN: &[Difference] = &[
+    (
+        |call| call.hedge.is_some() && is_retried(call),
+        "timeout: beside a hedge no attempt has a time of its own",
+    ),
+    TIED,
+    (
+        |call| call.hedge.is_some(),
+        "hedge.quantile: no equivalent, hedge.after holds",
+    ),
+    (
+        |call| call.hedge.is_some() && limits_retries(call),
+        "hedge.budget: second attempts count as retries, and share their limit",
+    ),
+    (
+        is_adaptive,
+        "limit: no equivalent here; the filters adaptive_concurrency and admission_control come close",
+    ),
+    (
+        slides,
+        "limit: windows follow each other, they do not slide",
+    ),
+    (
+        waits_for_turn,
+        "limit: nobody waits, calls that come too early are refused",
+    ),
+    (
+        |call| bucket(call).is_some() && is_retried(call),
+        "limit: counts calls, not their retries",
+    ),
+];
+
+const MANAGER: &str = "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
+const ROUTER: &str = "type.googleapis.com/envoy.extensions.filters.http.router.v3.Router";
+const LIMIT: &str =
+    "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit";
+
+/// Why a proxy has room for one request that waits.
+pub(super) const QUEUE: &str = "bulkhead.queue; 1 at least, or no connection begins";
+
+/// The shortest wait before a retry.
+const SOON: Span = Span::from_millis(1);
+
+/// Port of the first listener.
+const PORT: usize = 10_000;
+
+fn write(all: &[Policies]) -> Export {
+    let callers = all.chunk_by(|one, next| one.caller == next.caller);
+    let listeners: Yaml = callers.enumerate().map(listener).collect();
+    let clusters: Yaml = all.iter().map(cluster).collect();
+    let resources = Map::default()
+        .with("clusters", clusters)
+        .with("listeners", listeners);
+    Export {
+        text: Map::default().with("static_resources", resources).text(),
+        notes: Vec::new(),
+    }
+}
+
+fn cluster(policies: &Policies) -> Map {
+    let Policies { name, call, .. } = policies;
+    let time = only_attempt(call).0.map(seconds);
+    Map::default()
+        .with("name", name.as_str())
+        .with("type", "STRICT_DNS")
+        .with("load_assignment", assignment(policies))
+        .because("lb_policy", balance(call), "balance")
+        .because("connect_timeout", time, "no longer than the call")
+        .with("circuit_breakers", thresholds(call))
+        .with("outlier_detection", outliers(call))
+        .with("common_lb_config", panic(call))
+}
+
+/// Envoy calls all processes again when half of them are shut out, unless it is told not to.
+fn panic(call: &Call) -> Map {
+    let never = call.breaker.is_some().then(|| json!({ "value": 0 }));
+    let why = "breaker: it holds even when all are shut out";
+    Map::default().because("healthy_panic_threshold", never, why)
+}
+
+fn assignment(Policies { name, callee, .. }: &Policies) -> Value {
+    let address = json!({ "socket_address": { "address": callee, "port_value": 80 } });
+    let endpoint = json!({ "endpoint": { "address": address } });
+    json!({ "cluster_name": name, "endpoints": [{ "lb_endpoints": [endpoint] }] })
+}
+
+/// The policy of balancing, by the name that Envoy and Istio have for it.
+pub(super) fn balance(call: &Call) -> &'static str {
+    match call.balance {
+        Balance::Random => "RANDOM",
+        Balance::RoundRobin | Balance::Nearest => "ROUND_ROBIN",
+        Balance::TwoChoices | Balance::LeastOutstanding => "LEAST_REQUEST",
+    }
+}
+
+fn thresholds(call: &Call) -> Map {
+    let bulkhead = call.bulkhead.as_ref();
+    let permits = bulkhead.map(|own| own.permits);
+    let queue = bulkhead.map(|own| own.queue.max(1));
+    let pool = call.connections.as_ref().map(|own| own.size);
+    let is_free = is_retried(call) && !limits_retries(call) && call.hedge.is_none();
+    let endless = is_free.then_some(u32::MAX);
+    let thresholds = Map::default()
+        .because("max_requests", permits, "bulkhead.permits")
+        .because("max_connections", permits, "the same, for HTTP/1.1")
+        .because("max_connections", pool, "connections.size")
+        .because("max_pending_requests", queue, QUEUE)
+        .with("retry_budget", retry_budget(call))
+        .because("max_retries", endless, "no limit; Envoy's own is 3");
+    listed("thresholds", thresholds)
+}
+
+/// A list of one map, unless that is empty.
+fn listed(key: &str, map: Map) -> Map {
+    let maps = Some(map).filter(|map| !map.is_empty()).into_iter();
+    Map::default().with(key, maps.collect::<Yaml>())
+}
+
+fn limits_retries(call: &Call) -> bool {
+    let retry = &call.retry;
+    retry.budget.is_some() || retry.tokens.is_some() || retry.active.is_some()
+}
+
+fn retry_budget(call: &Call) -> Map {
+    let retry = &call.retry;
+    let (share, why) = match (&retry.active, &retry.budget, &call.hedge) {
+        (Some(active), _, _) => (active.share, "retry.active.share"),
+        (None, Some(budget), _) => (budget.ratio, "retry.budget.ratio"),
+        (None, None, Some(hedge)) if retry.tokens.is_none() => {
+            (hedge.budget, "hedge.budget: second attempts are retries")
+        }
+        _ => return Map::default(),
+    };
+    let least = retry.active.as_ref().map(|active| active.minimum);
+    Map::default()
+        .because("budget_percent", json!({ "value": percent(share) }), why)
+        .because("min_retry_concurrency", least, "retry.active.minimum")
+}
+
+/// A share in percent, without the rounding of the multiplication.
+pub(super) fn percent(share: Share) -> f64 {
+    f64::from(share.thousandths()) / 10.0
+}
+
+fn outliers(call: &Call) -> Map {
+    if let Some(eject) = &call.eject {
+        return Map::default()
+            .because("consecutive_5xx", eject.failures, "eject.failures")
+            .because("base_ejection_time", seconds(eject.lasts), "eject.lasts")
+            .because("max_ejection_time", seconds(eject.longest), "eject.longest")
+            .because(
+                "max_ejection_percent",
+                percent(eject.most) as u32,
+                "eject.most",
+            );
+    }
+    let Some(breaker) = &call.breaker else {
+        return Map::default();
+    };
+    let open = seconds(breaker.open);
+    opening(call)
+        .because("base_ejection_time", open.as_str(), "breaker.open")
+        .because("max_ejection_time", open, "the same each time")
+        .with("max_ejection_percent", 100)
+        .because("enforcing_success_rate", 0, "nothing but the breaker")
+}
+
+/// How a breaker opens: by failures in a row, or by their share.
+fn opening(call: &Call) -> Map {
+    let Some(breaker) = &call.breaker else {
+        return Map::default();
+    };
+    let Some(rate) = &breaker.rate else {
+        let look = seconds(end_is_looked_for(breaker.open));
+        return Map::default()
+            .because("consecutive_5xx", breaker.failures, "breaker.failures")
+            .because("interval", look, "how often the end is looked for");
+    };
+    let share = percent(rate.failures).max(1.0) as u32;
+    let least = rate.minimum;
+    Map::default()
+        .with("enforcing_consecutive_5xx", 0)
+        .with("enforcing_failure_percentage", 100)
+        .with("failure_percentage_minimum_hosts", 1)
+        .because(
+            "failure_percentage_threshold",
+            share,
+            "breaker.rate.failures",
+        )
+        .because(
+            "failure_percentage_request_volume",
+            least,
+            "breaker.rate.minimum",
+        )
+        .because("interval", seconds(rate.window), "breaker.rate.window")
+}
+
+/// Time between two looks at whether a process may come back.
+pub(super) fn end_is_looked_for(open: Span) -> Span {
+    open.scaled(0.1).max(Span::from_millis(10))
+}
+
+fn listener((place, calls): (usize, &[Policies])) -> Map {
+    let caller = calls.first().map(|one| one.caller.as_str());
+    let address = json!({ "address": "127.0.0.1", "port_value": PORT + place });
+    let hosts: Yaml = calls.iter().map(virtual_host).collect();
+    let manager = Map::default()
+        .with("@type", MANAGER)
+        .with("stat_prefix", caller)
+        .with("http_filters", filters(calls))
+        .with("route_config", Map::default().with("virtual_hosts", hosts));
+    let filter = Map::default()
+        .with("name", "envoy.filters.network.http_connection_manager")
+        .with("typed_config", manager);
+    Map::default()
+        .with("name", caller)
+        .with("address", json!({ "socket_address": address }))
+        .with("filter_chains", Yaml::List(vec![listed("filters", filter)]))
+}
+
+/// The filters of a listener: one for limits, if there are any, and the router.
+fn filters(calls: &[Policies]) -> Value {
+    let router =
+        json!({ "name": "envoy.filters.http.router", "typed_config": { "@type": ROUTER } });
+    let limiter = json!({
+        "name": "envoy.filters.http.local_ratelimit",
+        "typed_config": { "@type": LIMIT, "stat_prefix": "limit" }
+    });
+    let is_limited = calls.iter().any(|one| bucket(&one.call).is_some());
+    is_limited
+        .then_some(limiter)
+        .into_iter()
+        .chain([router])
+        .collect()
+}
+
+fn virtual_host(policies: &Policies) -> Map {
+    let route = Map::default()
+        .with("match", json!({ "prefix": "/" }))
+        .with("route", route(policies))
+        .with("typed_per_filter_config", limit(&policies.call));
+    Map::default()
+        .with("name", policies.name.as_str())
+        .with("domains", json!([policies.callee]))
+        .with("routes", Yaml::List(vec![route]))
+}
+
+fn route(Policies { name, call, .. }: &Policies) -> Map {
+    let (time, why) = match whole(call) {
+        (None, _) => (Span::ZERO, "no limit; Envoy's own is 15 s"),
+        (Some(time), why) => (time, why),
+    };
+    let hedge = call.hedge.as_ref();
+    let hedge = hedge.map(|_| json!({ "hedge_on_per_try_timeout": true }));
+    Map::default()
+        .with("cluster", name.as_str())
+        .because("timeout", seconds(time), why)
+        .with("retry_policy", retries(call))
+        .because("hedge_policy", hedge, "hedge")
+}
+
+/// Retries, and second attempts, which are retries to Envoy.
+fn retries(call: &Call) -> Map {
+    let Some((retries, why)) = number(call) else {
+        return Map::default();
+    };
+    let on = conditions(call).join(",");
+    let statuses = is_retried(call).then(|| statuses(call));
+    let (time, waits_for) = match &call.hedge {
+        Some(hedge) => (Some(hedge.after), "hedge.after"),
+        None => (call.timeout, "timeout"),
+    };
+    Map::default()
+        .because("num_retries", retries, why)
+        .because("retry_on", on, "retry.on")
+        .with("retriable_status_codes", statuses)
+        .because("per_try_timeout", time.map(seconds), waits_for)
+        .with("retry_back_off", backoff(call))
+        .with("rate_limited_retry_back_off", retry_after(call))
+        .because(
+            "retriable_request_headers",
+            reads(call),
+            "retry.idempotent_only",
+        )
+}
+
+/// Number of retries, and the policies that it comes from; none if there are no retries.
+fn number(call: &Call) -> Option<(u32, &'static str)> {
+    let retries = call.retry.attempts - 1;
+    match (is_retried(call), call.hedge.is_some()) {
+        (false, false) => None,
+        (true, false) => Some((retries, "retry.attempts, without the first")),
+        (false, true) => Some((1, "hedge; nothing else is retried")),
+        (true, true) => Some((
+            retries + 1,
+            "retry.attempts, and hedge instead of the first",
+        )),
+    }
+}
+
+/// Conditions of a retry; statuses are said beside them.
+pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
+    let on = |failed| is_retried(call) && call.retry.on.contains(&failed);
+    let connection = on(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
+    let reset = on(Failed::Timeout).then_some("reset");
+    let conditions = connection.into_iter().flatten().chain(reset);
+    conditions.chain(["retriable-status-codes"]).collect()
+}
+
+fn backoff(call: &Call) -> Map {
+    let (base, cap) = (call.retry.base, call.retry.cap);
+    let (base, cap, why) = match (is_retried(call), backs_off(call)) {
+        (false, _) => return Map::default(),
+        (true, true) => (base, cap.max(base), "retry.base, retry.backoff"),
+        (true, false) => (SOON, SOON, "retry.backoff: at once, as far as Envoy can"),
+    };
+    Map::default()
+        .because("base_interval", seconds(base), why)
+        .because("max_interval", seconds(cap), "retry.cap")
+}
+
+fn retry_after(call: &Call) -> Map {
+    let header = json!({ "name": "Retry-After", "format": "SECONDS" });
+    let headers = heeds_retry_after(call).then(|| json!([header]));
+    Map::default().because("reset_headers", headers, "retry.retry_after")
+}
+
+/// Headers of requests that may be retried, if not all may.
+fn reads(call: &Call) -> Option<Value> {
+    let is_read = |method| json!({ "name": ":method", "string_match": { "exact": method } });
+    let only_reads = is_retried(call) && call.retry.idempotent_only;
+    only_reads.then(|| ["GET", "HEAD"].map(is_read).into_iter().collect())
+}
+
+fn limit(call: &Call) -> Map {
+    let Some(bucket) = bucket(call) else {
+        return Map::default();
+    };
+    let tokens = Map::default()
+        .because("max_tokens", bucket.most, "limit")
+        .with("tokens_per_fill", bucket.tokens)
+        .with("fill_interval", seconds(bucket.every));
+    let always = json!({ "default_value": { "numerator": 100 } });
+    let limit = Map::default()
+        .with("@type", LIMIT)
+        .with("stat_prefix", "limit")
+        .with("token_bucket", tokens)
+        .with("filter_enabled", always.clone())
+        .with("filter_enforced", always);
+    Map::default().with("envoy.filters.http.local_ratelimit", limit)
+}

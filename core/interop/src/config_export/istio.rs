@@ -1,0 +1,197 @@
+//! Istio: a `DestinationRule` for each call and a `VirtualService` for each callee.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::Span;
+use netsplit_model::scenario::Call;
+use serde_json::{Value, json};
+
+use super::envoy::{PROXY, QUEUE, balance, conditions, end_is_looked_for, percent};
+use super::policies::{
+    Policies, backs_off, heeds_retry_after, is_retried, only_attempt, seconds, statuses, whole,
+};
+use super::yaml::{Map, Yaml};
+use super::{BREAKERS, Difference, Export, Product};
+
+pub(super) const PRODUCT: Product = Product {
+    comment: Some("#"),
+    about: &[
+        "For Istio 1.27 and later (networking.istio.io/v1). Values that are left out are Istio's own.",
+        "Workloads are told apart by the label `app`; hosts are services of the same namespace.",
+    ],
+    differences: &[PROXY, OWN, BREAKERS],
+    write,
+};
+
+const OWN: &[Difference] = &[
+    (
+        breaks_by_share,
+        "breaker: no equivalent where breaker.rate opens it, so there is none",
+    ),
+    (
+        |call| call.breaker.is_some() && !breaks_by_share(call),
+        "breaker.open: longer each time that the same process is shut out",
+    ),
+    (|call| call.hedge.is_some(), "hedge: no equivalent"),
+    (
+        |call| call.limit.is_some(),
+        "limit: no equivalent in these resources, only by an EnvoyFilter",
+    ),
+    (
+        backs_off,
+        "retry.cap: no equivalent, the longest wait is ten times retry.base",
+    ),
+    (
+        |call| is_retried(call) && call.retry.idempotent_only,
+        "retry.idempotent_only: no equivalent, everything is retried",
+    ),
+    (heeds_retry_after, "retry.retry_after: no equivalent"),
+];
+
+fn breaks_by_share(call: &Call) -> bool {
+    call.breaker.as_ref().is_some_and(|own| own.rate.is_some())
+}
+
+fn write(all: &[Policies]) -> Export {
+    let mut callees: BTreeMap<&str, Vec<&Policies>> = BTreeMap::new();
+    for policies in all {
+        callees.entry(&policies.callee).or_default().push(policies);
+    }
+    let services = callees.iter().map(|(callee, calls)| service(callee, calls));
+    let resources = all.iter().map(rule).chain(services);
+    let texts: Vec<_> = resources.map(|resource| resource.text()).collect();
+    Export {
+        text: texts.join("---\n"),
+        notes: Vec::new(),
+    }
+}
+
+fn resource(kind: &str, name: &str, spec: Map) -> Map {
+    Map::default()
+        .with("apiVersion", "networking.istio.io/v1")
+        .with("kind", kind)
+        .with("metadata", Map::default().with("name", name))
+        .with("spec", spec)
+}
+
+/// Times of Istio are a millisecond at least.
+fn time(span: Span) -> String {
+    seconds(span.max(Span::from_millis(1)))
+}
+
+fn rule(policies: &Policies) -> Map {
+    let call = &policies.call;
+    let simple = Map::default().because("simple", balance(call), "balance");
+    let policy = Map::default()
+        .with("loadBalancer", simple)
+        .with("connectionPool", pool(call))
+        .with("outlierDetection", outliers(call))
+        .with("retryBudget", retry_budget(call));
+    let caller = json!({ "matchLabels": { "app": policies.caller } });
+    let spec = Map::default()
+        .with("host", policies.callee.as_str())
+        .with("workloadSelector", caller)
+        .with("trafficPolicy", policy);
+    resource("DestinationRule", &policies.name, spec)
+}
+
+fn pool(call: &Call) -> Map {
+    let bulkhead = call.bulkhead.as_ref();
+    let permits = bulkhead.map(|own| own.permits);
+    let queue = bulkhead.map(|own| own.queue.max(1));
+    let pool = call.connections.as_ref().map(|own| own.size);
+    let connect = only_attempt(call).0.map(time);
+    let tcp = Map::default()
+        .because("connectTimeout", connect, "no longer than the call")
+        .because("maxConnections", permits, "the same, for HTTP/1.1")
+        .because("maxConnections", pool, "connections.size");
+    let http = Map::default()
+        .because("http2MaxRequests", permits, "bulkhead.permits")
+        .because("http1MaxPendingRequests", queue, QUEUE);
+    Map::default().with("http", http).with("tcp", tcp)
+}
+
+fn outliers(call: &Call) -> Map {
+    if let Some(eject) = &call.eject {
+        return Map::default()
+            .because("consecutive5xxErrors", eject.failures, "eject.failures")
+            .because("baseEjectionTime", time(eject.lasts), "eject.lasts")
+            .because(
+                "maxEjectionPercent",
+                percent(eject.most) as u32,
+                "eject.most",
+            );
+    }
+    let Some(breaker) = call.breaker.as_ref().filter(|own| own.rate.is_none()) else {
+        return Map::default();
+    };
+    let look = end_is_looked_for(breaker.open);
+    Map::default()
+        .because("consecutive5xxErrors", breaker.failures, "breaker.failures")
+        .because("interval", time(look), "how often the end is looked for")
+        .because("baseEjectionTime", time(breaker.open), "breaker.open")
+        .with("maxEjectionPercent", 100)
+}
+
+fn retry_budget(call: &Call) -> Map {
+    let retry = &call.retry;
+    let (share, why) = match (&retry.active, &retry.budget) {
+        (Some(active), _) => (active.share, "retry.active.share"),
+        (None, Some(budget)) => (budget.ratio, "retry.budget.ratio"),
+        (None, None) => return Map::default(),
+    };
+    let least = retry.active.as_ref().map(|active| active.minimum);
+    Map::default()
+        .because("percent", percent(share), why)
+        .because("minRetryConcurrency", least, "retry.active.minimum")
+}
+
+fn service(callee: &str, calls: &[&Policies]) -> Map {
+    let others = Map::default().because("route", to(callee), "callers without policies");
+    let routes = calls.iter().map(|policies| route(policies));
+    let routes: Yaml = routes.chain([others]).collect();
+    let spec = Map::default()
+        .with("hosts", json!([callee]))
+        .with("http", routes);
+    resource("VirtualService", callee, spec)
+}
+
+fn to(callee: &str) -> Value {
+    json!([{ "destination": { "host": callee } }])
+}
+
+fn route(policies: &Policies) -> Map {
+    let call = &policies.call;
+    let (whole, why) = whole(call);
+    let caller = json!([{ "sourceLabels": { "app": policies.caller } }]);
+    Map::default()
+        .with("name", policies.name.as_str())
+        .with("match", caller)
+        .with("route", to(&policies.callee))
+        .because("timeout", whole.map(time), why)
+        .with("retries", retries(call))
+}
+
+fn retries(call: &Call) -> Map {
+    if !is_retried(call) {
+        return Map::default().because("attempts", 0, "none; Istio's own are 2");
+    }
+    let retry = &call.retry;
+    let base = Some(retry.base).filter(|_| backs_off(call));
+    let base = time(base.unwrap_or(Span::ZERO));
+    Map::default()
+        .because(
+            "attempts",
+            retry.attempts - 1,
+            "retry.attempts, without the first",
+        )
+        .because("retryOn", conditions_and_statuses(call), "retry.on")
+        .because("perTryTimeout", call.timeout.map(time), "timeout")
+        .because("backoff", base, "retry.base, retry.backoff")
+}
+
+fn conditions_and_statuses(call: &Call) -> String {
+    let statuses = statuses(call).into_iter().map(|status| status.to_string());
+    let conditions = conditions(call).into_iter().map(str::to_owned);
+    conditions.chain(statuses).collect::<Vec<_>>().join(",")
+}

@@ -1,0 +1,189 @@
+//! Policies of calls as configuration of products: a design that holds in the simulation can be tried in earnest.
+//!
+//! Each value says which policy it comes from. Policies that a product does not have, or takes in another sense, are told:
+//! in comments, or beside the text where the format has none.
+
+mod envoy;
+mod grpc;
+mod istio;
+mod policies;
+mod polly;
+mod resilience4j;
+#[cfg(test)]
+mod tests;
+mod yaml;
+
+use std::str::FromStr;
+
+use netsplit_analysis::experiment;
+use netsplit_base::params::{Issues, choose};
+use netsplit_model::scenario::{Call, Document};
+
+use policies::Policies;
+
+/// A product, and the form of its configuration.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Format {
+    /// Envoy: a whole file with listeners and clusters.
+    Envoy,
+    /// Istio: resources of Kubernetes.
+    Istio,
+    /// gRPC: a service config for each channel.
+    Grpc,
+    /// resilience4j: properties of Spring Boot.
+    Resilience4j,
+    /// Polly: C# that builds pipelines.
+    Polly,
+}
+
+/// Configuration of a product.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Export {
+    /// The file.
+    pub text: String,
+    /// Remarks on it, where its format has no comments.
+    pub notes: Vec<String>,
+}
+
+/// A policy that a product takes in another sense, or does not have: true for calls that it matters to, and a sentence.
+type Difference = (fn(&Call) -> bool, &'static str);
+
+/// Parts of breakers that no product has in this form.
+const BREAKERS: &[Difference] = &[
+    (
+        |call| call.breaker.as_ref().is_some_and(|own| own.growth > 1.0),
+        "breaker.growth, breaker.longest: left out, the breaker stays open equally long each time",
+    ),
+    (
+        |call| {
+            call.breaker
+                .as_ref()
+                .is_some_and(|own| own.failed_probes > 1)
+        },
+        "breaker.failed_probes: left out",
+    ),
+];
+
+/// No product that hedges ties attempts.
+const TIED: Difference = (
+    |call| call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
+    "hedge.tied: no equivalent, both attempts are worked on",
+);
+
+/// For products inside the caller, which know neither its connections nor single processes of the callee.
+const INSIDE: &[Difference] = &[
+    (
+        |call| call.eject.is_some(),
+        "eject: no equivalent, single processes are left out by proxies",
+    ),
+    (
+        |call| call.connections.is_some(),
+        "connections: no equivalent, the pool belongs to the client of the callee",
+    ),
+];
+
+/// How a product is written.
+struct Product {
+    /// Beginning of a comment, if there are comments.
+    comment: Option<&'static str>,
+    /// Version, and how to use the file.
+    about: &'static [&'static str],
+    /// Lists of differences.
+    differences: &'static [&'static [Difference]],
+    /// Writes the policies of all calls.
+    write: fn(&[Policies]) -> Export,
+}
+
+const NOTHING: &str = "This scenario has no policies of calls: no timeout, no retry, no limit, no breaker. There is nothing to configure.";
+
+/// The policies of all calls of a scenario, for a product.
+///
+/// # Errors
+/// Everything that is wrong with the scenario.
+pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
+    experiment::plan(document)?;
+    let all = policies::of(&*document.scenario()?);
+    Ok(format.product().written(&all))
+}
+
+/// The policies of one call, for a product.
+pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
+    format.product().written(&policies::of_call(called, call))
+}
+
+impl Format {
+    /// Every product, with the name that people type.
+    pub const ALL: [(&str, Self); 5] = [
+        ("envoy", Self::Envoy),
+        ("istio", Self::Istio),
+        ("grpc", Self::Grpc),
+        ("resilience4j", Self::Resilience4j),
+        ("polly", Self::Polly),
+    ];
+
+    /// Its name as the product writes it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Envoy => "Envoy",
+            Self::Istio => "Istio",
+            Self::Grpc => "gRPC",
+            Self::Resilience4j => "resilience4j",
+            Self::Polly => "Polly",
+        }
+    }
+
+    fn product(self) -> &'static Product {
+        match self {
+            Self::Envoy => &envoy::PRODUCT,
+            Self::Istio => &istio::PRODUCT,
+            Self::Grpc => &grpc::PRODUCT,
+            Self::Resilience4j => &resilience4j::PRODUCT,
+            Self::Polly => &polly::PRODUCT,
+        }
+    }
+}
+
+impl FromStr for Format {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        choose(text, &Self::ALL)
+    }
+}
+
+impl Product {
+    /// The policies, with remarks before them or beside them.
+    fn written(&self, all: &[Policies]) -> Export {
+        let mut said = self.remarks(all);
+        let Export { text, notes } = (self.write)(all);
+        let Some(mark) = self.comment else {
+            said.extend(notes);
+            return Export { text, notes: said };
+        };
+        let comment = |line: &String| format!("{mark} {line}\n");
+        let text = said.iter().map(comment).collect::<String>() + &text;
+        Export { text, notes }
+    }
+
+    /// Remarks on the whole file: version, use, and what differs from the simulation.
+    fn remarks(&self, all: &[Policies]) -> Vec<String> {
+        if all.is_empty() {
+            return vec![NOTHING.to_owned()];
+        }
+        let mut said: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
+        let differences = self.differences.iter().copied().flatten();
+        let mut told = differences.filter_map(|one| told(one, all)).peekable();
+        if told.peek().is_some() {
+            said.push("Not the same as in the simulation:".to_owned());
+        }
+        said.extend(told);
+        said
+    }
+}
+
+/// A difference, with the calls that it matters to.
+fn told((matters, sentence): &Difference, all: &[Policies]) -> Option<String> {
+    let calls = all.iter().filter(|one| matters(&one.call));
+    let names: Vec<_> = calls.map(|one| one.called.as_str()).collect();
+    (!names.is_empty()).then(|| format!("- {sentence} ({})", names.join(", ")))
+}

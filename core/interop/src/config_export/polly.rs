@@ -1,0 +1,291 @@
+//! Polly: C# that registers a pipeline for each call. Code, since Polly itself reads no configuration.
+
+use std::fmt::Display;
+
+use netsplit_base::time::Span;
+use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter};
+
+use super::policies::{
+    Policies, backs_off, breaks_when_slow, bucket, heeds_retry_after, is_adaptive, is_retried,
+    probes_more, queues, slides, statuses,
+};
+use super::{BREAKERS, Difference, Export, INSIDE, Product, TIED};
+
+pub(super) const PRODUCT: Product = Product {
+    comment: Some("//"),
+    about: &[
+        "For Polly 8, as of 8.7 (packages Polly.Core and Polly.RateLimiting).",
+        "To use one: await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), with a new request for each attempt.",
+    ],
+    differences: &[DIFFERENCES, BREAKERS, INSIDE],
+    write,
+};
+
+const DIFFERENCES: &[Difference] = &[
+    (|call| call.propagate, "propagate: no equivalent"),
+    (
+        |call| call.cancel,
+        "cancel: attempts that nobody waits for are always cancelled by their token",
+    ),
+    (
+        |call| backs_off(call) && call.retry.jitter != Jitter::None,
+        "retry.jitter: Polly's own, which is spread around the whole wait",
+    ),
+    (
+        |call| backs_off(call) && call.retry.factor != 2.0,
+        "retry.factor: always 2",
+    ),
+    (
+        |call| is_retried(call) && call.retry.idempotent_only,
+        "retry.idempotent_only: no equivalent; give what must not be repeated a pipeline of its own",
+    ),
+    (
+        |call| call.retry.budget.is_some(),
+        "retry.budget: no equivalent",
+    ),
+    (
+        |call| call.retry.tokens.is_some(),
+        "retry.tokens: no equivalent",
+    ),
+    (
+        |call| call.retry.active.is_some(),
+        "retry.active: no equivalent",
+    ),
+    TIED,
+    (
+        |call| call.hedge.is_some(),
+        "hedge.quantile, hedge.budget: no equivalent, hedge.after holds",
+    ),
+    (
+        is_adaptive,
+        "limit: no equivalent of limits that follow the callee",
+    ),
+    (
+        slides,
+        "limit: windows follow each other, they do not slide",
+    ),
+    (
+        queues,
+        "bulkhead.wait: no equivalent, whoever waits may do so as long as the call may take",
+    ),
+    (
+        |call| call.breaker.as_ref().is_some_and(|own| own.rate.is_none()),
+        "breaker.failures: not in a row, but all of so many calls in 30 seconds, and 2 at least",
+    ),
+    (
+        probes_more,
+        "breaker.probes, breaker.successes: no equivalent, one probe decides",
+    ),
+    (
+        breaks_when_slow,
+        "breaker.slow, breaker.rate.slow: no equivalent, a slow answer is no failure",
+    ),
+    (
+        |call| call.balance != Balance::RoundRobin,
+        "balance: no equivalent",
+    ),
+];
+
+const BEGINNING: &str = "\
+using System;
+using System.Net;
+using System.Net.Http;
+using System.Threading.RateLimiting;
+using System.Threading.Tasks;
+using Polly;
+using Polly.CircuitBreaker;
+using Polly.Fallback;
+using Polly.Hedging;
+using Polly.RateLimiting;
+using Polly.Registry;
+using Polly.Retry;
+using Polly.Timeout;
+
+var failed = new PredicateBuilder<HttpResponseMessage>()
+    .Handle<HttpRequestException>()
+    .Handle<ExecutionRejectedException>()
+    .HandleResult(answer => (int)answer.StatusCode >= 500);
+var pipelines = new ResiliencePipelineRegistry<string>();
+";
+
+/// The wait that an answer asks for, if it does.
+const RETRY_AFTER: &str =
+    "args => new ValueTask<TimeSpan?>(args.Outcome.Result?.Headers.RetryAfter?.Delta)";
+
+/// Properties of an object, each with the policy that it comes from.
+#[derive(Default)]
+struct Properties(String);
+
+impl Properties {
+    fn with(self, name: &str, value: impl Display, why: &str) -> Self {
+        Self(self.0 + &format!("        {name} = {value}, // {why}\n"))
+    }
+
+    /// The properties of a strategy, in the call that adds it.
+    fn strategy(&self, name: &str) -> String {
+        let options = format!("new {name}StrategyOptions<HttpResponseMessage>");
+        format!("    .Add{name}({options}\n    {{\n{}    }})\n", self.0)
+    }
+}
+
+/// Strategies, the outermost first: an attempt passes the last ones each time.
+const STRATEGIES: [fn(&Call) -> Option<String>; 8] = [
+    fallback, deadline, retry, hedging, limiter, bulkhead, breaker, timeout,
+];
+
+fn write(all: &[Policies]) -> Export {
+    let pipelines: String = all.iter().filter_map(pipeline).collect();
+    let beginning = if pipelines.is_empty() { "" } else { BEGINNING };
+    Export {
+        text: format!("{beginning}{pipelines}"),
+        notes: Vec::new(),
+    }
+}
+
+fn pipeline(Policies { called, call, .. }: &Policies) -> Option<String> {
+    let strategies: String = STRATEGIES
+        .iter()
+        .filter_map(|strategy| strategy(call))
+        .collect();
+    let begins = format!(
+        "\npipelines.TryAddBuilder<HttpResponseMessage>(\"{called}\", (builder, _) => builder\n"
+    );
+    (!strategies.is_empty()).then(|| format!("{begins}{strategies});\n"))
+}
+
+fn time(span: Span) -> String {
+    format!("TimeSpan.FromMilliseconds({})", span.as_millis())
+}
+
+/// A limit of time; less than ten milliseconds are refused.
+fn limited(span: Option<Span>, why: &str) -> Option<String> {
+    let time = time(span?.max(Span::from_millis(10)));
+    Some(format!("    .AddTimeout({time}) // {why}\n"))
+}
+
+fn deadline(call: &Call) -> Option<String> {
+    limited(call.deadline, "deadline")
+}
+
+fn timeout(call: &Call) -> Option<String> {
+    limited(call.timeout, "timeout")
+}
+
+fn fallback(call: &Call) -> Option<String> {
+    let answer = "_ => Outcome.FromResultAsValueTask(new HttpResponseMessage(HttpStatusCode.OK))";
+    let options = Properties::default()
+        .with("ShouldHandle", "failed", "whatever the failure")
+        .with("FallbackAction", answer, "fallback: your answer");
+    (call.fallback != Fallback::None).then(|| options.strategy("Fallback"))
+}
+
+fn retry(call: &Call) -> Option<String> {
+    let retries = call.retry.attempts - 1;
+    let options = Properties::default()
+        .with("ShouldHandle", repeated(call), "retry.on")
+        .with(
+            "MaxRetryAttempts",
+            retries,
+            "retry.attempts, without the first",
+        );
+    let options = waits(options, call);
+    is_retried(call).then(|| options.strategy("Retry"))
+}
+
+fn waits(options: Properties, call: &Call) -> Properties {
+    let retry = &call.retry;
+    let options = if backs_off(call) {
+        let is_spread = retry.jitter != Jitter::None;
+        options
+            .with(
+                "BackoffType",
+                "DelayBackoffType.Exponential",
+                "retry.backoff",
+            )
+            .with("Delay", time(retry.base), "retry.base")
+            .with("MaxDelay", time(retry.cap), "retry.cap")
+            .with("UseJitter", is_spread, "retry.jitter")
+    } else {
+        options.with("Delay", "TimeSpan.Zero", "retry.backoff: none")
+    };
+    if heeds_retry_after(call) {
+        options.with("DelayGenerator", RETRY_AFTER, "retry.retry_after")
+    } else {
+        options
+    }
+}
+
+/// Failures that are no answers.
+const EXCEPTIONS: [(Failed, &str); 4] = [
+    (Failed::Refused, "HttpRequestException"),
+    (Failed::Timeout, "TimeoutRejectedException"),
+    (Failed::BreakerOpen, "BrokenCircuitException"),
+    (Failed::BulkheadFull, "RateLimiterRejectedException"),
+];
+
+/// The failures that are worth another attempt.
+fn repeated(call: &Call) -> String {
+    let caught = EXCEPTIONS
+        .iter()
+        .filter(|(failed, _)| call.retry.on.contains(failed));
+    let handle = |(_, name): &(Failed, &str)| format!(".Handle<{name}>()");
+    let caught: String = caught.map(handle).collect();
+    let statuses: Vec<_> = statuses(call).iter().map(u16::to_string).collect();
+    let answers = match statuses.join(" or ") {
+        none if none.is_empty() => none,
+        any => format!(".HandleResult(answer => (int)answer.StatusCode is {any})"),
+    };
+    format!("new PredicateBuilder<HttpResponseMessage>(){caught}{answers}")
+}
+
+fn hedging(call: &Call) -> Option<String> {
+    let hedge = call.hedge.as_ref()?;
+    let options = Properties::default()
+        .with("MaxHedgedAttempts", 1, "hedge")
+        .with("Delay", time(hedge.after), "hedge.after");
+    Some(options.strategy("Hedging"))
+}
+
+fn limiter(call: &Call) -> Option<String> {
+    let bucket = bucket(call)?;
+    let Properties(options) = Properties::default()
+        .with("TokenLimit", bucket.most, "limit")
+        .with("TokensPerPeriod", bucket.tokens, "limit")
+        .with("ReplenishmentPeriod", time(bucket.every), "limit")
+        .with("QueueLimit", bucket.queue, "limit");
+    let limiter = "new TokenBucketRateLimiter(new TokenBucketRateLimiterOptions";
+    Some(format!(
+        "    .AddRateLimiter({limiter}\n    {{\n{options}    }}))\n"
+    ))
+}
+
+fn bulkhead(call: &Call) -> Option<String> {
+    let own = call.bulkhead.as_ref()?;
+    let limiter = format!("    .AddConcurrencyLimiter({}, {})", own.permits, own.queue);
+    Some(limiter + " // bulkhead.permits, bulkhead.queue\n")
+}
+
+fn breaker(call: &Call) -> Option<String> {
+    let own = call.breaker.as_ref()?;
+    // Less than half a second is refused, and so is a single call.
+    let time = |span: Span| time(span.max(Span::from_millis(500)));
+    let options = Properties::default()
+        .with("ShouldHandle", "failed", "whatever the failure")
+        .with("BreakDuration", time(own.open), "breaker.open");
+    let options = match &own.rate {
+        None => options.with("FailureRatio", 1, "all of them").with(
+            "MinimumThroughput",
+            own.failures.max(2),
+            "breaker.failures",
+        ),
+        Some(rate) => options
+            .with("FailureRatio", rate.failures.0, "breaker.rate.failures")
+            .with(
+                "MinimumThroughput",
+                rate.minimum.max(2),
+                "breaker.rate.minimum",
+            )
+            .with("SamplingDuration", time(rate.window), "breaker.rate.window"),
+    };
+    Some(options.strategy("CircuitBreaker"))
+}

@@ -1,0 +1,498 @@
+//! Exports are read by real parsers, and their values are compared with what was worked out by hand.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::params::Field;
+use netsplit_model::presets;
+use netsplit_model::scenario::{Call, Document};
+use serde_json::{Map, Value, json};
+use yaml_rust2::{Yaml, YamlLoader};
+
+use super::{Export, Format, export};
+
+/// Calls that have every policy together, in four ways.
+fn calls() -> Value {
+    json!({
+        "web->shop": {
+            "timeout": "250ms", "deadline": "2s", "propagate": true, "cancel": true, "balance": "random",
+            "retry": {
+                "attempts": 4, "backoff": "exponential", "base": "50ms", "cap": "400ms", "factor": 3.0, "jitter": "decorrelated",
+                "on": ["refused", "timeout", "too many requests", "service unavailable", "breaker open"],
+                "idempotent_only": true, "budget": { "ratio": "10%", "minimum": 5 }
+            },
+            "limit": { "by": "token-bucket", "rate": "90/s", "burst": 400, "wait": "100ms" },
+            "bulkhead": { "permits": 20, "queue": 5, "wait": "100ms" },
+            "breaker": { "failures": 7, "slow": "1s", "open": "10s", "probes": 2, "successes": 3 },
+            "fallback": "static"
+        },
+        "web->mail_box": {
+            "timeout": "1500ms", "balance": "least-outstanding",
+            "hedge": { "after": "20ms", "quantile": "95%", "budget": "5%" },
+            "limit": { "by": "fixed-window", "limit": 30, "window": "1s" },
+            "breaker": {
+                "slow": "1s", "open": "2s", "rate": { "failures": "40%", "slow": "60%", "minimum": 12, "window": "15s" }
+            }
+        },
+        "web->tips": {
+            "timeout": "100ms", "retry": { "attempts": 2, "active": { "share": "25%", "minimum": 4 } },
+            "limit": { "by": "leaky-bucket", "rate": "100/s", "queue": 50 }
+        },
+        "web->ads": {
+            "deadline": "3s", "retry": { "attempts": 6, "tokens": { "most": 20, "ratio": 0.2 } },
+            "limit": { "by": "gradient" }
+        }
+    })
+}
+
+fn document(calls: &Value) -> Document {
+    let service = json!({ "kind": "service" });
+    let callees = ["shop", "mail_box", "tips", "ads"].map(|name| json!({ "call": name }));
+    let value = json!({
+        "v": 1,
+        "nodes": {
+            "users": { "kind": "client" },
+            "web": { "kind": "service", "handlers": { "any": callees } },
+            "shop": service, "mail_box": service, "tips": service, "ads": service
+        },
+        "calls": calls,
+        "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
+    });
+    Document::from_value(value).unwrap()
+}
+
+fn exported(calls: &Value, format: Format) -> Export {
+    export(&document(calls), format).unwrap()
+}
+
+/// The documents of a text in YAML, as JSON.
+fn read(text: &str) -> Vec<Value> {
+    let documents =
+        YamlLoader::load_from_str(text).unwrap_or_else(|error| panic!("{error}: {text}"));
+    documents.iter().map(value).collect()
+}
+
+fn value(yaml: &Yaml) -> Value {
+    match yaml {
+        Yaml::Real(_) => json!(yaml.as_f64()),
+        Yaml::Integer(number) => json!(number),
+        Yaml::String(text) => json!(text),
+        Yaml::Boolean(flag) => json!(flag),
+        Yaml::Array(items) => items.iter().map(value).collect(),
+        Yaml::Hash(entries) => {
+            let entry = |(key, own): (&Yaml, &Yaml)| (key.as_str().unwrap().to_owned(), value(own));
+            Value::Object(entries.iter().map(entry).collect())
+        }
+        Yaml::Null | Yaml::BadValue | Yaml::Alias(_) => Value::Null,
+    }
+}
+
+/// Compares values at their places.
+fn assert_values(found: &Value, expected: &[(&str, Value)]) {
+    for (place, value) in expected {
+        assert_eq!(found.pointer(place), Some(value), "{place} of {found:#}");
+    }
+}
+
+/// The item of a list with that name.
+fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
+    let mut items = list.as_array().unwrap().iter();
+    items.find(|item| item["name"] == name).unwrap()
+}
+
+#[test]
+fn presets_become_files_that_parsers_read() {
+    for preset in presets::all() {
+        let document = preset.document();
+        let made = |format| export(&document, format).unwrap();
+        for format in [Format::Envoy, Format::Istio, Format::Resilience4j] {
+            let text = made(format).text;
+            let has_values = text.lines().any(|line| !line.starts_with('#'));
+            assert_eq!(read(&text).is_empty(), !has_values, "{}", preset.id);
+            assert!(text.starts_with("# "), "{text}");
+        }
+        let grpc = made(Format::Grpc);
+        assert!(
+            serde_json::from_str::<Value>(&grpc.text)
+                .unwrap()
+                .is_object()
+        );
+        assert!(!grpc.notes.is_empty());
+        let polly = made(Format::Polly).text;
+        for (opening, closing) in [('(', ')'), ('{', '}')] {
+            let code = polly.lines().filter_map(|line| line.split("//").next());
+            let count = |wanted| {
+                code.clone()
+                    .flat_map(str::chars)
+                    .filter(|one| *one == wanted)
+                    .count()
+            };
+            assert_eq!(count(opening), count(closing), "{polly}");
+        }
+    }
+}
+
+#[test]
+fn envoy_has_clusters() {
+    let made = &read(&exported(&calls(), Format::Envoy).text)[0];
+    let clusters = &made["static_resources"]["clusters"];
+    assert_values(
+        named(clusters, "web-to-shop"),
+        &[
+            ("/lb_policy", json!("RANDOM")),
+            ("/connect_timeout", json!("0.25s")),
+            ("/circuit_breakers/thresholds/0/max_requests", json!(20)),
+            (
+                "/circuit_breakers/thresholds/0/max_pending_requests",
+                json!(5),
+            ),
+            (
+                "/circuit_breakers/thresholds/0/retry_budget/budget_percent/value",
+                json!(10.0),
+            ),
+            ("/outlier_detection/consecutive_5xx", json!(7)),
+            ("/outlier_detection/base_ejection_time", json!("10s")),
+            ("/outlier_detection/interval", json!("1s")),
+        ],
+    );
+    assert_values(
+        named(clusters, "web-to-mail-box"),
+        &[
+            (
+                "/circuit_breakers/thresholds/0/retry_budget/budget_percent/value",
+                json!(5.0),
+            ),
+            ("/outlier_detection/failure_percentage_threshold", json!(40)),
+            (
+                "/outlier_detection/failure_percentage_request_volume",
+                json!(12),
+            ),
+            ("/outlier_detection/interval", json!("15s")),
+        ],
+    );
+}
+
+#[test]
+fn envoy_has_routes() {
+    let made = &read(&exported(&calls(), Format::Envoy).text)[0];
+    let manager = "/static_resources/listeners/0/filter_chains/0/filters/0/typed_config";
+    let hosts = &made.pointer(manager).unwrap()["route_config"]["virtual_hosts"];
+    let bucket = "/typed_per_filter_config/envoy.filters.http.local_ratelimit/token_bucket";
+    let route = |name| &named(hosts, name)["routes"][0];
+    let on = "connect-failure,refused-stream,reset,retriable-status-codes";
+    assert_values(
+        route("web-to-shop"),
+        &[
+            ("/route/timeout", json!("2s")),
+            ("/route/retry_policy/retry_on", json!(on)),
+            (
+                "/route/retry_policy/retriable_status_codes",
+                json!([429, 503]),
+            ),
+            ("/route/retry_policy/num_retries", json!(3)),
+            ("/route/retry_policy/per_try_timeout", json!("0.25s")),
+            (
+                "/route/retry_policy/retry_back_off/base_interval",
+                json!("0.05s"),
+            ),
+            (
+                "/route/retry_policy/retry_back_off/max_interval",
+                json!("0.4s"),
+            ),
+            (
+                bucket,
+                json!({ "max_tokens": 400, "tokens_per_fill": 9, "fill_interval": "0.1s" }),
+            ),
+        ],
+    );
+    assert_values(
+        route("web-to-mail-box"),
+        &[
+            ("/route/timeout", json!("1.5s")),
+            ("/route/hedge_policy/hedge_on_per_try_timeout", json!(true)),
+            ("/route/retry_policy/num_retries", json!(1)),
+            ("/route/retry_policy/per_try_timeout", json!("0.02s")),
+            (
+                bucket,
+                json!({ "max_tokens": 30, "tokens_per_fill": 30, "fill_interval": "1s" }),
+            ),
+        ],
+    );
+    assert_values(route("web-to-tips"), &[("/route/timeout", json!("0s"))]);
+}
+
+#[test]
+fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
+    let made = read(&exported(&calls(), Format::Istio).text);
+    let find = |kind: &str, name: &str| {
+        let is_it = |one: &&Value| one["kind"] == kind && one["metadata"]["name"] == name;
+        made.iter().find(is_it).unwrap()
+    };
+    assert_eq!(made.len(), 8);
+    assert_values(
+        find("DestinationRule", "web-to-shop"),
+        &[
+            ("/apiVersion", json!("networking.istio.io/v1")),
+            ("/spec/workloadSelector/matchLabels/app", json!("web")),
+            ("/spec/trafficPolicy/loadBalancer/simple", json!("RANDOM")),
+            (
+                "/spec/trafficPolicy/connectionPool/tcp/connectTimeout",
+                json!("0.25s"),
+            ),
+            (
+                "/spec/trafficPolicy/connectionPool/http/http2MaxRequests",
+                json!(20),
+            ),
+            (
+                "/spec/trafficPolicy/outlierDetection/consecutive5xxErrors",
+                json!(7),
+            ),
+            (
+                "/spec/trafficPolicy/outlierDetection/baseEjectionTime",
+                json!("10s"),
+            ),
+            ("/spec/trafficPolicy/retryBudget/percent", json!(10.0)),
+        ],
+    );
+    let on = "connect-failure,refused-stream,reset,retriable-status-codes,429,503";
+    assert_values(
+        find("VirtualService", "shop"),
+        &[
+            ("/spec/hosts", json!(["shop"])),
+            ("/spec/http/0/timeout", json!("2s")),
+            ("/spec/http/0/retries/attempts", json!(3)),
+            ("/spec/http/0/retries/perTryTimeout", json!("0.25s")),
+            ("/spec/http/0/retries/retryOn", json!(on)),
+            ("/spec/http/1/route/0/destination/host", json!("shop")),
+        ],
+    );
+    let mail = find("VirtualService", "mail-box");
+    assert_values(mail, &[("/spec/http/0/retries/attempts", json!(0))]);
+}
+
+#[test]
+fn grpc_has_a_service_config_for_each_channel() {
+    let made = exported(&calls(), Format::Grpc);
+    let channels: Value = serde_json::from_str(&made.text).unwrap();
+    let retries = json!({
+        "maxAttempts": 4, "initialBackoff": "0.05s", "maxBackoff": "0.4s", "backoffMultiplier": 3.0,
+        "retryableStatusCodes": ["RESOURCE_EXHAUSTED", "UNAVAILABLE"]
+    });
+    assert_values(
+        &channels,
+        &[
+            ("/web->shop/methodConfig/0/name", json!([{}])),
+            ("/web->shop/methodConfig/0/timeout", json!("2s")),
+            ("/web->shop/methodConfig/0/retryPolicy", retries),
+            ("/web->tips/methodConfig/0/timeout", json!("0.2s")),
+            ("/web->ads/methodConfig/0/retryPolicy/maxAttempts", json!(5)),
+            (
+                "/web->ads/retryThrottling",
+                json!({ "maxTokens": 20, "tokenRatio": 0.2 }),
+            ),
+            (
+                "/web->mail_box/methodConfig/0/hedgingPolicy",
+                json!({ "maxAttempts": 2, "hedgingDelay": "0.02s" }),
+            ),
+        ],
+    );
+    let note = "web->shop.methodConfig.timeout: deadline";
+    assert!(
+        made.notes.iter().any(|one| one == note),
+        "{:#?}",
+        made.notes
+    );
+}
+
+#[test]
+fn resilience4j_has_an_instance_of_each_module() {
+    let made = &read(&exported(&calls(), Format::Resilience4j).text)[0]["resilience4j"];
+    assert_values(
+        made,
+        &[
+            (
+                "/circuitbreaker/instances/web-to-shop/slidingWindowSize",
+                json!(7),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-shop/failureRateThreshold",
+                json!(100),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-shop/slowCallDurationThreshold",
+                json!("1s"),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-shop/permittedNumberOfCallsInHalfOpenState",
+                json!(3),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-mail-box/slidingWindowType",
+                json!("TIME_BASED"),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-mail-box/slidingWindowSize",
+                json!(15),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-mail-box/failureRateThreshold",
+                json!(40.0),
+            ),
+            (
+                "/circuitbreaker/instances/web-to-mail-box/slowCallRateThreshold",
+                json!(60.0),
+            ),
+            ("/retry/instances/web-to-shop/maxAttempts", json!(4)),
+            // The middle of anything up to 50 ms.
+            ("/retry/instances/web-to-shop/waitDuration", json!("25ms")),
+            ("/retry/instances/web-to-tips/waitDuration", json!("0s")),
+            (
+                "/bulkhead/instances/web-to-shop/maxConcurrentCalls",
+                json!(20),
+            ),
+            (
+                "/bulkhead/instances/web-to-shop/maxWaitDuration",
+                json!("100ms"),
+            ),
+            // 400 calls at 90 a second.
+            (
+                "/ratelimiter/instances/web-to-shop/limitForPeriod",
+                json!(400),
+            ),
+            (
+                "/ratelimiter/instances/web-to-shop/limitRefreshPeriod",
+                json!("4444ms"),
+            ),
+            (
+                "/ratelimiter/instances/web-to-mail-box/limitRefreshPeriod",
+                json!("1s"),
+            ),
+            (
+                "/timelimiter/instances/web-to-mail-box/timeoutDuration",
+                json!("1500ms"),
+            ),
+        ],
+    );
+}
+
+#[test]
+fn polly_has_a_pipeline_for_each_call() {
+    let text = exported(&calls(), Format::Polly).text;
+    for line in [
+        "pipelines.TryAddBuilder<HttpResponseMessage>(\"web->shop\", (builder, _) => builder",
+        "    .AddTimeout(TimeSpan.FromMilliseconds(2000)) // deadline",
+        "        MaxRetryAttempts = 3, // retry.attempts, without the first",
+        "        MaxDelay = TimeSpan.FromMilliseconds(400), // retry.cap",
+        "    .AddConcurrencyLimiter(20, 5) // bulkhead.permits, bulkhead.queue",
+        "        MinimumThroughput = 7, // breaker.failures",
+        "        FailureRatio = 0.4, // breaker.rate.failures",
+        "    .AddTimeout(TimeSpan.FromMilliseconds(250)) // timeout",
+    ] {
+        assert!(text.lines().any(|one| one == line), "{line}: {text}");
+    }
+}
+
+/// Paths of all values below one, each with its value.
+fn leaves(path: &str, value: &Value, into: &mut Vec<(String, Value)>) {
+    match value {
+        Value::Object(map) => {
+            for (name, value) in map {
+                let path = if path.is_empty() {
+                    name.clone()
+                } else {
+                    format!("{path}.{name}")
+                };
+                leaves(&path, value, into);
+            }
+        }
+        _ => into.push((path.to_owned(), value.clone())),
+    }
+}
+
+/// Paths at which a call is not as by default.
+fn changed(call: &Value) -> Vec<String> {
+    let (mut usual, mut own) = (Vec::new(), Vec::new());
+    leaves("", &Call::default().write(), &mut usual);
+    leaves("", call, &mut own);
+    let changed = own.into_iter().filter(|leaf| !usual.contains(leaf));
+    changed.map(|(path, _)| path).collect()
+}
+
+/// Everything that is said about an export.
+fn remarks(made: &Export) -> Vec<String> {
+    let comments = made.text.lines().filter_map(|line| {
+        let (_, comment) = line.split_once("# ").or_else(|| line.split_once("// "))?;
+        Some(comment.to_owned())
+    });
+    comments.chain(made.notes.iter().cloned()).collect()
+}
+
+/// True if a remark names a policy, or says that a group with it has no equivalent. Limits are one policy whatever they count.
+fn is_told(path: &str, remarks: &[String]) -> bool {
+    let groups = path.match_indices('.').map(|(at, _)| &path[..at]);
+    let groups: BTreeSet<_> = groups.collect();
+    remarks.iter().any(|remark| {
+        let words = remark.split([' ', ',', ':', ';']);
+        let is_gap = remark.contains("no equivalent") || groups.contains("limit");
+        words
+            .into_iter()
+            .any(|word| word == path || is_gap && groups.contains(word))
+    })
+}
+
+#[test]
+fn no_policy_is_dropped_silently() {
+    for (name, call) in calls().as_object().unwrap() {
+        let only = Value::Object(Map::from_iter([(name.clone(), call.clone())]));
+        for (product, format) in Format::ALL {
+            let remarks = remarks(&exported(&only, format));
+            for path in changed(call) {
+                assert!(
+                    is_told(&path, &remarks),
+                    "{product} {name} {path}: {remarks:#?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn names_are_valid_and_their_own() {
+    let call = json!({ "timeout": "1s" });
+    let service = json!({ "kind": "service" });
+    let value = json!({
+        "v": 1,
+        "nodes": {
+            "users": { "kind": "client" },
+            "web": { "kind": "service", "handlers": { "any": [{ "call": "a_b" }, { "call": "a-b" }, { "call": "_" }] } },
+            "a_b": service, "a-b": service, "_": service
+        },
+        "calls": { "web->a_b": call, "web->a-b": call, "web->_": call },
+        "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
+    });
+    let made = export(&Document::from_value(value).unwrap(), Format::Envoy).unwrap();
+    let clusters = &read(&made.text)[0]["static_resources"]["clusters"];
+    let names: Vec<_> = clusters
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|one| &one["name"])
+        .collect();
+    assert_eq!(names, ["web-to-node", "web-to-a-b", "web-to-a-b-2"]);
+}
+
+#[test]
+fn without_policies_there_is_a_sentence() {
+    let sizes = json!({ "web->shop": { "request_size": "5KB", "breaker": { "enabled": false } } });
+    for (_, format) in Format::ALL {
+        let made = exported(&sizes, format);
+        let said = remarks(&made);
+        assert!(said.len() == 1 && said[0].starts_with("This scenario has no policies"));
+        assert!(format != Format::Grpc || made.text == "{}\n");
+    }
+}
+
+#[test]
+fn a_scenario_that_cannot_be_is_refused() {
+    let unknown = json!({ "web->nobody": { "timeout": "1s" } });
+    assert!(export(&document(&unknown), Format::Envoy).is_err());
+}

@@ -1,0 +1,261 @@
+//! Entries of a configuration, taken one by one, and the policies that come of them.
+
+use std::cell::RefCell;
+
+use netsplit_base::params::{Share, shorten};
+use netsplit_base::time::Span;
+use netsplit_model::scenario::Failed;
+use serde_json::{Map, Value};
+
+/// Notes on what was not understood, in the order of their places.
+#[derive(Default)]
+pub(super) struct Notes(RefCell<Vec<String>>);
+
+/// The most notes that anybody reads.
+const MOST: usize = 30;
+
+impl Notes {
+    pub(super) fn add(&self, path: &str, problem: &str) {
+        let note = format!("{}: {problem}", shorten(path));
+        let mut notes = self.0.borrow_mut();
+        if !notes.contains(&note) {
+            notes.push(note);
+        }
+    }
+
+    pub(super) fn said(self) -> Vec<String> {
+        let mut notes = self.0.into_inner();
+        let more = notes.len().saturating_sub(MOST);
+        notes.truncate(MOST);
+        notes.extend((more > 0).then(|| format!("and {more} more")));
+        notes
+    }
+}
+
+/// Entries of one place. Names are compared without hyphens, underscores and capitals, as products do themselves.
+pub(super) struct Fields<'a> {
+    left: Vec<(&'a str, &'a Value)>,
+    path: String,
+    notes: &'a Notes,
+}
+
+impl<'a> Fields<'a> {
+    pub(super) fn new(map: &'a Map<String, Value>, path: String, notes: &'a Notes) -> Self {
+        let left = map
+            .iter()
+            .map(|(key, value)| (key.as_str(), value))
+            .collect();
+        Self { left, path, notes }
+    }
+
+    /// Entries that nobody has taken.
+    pub(super) fn left(self) -> Vec<(&'a str, &'a Value)> {
+        self.left
+    }
+
+    /// Tells of the entries that nobody has taken.
+    pub(super) fn close(self) {
+        for (key, _) in &self.left {
+            self.note(key, "not understood");
+        }
+    }
+
+    pub(super) fn note(&self, key: &str, problem: &str) {
+        let path = if self.path.is_empty() {
+            key.to_owned()
+        } else {
+            format!("{}.{key}", self.path)
+        };
+        self.notes.add(&path, problem);
+    }
+
+    pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
+        let place = self.left.iter().position(|(key, _)| is_same(key, name))?;
+        Some(self.left.remove(place).1)
+    }
+
+    /// The entries of an object, or of the first one of a list.
+    pub(super) fn inner(&mut self, name: &str) -> Option<Self> {
+        let value = self.take(name)?;
+        let first = value.as_array().and_then(|items| items.first());
+        let path = format!("{}.{name}", self.path);
+        let map = first.unwrap_or(value).as_object();
+        let inner = map.map(|map| Fields::new(map, path.trim_matches('.').to_owned(), self.notes));
+        if inner.is_none() {
+            self.refuse(name, value, "an object");
+        }
+        inner
+    }
+
+    /// A value that `read` can read.
+    fn value<T>(
+        &mut self,
+        name: &str,
+        allowed: &str,
+        read: impl Fn(&Value) -> Option<T>,
+    ) -> Option<T> {
+        let value = self.take(name)?;
+        let read = read(value);
+        if read.is_none() {
+            self.refuse(name, value, allowed);
+        }
+        read
+    }
+
+    fn refuse(&self, name: &str, value: &Value, allowed: &str) {
+        let found = shorten(&value.to_string());
+        self.note(name, &format!("found {found}, allowed is {allowed}"));
+    }
+
+    pub(super) fn text(&mut self, name: &str) -> Option<&'a str> {
+        self.take(name)?.as_str()
+    }
+
+    pub(super) fn flag(&mut self, name: &str) -> Option<bool> {
+        self.value(name, "true or false", |value| match value.as_str() {
+            Some(text) => text.parse().ok(),
+            None => value.as_bool(),
+        })
+    }
+
+    pub(super) fn count(&mut self, name: &str) -> Option<u32> {
+        let count = |value: &Value| value.as_u64().and_then(|count| u32::try_from(count).ok());
+        self.value(name, "a whole number", |value| match value.as_str() {
+            Some(text) => text.parse().ok(),
+            None => count(value),
+        })
+    }
+
+    pub(super) fn number(&mut self, name: &str) -> Option<f64> {
+        self.value(name, "a number", number)
+    }
+
+    /// A time with its unit, or in milliseconds.
+    pub(super) fn time(&mut self, name: &str) -> Option<Span> {
+        self.value(name, "a time", |value| match value.as_str() {
+            Some(text) => {
+                let text = text.trim_start_matches("PT").replace('S', "s");
+                // Go and Java write 5m.
+                let minutes = text.strip_suffix('m').map(|number| format!("{number}min"));
+                minutes.unwrap_or(text).parse().ok()
+            }
+            None => number(value).map(|millis| Span::from_secs(millis / 1000.0)),
+        })
+    }
+
+    /// A share in percent: a number, or an object that holds one.
+    pub(super) fn percent(&mut self, name: &str) -> Option<Share> {
+        self.value(name, "a percentage", |value| {
+            let percent = number(value.get("value").unwrap_or(value))?;
+            Some(Share(percent / 100.0))
+        })
+    }
+}
+
+fn number(value: &Value) -> Option<f64> {
+    let read = match value.as_str() {
+        Some(text) => text.parse().ok(),
+        None => value.as_f64(),
+    };
+    read.filter(|number: &f64| number.is_finite() && *number >= 0.0)
+}
+
+fn is_same(key: &str, name: &str) -> bool {
+    let plain = |text: &str| -> String {
+        let letters = text.chars().filter(|c| !matches!(c, '-' | '_'));
+        letters.map(|c| c.to_ascii_lowercase()).collect()
+    };
+    plain(key) == plain(name)
+}
+
+/// Policies of a call, as a scenario has them.
+#[derive(Debug)]
+pub(super) struct Found(pub(super) Value);
+
+impl Default for Found {
+    fn default() -> Self {
+        Self(Value::Object(Map::new()))
+    }
+}
+
+/// A value as a scenario writes it.
+pub(super) trait Written {
+    fn written(self) -> Value;
+}
+
+impl Written for Span {
+    fn written(self) -> Value {
+        self.to_string().into()
+    }
+}
+
+impl Written for Share {
+    fn written(self) -> Value {
+        self.to_string().into()
+    }
+}
+
+macro_rules! written {
+    ($($type:ty),+) => {
+        $(impl Written for $type {
+            fn written(self) -> Value {
+                Value::from(self)
+            }
+        })+
+    };
+}
+
+written!(u32, f64, bool, &str, Value);
+
+impl Found {
+    /// Sets a policy, if there is a value.
+    pub(super) fn set(&mut self, path: &str, value: Option<impl Written>) {
+        let Some(value) = value.map(Written::written) else {
+            return;
+        };
+        let (groups, name) = path.rsplit_once('.').unwrap_or(("", path));
+        let mut here = &mut self.0;
+        for group in groups.split('.').filter(|group| !group.is_empty()) {
+            here = &mut here[group];
+        }
+        here[name] = value;
+    }
+
+    /// Takes a policy away.
+    pub(super) fn take(&mut self, name: &str) -> Option<Value> {
+        self.0.as_object_mut()?.remove(name)
+    }
+
+    /// Failures that are worth another attempt, each once and in the order of their declaration.
+    pub(super) fn retry_on(&mut self, words: &[&str]) {
+        let known = Failed::WORDS.iter().filter(|word| words.contains(word));
+        let on: Value = known.map(|word| Value::from(*word)).collect();
+        self.set("retry.on", Some(on));
+    }
+}
+
+/// Failures that products answer with status 503, or with `UNAVAILABLE`.
+pub(super) const UNAVAILABLE: &[&str] = &[
+    "rejected",
+    "not leader",
+    "deposed",
+    "unavailable",
+    "service unavailable",
+];
+
+/// Failures that an HTTP status stands for.
+pub(super) fn of_status(status: u64) -> &'static [&'static str] {
+    match status {
+        400 => &["bad request"],
+        401 => &["unauthorized"],
+        403 => &["forbidden"],
+        404 => &["not found"],
+        409 => &["conflict"],
+        429 => &["too many requests"],
+        500 => &["error"],
+        502 => &["bad gateway"],
+        503 => UNAVAILABLE,
+        504 => &["gateway timeout"],
+        _ => &[],
+    }
+}

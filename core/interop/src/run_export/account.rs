@@ -1,0 +1,48 @@
+//! A run in sentences: what happened, in order.
+
+use netsplit_base::sort;
+use netsplit_base::summary::{Better, Metric, Summary};
+
+/// The account of a run, in the order of its moments in seconds: faults, what proves that a verdict is violated, and when it was worst
+/// for those who waited for answers.
+pub fn account(summary: &Summary) -> Vec<(f64, String)> {
+    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
+    let faults = faults.flat_map(|fault| {
+        let over =
+            (fault.to < summary.duration).then(|| (fault.to, format!("Over: {}.", fault.label)));
+        [Some((fault.from, format!("{}.", fault.label))), over]
+    });
+    let proofs = summary.verdicts.iter().filter_map(|verdict| {
+        let evidence = verdict.evidence.as_ref()?;
+        let says = evidence.says.trim_end_matches('.');
+        Some((evidence.at, format!("Violated: {}. {says}.", verdict.name)))
+    });
+    let worst = ["availability", "p99"].map(|id| worst(summary, summary.metric(id)?));
+    let mut all: Vec<_> = faults.chain(worst).flatten().chain(proofs).collect();
+    sort::by(&mut all, |one, other| one.0.total_cmp(&other.0));
+    all
+}
+
+/// The moment at which the line of a metric was worst, unless it was the same all the time.
+fn worst(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
+    let (chart, line) = summary.line_of(metric)?;
+    let sign = if metric.better == Better::Higher {
+        -1.0
+    } else {
+        1.0
+    };
+    let values = line
+        .values
+        .iter()
+        .enumerate()
+        .filter(|(_, value)| !value.is_nan());
+    let (place, value) = values.clone().max_by(|one, other| {
+        let order = (sign * one.1).total_cmp(&(sign * other.1));
+        // Of equal ones the first.
+        order.then(other.0.cmp(&one.0))
+    })?;
+    let differs = values.clone().any(|(_, other)| other != value);
+    let (name, value) = (&metric.name, chart.unit.print(*value));
+    let at = (place as f64 * chart.bin).min(summary.duration);
+    differs.then(|| (at, format!("{name} is worst: {value}.")))
+}

@@ -1,0 +1,74 @@
+//! A run in formats that other tools read.
+
+mod account;
+mod jepsen;
+mod mermaid;
+mod perfetto;
+mod report;
+mod series;
+#[cfg(test)]
+mod tests;
+
+pub use account::account;
+pub use report::report;
+pub use series::cell;
+
+use std::str::FromStr;
+
+use netsplit_analysis::experiment::Run;
+use netsplit_base::params::{Issue, choose};
+use serde::{Deserialize, Serialize};
+
+/// A format.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Format {
+    /// The calls to a store as a history of Jepsen, in EDN: for Knossos, Elle, and `netsplit check`.
+    Edn,
+    /// The same in JSON, one event a line.
+    Jsonl,
+    /// Every line of every chart, value by value.
+    Csv,
+    /// Requests and the work of each process over time, as trace events: for Perfetto and `chrome://tracing`.
+    Perfetto,
+    /// The architecture as a flowchart: for Markdown.
+    Mermaid,
+}
+
+impl Format {
+    /// All formats, each with its name and the end of its files' names.
+    pub const ALL: [(&str, Self, &str); 5] = [
+        ("edn", Self::Edn, "edn"),
+        ("jsonl", Self::Jsonl, "jsonl"),
+        ("csv", Self::Csv, "csv"),
+        ("perfetto", Self::Perfetto, "json"),
+        ("mermaid", Self::Mermaid, "mmd"),
+    ];
+
+    /// End of the names of its files.
+    pub fn extension(self) -> &'static str {
+        let own = Self::ALL.iter().find(|(_, format, _)| *format == self);
+        own.map_or("txt", |(.., extension)| extension)
+    }
+
+    /// A run in this format.
+    ///
+    /// # Errors
+    /// If the run has nothing that the format could hold.
+    pub fn write(self, run: &Run) -> Result<String, Issue> {
+        match self {
+            Self::Edn => jepsen::history(run, jepsen::edn),
+            Self::Jsonl => jepsen::history(run, jepsen::json),
+            Self::Csv => Ok(series::csv(&run.summary)),
+            Self::Perfetto => Ok(perfetto::trace(run)),
+            Self::Mermaid => Ok(mermaid::flowchart(&run.summary.topology)),
+        }
+    }
+}
+
+impl FromStr for Format {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        choose(text, &Self::ALL.map(|(name, format, _)| (name, format)))
+    }
+}

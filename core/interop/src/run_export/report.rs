@@ -1,0 +1,55 @@
+//! A run in a page of Markdown: what a build server shows as the summary of a job, or a person pastes into a discussion.
+
+use std::fmt::Write as _;
+
+use netsplit_base::summary::{Holds, Summary};
+
+use super::account;
+
+/// Characters that would begin something in a table of Markdown.
+const SPECIAL: [char; 8] = ['\\', '|', '*', '_', '`', '<', '[', '#'];
+
+/// The report: objectives, metrics, and what happened.
+pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
+    let mut text = format!("## {}\n\n", plain(title));
+    if let Some(why) = &summary.truncated {
+        let _ = writeln!(text, "{}\n", plain(why));
+    }
+    text += "| | objective | |\n|---|---|---|\n";
+    for one in &summary.objectives {
+        let (mark, want, says) = (mark(one.holds), plain(&one.want), plain(&one.says));
+        let _ = writeln!(text, "| {mark} | {want} | {says} |");
+    }
+    text += "\n| metric | |\n|---|---|\n";
+    for metric in &summary.metrics {
+        let value = metric.value.map(|value| metric.unit.print(value));
+        let value = value.unwrap_or_else(|| "nothing to measure".to_owned());
+        let _ = writeln!(text, "| {} | {value} |", plain(&metric.name));
+    }
+    for (index, (at, says)) in account(summary).into_iter().enumerate() {
+        if index == 0 {
+            text += "\nWhat happened:\n\n";
+        }
+        let _ = writeln!(text, "- {at:.3} s: {}", plain(&says));
+    }
+    let _ = writeln!(text, "\nSeed {seed}, engine {}.", summary.engine);
+    text
+}
+
+fn mark(holds: Holds) -> &'static str {
+    match holds {
+        Holds::Yes => "holds",
+        Holds::No => "**violated**",
+        Holds::Undecided => "undecided",
+    }
+}
+
+/// Text of a scenario, which must not become markup.
+fn plain(text: &str) -> String {
+    let one_line = text.replace(['\n', '\r'], " ");
+    let escaped = one_line.chars().flat_map(|letter| {
+        let escape = SPECIAL.contains(&letter).then_some('\\');
+        escape.into_iter().chain([letter])
+    });
+    escaped.collect()
+}

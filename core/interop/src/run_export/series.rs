@@ -1,0 +1,39 @@
+//! The charts as a table: a row for each value.
+
+use std::fmt::Write;
+
+use netsplit_base::summary::Summary;
+
+/// Columns `seconds,chart,line,value`; a moment without a value has no row.
+pub(super) fn csv(summary: &Summary) -> String {
+    let mut text = "seconds,chart,line,value\n".to_owned();
+    for chart in &summary.charts {
+        for line in &chart.lines {
+            let known = line
+                .values
+                .iter()
+                .enumerate()
+                .filter(|(_, value)| value.is_finite());
+            for (index, value) in known {
+                let at = (index as f64 * chart.bin).min(summary.duration);
+                // Writing to a text never fails.
+                let _ = writeln!(
+                    text,
+                    "{at},{},{},{value}",
+                    cell(&chart.title),
+                    cell(&line.name)
+                );
+            }
+        }
+    }
+    text
+}
+
+/// A cell of a table of comma-separated values: in quotes where it needs them (RFC 4180).
+pub fn cell(text: &str) -> String {
+    if text.contains([',', '"', '\n', '\r']) {
+        format!("\"{}\"", text.replace('"', "\"\""))
+    } else {
+        text.to_owned()
+    }
+}

@@ -1,0 +1,85 @@
+//! Acceptor: phase 1b for all entries at once, and phase 2b.
+
+use netsplit_base::machine::Output;
+
+use super::super::StateMachine;
+use super::super::paxos::Ballot;
+use super::message::Accept;
+use super::{Effects, Index, MultiPaxos, MultiPaxosMessage, Record};
+
+impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
+    /// Phase 1b. The promise leaves when it is durable.
+    pub(super) fn prepare(
+        &mut self,
+        from: u32,
+        ballot: Ballot,
+        after: Index,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        if ballot <= self.promised() {
+            return self.refuse(from, out);
+        }
+        self.follow(ballot, out);
+        self.set_election_timer(out);
+        self.save(Record::Promised(ballot), out);
+        let message = MultiPaxosMessage::Promise {
+            ballot,
+            accepted: self.accepted_after(after),
+        };
+        out.push(Output::Send { to: from, message });
+    }
+
+    fn refuse(&self, to: u32, out: &mut Effects<C, S::Reply, R>) {
+        let promised = self.promised();
+        let message = MultiPaxosMessage::Refused { promised };
+        out.push(Output::Send { to, message });
+    }
+
+    /// Phase 2b. The answer leaves when the entries are durable.
+    pub(super) fn accept(
+        &mut self,
+        from: u32,
+        accept: Accept<C>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        let Accept {
+            ballot,
+            after,
+            entries,
+            chosen,
+            round,
+        } = accept;
+        if ballot < self.promised() {
+            return self.refuse(from, out);
+        }
+        if ballot > self.promised() {
+            self.follow(ballot, out);
+            self.save(Record::Promised(ballot), out);
+        }
+        self.leader = Some(from);
+        self.set_election_timer(out);
+        let gap = after > self.joined;
+        let through = after + entries.len() as Index;
+        if !gap && through > self.joined {
+            let record = Record::Accepted {
+                ballot,
+                after,
+                entries,
+                chosen: self.applied_to,
+            };
+            self.joined = through;
+            self.save(record, out);
+        } else if self.unsynced > 0 {
+            // The answer relies on a record of an earlier step: another one makes it wait.
+            self.save(Record::Promised(ballot), out);
+        }
+        let message = MultiPaxosMessage::Accepted {
+            ballot,
+            joined: self.joined,
+            gap,
+            round,
+        };
+        out.push(Output::Send { to: from, message });
+        self.choose_up_to(chosen.min(self.joined), out);
+    }
+}

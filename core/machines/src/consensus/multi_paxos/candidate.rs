@@ -1,0 +1,79 @@
+//! Candidate: phase one, once for all entries to come.
+
+use std::sync::Arc;
+
+use netsplit_base::machine::Output;
+
+use super::super::StateMachine;
+use super::super::paxos::{Ballot, highest};
+use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, Slot};
+
+impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
+    /// Phase 1a. Nobody hears of the ballot before it is durable: a crash would use it twice.
+    pub(super) fn stand(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        if self.role == Role::Leader {
+            return;
+        }
+        let ballot = self.promised().max(self.heard).next(self.me);
+        self.follow(ballot, out);
+        self.role = Role::Candidate;
+        self.set_election_timer(out);
+        self.save(Record::Promised(ballot), out);
+        let after = self.applied_to;
+        out.extend(self.others().map(|to| Output::Send {
+            to,
+            message: MultiPaxosMessage::Prepare { ballot, after },
+        }));
+        out.push(Output::Send {
+            to: self.me,
+            message: MultiPaxosMessage::Promise {
+                ballot,
+                accepted: self.accepted_after(after),
+            },
+        });
+    }
+
+    pub(super) fn accepted_after(&self, after: Index) -> Arc<[Slot<C>]> {
+        self.log().get(after as usize..).unwrap_or_default().into()
+    }
+
+    /// Somebody has promised a higher ballot: the next one will be above that.
+    pub(super) fn refused(&mut self, promised: Ballot, out: &mut Effects<C, S::Reply, R>) {
+        self.heard = self.heard.max(promised);
+        if promised > self.promised() && self.role != Role::Follower {
+            self.follow(promised, out);
+        }
+    }
+
+    pub(super) fn count_promise(
+        &mut self,
+        from: u32,
+        ballot: Ballot,
+        accepted: Arc<[Slot<C>]>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        // Promises to a ballot of a former life come too late: it may have led then.
+        if self.role != Role::Candidate || ballot != self.promised() {
+            return;
+        }
+        self.promises.insert(from, accepted);
+        if self.promises.len() as u32 == self.parameters.election_quorum {
+            let entries = self.take_over();
+            self.lead(entries, out);
+        }
+    }
+
+    /// The entries that may have been chosen, after those that are known to be: of each index the value of the highest ballot.
+    fn take_over(&mut self) -> Arc<[Entry<C>]> {
+        let mut promises = std::mem::take(&mut self.promises);
+        // Its own log goes on under its own ballot, whoever was first to promise.
+        let own = self.accepted_after(self.applied_to);
+        promises.insert(self.me, own);
+        let length = promises.values().map(|accepted| accepted.len()).max();
+        let at = |place: usize| {
+            let accepted = promises.values().filter_map(move |all| all.get(place));
+            highest(accepted).cloned()
+        };
+        (0..length.unwrap_or(0)).filter_map(at).collect()
+    }
+}

@@ -1,0 +1,256 @@
+//! Leader: phase two for each entry, and reads past the log.
+
+use std::sync::Arc;
+
+use netsplit_base::machine::Output;
+
+use super::super::paxos::Ballot;
+use super::super::waiting::Waiting;
+use super::super::{ClientCommand, ClientReply, Payload, StateMachine, quorum};
+use super::message::Accept;
+use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, Timer};
+
+/// A replica, as its leader knows it.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Progress {
+    /// Entries up to here are on their way to it, or there.
+    sent: Index,
+    /// Up to here it has, durably, what the leader has.
+    joined: Index,
+    /// Last round that it has answered.
+    round: u64,
+}
+
+/// Volatile state of a leader.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Leading<Q, R> {
+    /// Progress of each replica, the leader included.
+    progress: Vec<Progress>,
+    /// The last entry that it took over: reads must show that.
+    inherited: Index,
+    /// Requests that are not answered yet.
+    pub(super) waiting: Waiting<Q, R>,
+}
+
+impl<Q, R> Default for Leading<Q, R> {
+    fn default() -> Self {
+        Self {
+            progress: Vec::new(),
+            inherited: 0,
+            waiting: Waiting::default(),
+        }
+    }
+}
+
+impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
+    /// Leads, and proposes again what may have been chosen.
+    pub(super) fn lead(&mut self, inherited: Arc<[Entry<C>]>, out: &mut Effects<C, S::Reply, R>) {
+        let progress = Progress {
+            sent: self.applied_to,
+            joined: 0,
+            round: 0,
+        };
+        self.role = Role::Leader;
+        self.leader = Some(self.me);
+        self.leading = Leading {
+            progress: vec![progress; self.parameters.replicas as usize],
+            inherited: self.applied_to + inherited.len() as Index,
+            waiting: Waiting::default(),
+        };
+        out.push(Output::CancelTimer(Timer::Election));
+        self.propose(self.applied_to, inherited, out);
+        self.set_heartbeat_timer(out);
+    }
+
+    /// Accepts entries itself, and sends them to those who lack nothing before them. Its disk works in parallel with the network;
+    /// its own copy counts when it is durable.
+    fn propose(
+        &mut self,
+        after: Index,
+        entries: Arc<[Entry<C>]>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        let ballot = self.promised();
+        let record = Record::Accepted {
+            ballot,
+            after,
+            entries,
+            chosen: self.applied_to,
+        };
+        self.durable.write(&record);
+        self.joined = self.last();
+        for to in self.others() {
+            if self.leading.progress[to as usize].sent == after {
+                self.send_entries(to, out);
+            }
+        }
+        self.persist(record, out);
+        out.push(Output::Send {
+            to: self.me,
+            message: MultiPaxosMessage::Accepted {
+                ballot,
+                joined: self.joined,
+                gap: false,
+                round: 0,
+            },
+        });
+    }
+
+    pub(super) fn take_request(
+        &mut self,
+        request: R,
+        command: ClientCommand<C, S::Query>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        match command {
+            ClientCommand::Execute { stamp, command } => {
+                let entry = Entry {
+                    proposed: self.promised(),
+                    payload: Payload::Command { stamp, command },
+                };
+                let after = self.last();
+                self.leading.waiting.add_write(after + 1, request);
+                self.propose(after, [entry].into(), out);
+            }
+            ClientCommand::Read(query) => {
+                self.leading.waiting.add_read(request, query);
+                self.answer_reads(out);
+            }
+        }
+    }
+
+    /// A replica that has carried out all that the client has seen answers at once, if it may; else the leader does. What a replica has
+    /// carried out is the beginning of one log, so nobody sees an effect without its cause.
+    pub(super) fn take_read(
+        &mut self,
+        request: R,
+        (query, seen): (S::Query, Index),
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        if self.parameters.follower_reads && seen <= self.applied_to {
+            let answer = ClientReply::Done(self.state().query(&query));
+            out.push(Output::Reply { request, answer });
+        } else if self.role == Role::Leader {
+            self.take_request(request, ClientCommand::Read(query), out);
+        } else {
+            self.redirect(request, out);
+        }
+    }
+
+    pub(super) fn heartbeat_timeout(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        if self.role == Role::Leader {
+            let confirmed = self.confirmed_round();
+            self.leading.waiting.begin_round(confirmed);
+            self.broadcast(out);
+        }
+    }
+
+    /// Sends word to all, with the entries that each was not sent yet.
+    fn broadcast(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        for to in self.others() {
+            self.send_entries(to, out);
+        }
+        self.set_heartbeat_timer(out);
+    }
+
+    fn set_heartbeat_timer(&self, out: &mut Effects<C, S::Reply, R>) {
+        let heartbeat = self.parameters.heartbeat;
+        out.push(Output::timer(Timer::Heartbeat, heartbeat));
+    }
+
+    /// Phase 2a.
+    fn send_entries(&mut self, to: u32, out: &mut Effects<C, S::Reply, R>) {
+        let after = self.leading.progress[to as usize].sent;
+        let next = self.log().iter().skip(after as usize);
+        let next = next.take(self.parameters.batch.max(1) as usize);
+        let entries: Arc<[_]> = next.map(|slot| slot.value.clone()).collect();
+        self.leading.progress[to as usize].sent += entries.len() as Index;
+        let message = MultiPaxosMessage::Accept(Accept {
+            ballot: self.promised(),
+            after,
+            entries,
+            chosen: self.applied_to,
+            round: self.leading.waiting.round(),
+        });
+        out.push(Output::Send { to, message });
+    }
+
+    /// Counts what a replica has; one that lacks something gets it again, from there on.
+    pub(super) fn count_accepted(
+        &mut self,
+        from: u32,
+        ballot: Ballot,
+        (joined, gap): (Index, bool),
+        round: u64,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        if self.role != Role::Leader || ballot != self.promised() {
+            return;
+        }
+        let last = self.last();
+        let progress = &mut self.leading.progress[from as usize];
+        progress.joined = progress.joined.max(joined);
+        progress.round = progress.round.max(round);
+        progress.sent = if gap {
+            joined
+        } else {
+            progress.sent.max(joined)
+        };
+        if from != self.me && (gap || progress.sent < last) {
+            self.send_entries(from, out);
+        }
+        let marks = self.leading.progress.iter().map(|progress| progress.joined);
+        let needed = self.parameters.commit_quorum.into();
+        self.choose_up_to(quorum::reached_by(needed, &marks), out);
+        self.answer_reads(out);
+    }
+
+    /// The latest round that a commit quorum has answered: it meets every quorum that may have elected somebody else. The leader
+    /// answers itself at once.
+    fn confirmed_round(&self) -> u64 {
+        let own = self.leading.waiting.round();
+        let replicas = (0..).zip(&self.leading.progress);
+        let rounds = replicas.map(|(replica, progress)| {
+            if replica == self.me {
+                own
+            } else {
+                progress.round
+            }
+        });
+        quorum::reached_by(self.parameters.commit_quorum.into(), &rounds)
+    }
+
+    /// Answers the confirmed reads, then begins a round for those that arrived meanwhile.
+    fn answer_reads(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        if !self.leading.waiting.has_reads() {
+            return;
+        }
+        let confirmed = self.confirmed_round();
+        self.answer_confirmed_reads(confirmed, out);
+        let idle = confirmed == self.leading.waiting.round();
+        if idle && self.leading.waiting.begin_round(confirmed) {
+            self.broadcast(out);
+            self.answer_confirmed_reads(self.confirmed_round(), out);
+        }
+    }
+
+    fn answer_confirmed_reads(&mut self, confirmed: u64, out: &mut Effects<C, S::Reply, R>) {
+        if self.applied_to < self.leading.inherited {
+            return;
+        }
+        for (request, query) in self.leading.waiting.take_reads(confirmed) {
+            let answer = ClientReply::Done(self.state().query(&query));
+            out.push(Output::Reply { request, answer });
+        }
+    }
+
+    /// A deposed leader cannot know the fate of its commands; its reads have done nothing.
+    pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        let (writes, reads) = std::mem::take(&mut self.leading).waiting.abandon();
+        out.extend(writes.map(|request| Output::Reply {
+            request,
+            answer: ClientReply::Deposed,
+        }));
+        reads.for_each(|request| self.redirect(request, out));
+    }
+}

@@ -1,0 +1,238 @@
+//! Multi-Paxos: one leader runs phase one of Paxos once for all entries to come, and then only phase two for each.
+//!
+//! ```text
+//! candidate  acceptor   acceptor
+//!    |--Prepare->|-------->|      promise to take part in no lower ballot, durable
+//!    |<-Promise--|---------|      with all that it has accepted beyond what the candidate knows to be chosen
+//!    |                            an election quorum: take over the latest value of each entry, and lead
+//!
+//! client     leader     acceptor   acceptor
+//!   |--command->|                                  accept it, in parallel with sending
+//!   |           |---Accept--->|-------->|          accept unless a higher ballot was promised, durable
+//!   |           |<--Accepted--|---------|          a commit quorum: chosen, carry it out
+//!   |<--answer--|                                  what is chosen travels with the next message
+//! ```
+//!
+//! Use it where Raft fits, too: a write costs the same round trip. Here any replica can lead, whatever it has, because it learns
+//! the rest in phase one; and the two quorums may differ. Only an election quorum and a commit quorum must meet, so five replicas
+//! can commit with two if they elect with four: writes are faster, and elections need more.
+//!
+//! Safety: **agreement** (no two replicas carry out different entries at one index), **completeness** (whoever leads has all
+//! that was chosen in lower ballots), and exactly-once semantics for commands with a stamp. Liveness, while an election quorum
+//! is up and connected: a leader emerges, and commands are committed.
+//!
+//! An acceptor takes the entries of a leader in order, from the first that it does not know to be chosen: simpler than entry by
+//! entry, and as fast unless messages are lost. Requirements on the driver: as for [`super::paxos`]. Membership is fixed, and the log is never compacted.
+//!
+//! Sources: Lamport 2001, "Paxos made simple", section 3; Howard, Malkhi and Spiegelman 2016, "Flexible Paxos: quorum
+//! intersection revisited".
+
+mod acceptor;
+mod candidate;
+mod durable;
+mod leader;
+mod message;
+#[cfg(test)]
+mod tests;
+
+pub use durable::{Durable, Entry, Record, Slot};
+pub use message::{Accept, Effect, Effects, Input, MultiPaxosMessage, Parameters, Role, Timer};
+
+use netsplit_base::machine::Output;
+
+use super::paxos::Ballot;
+use super::{ClientReply, Payload, Sessions, StateMachine};
+use leader::Leading;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Index of an entry, from 1.
+pub type Index = u64;
+
+/// A replica: commands `C`, state machine `S`, request identifiers `R`.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct MultiPaxos<C, S: StateMachine<C>, R> {
+    me: u32,
+    parameters: Parameters,
+    durable: Durable<C>,
+    /// Volatile, as all that follows: records on their way to the disk.
+    unsynced: u64,
+    role: Role,
+    /// Up to here entries were carried out: they are known to be chosen.
+    applied_to: Index,
+    /// Up to here its log is that of the leader.
+    joined: Index,
+    /// Leader of the highest ballot, once known.
+    leader: Option<u32>,
+    /// The highest ballot that it has heard of.
+    heard: Ballot,
+    /// Promises to a candidate, with what each replica has accepted.
+    promises: BTreeMap<u32, Arc<[Slot<C>]>>,
+    applied: Sessions<S, S::Reply>,
+    /// A leader's notes on the other replicas and on its clients. Empty on others.
+    leading: Leading<S::Query, R>,
+}
+
+impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
+    /// A replica at its start, with the durable records of its former lives.
+    pub fn recover(
+        me: u32,
+        parameters: Parameters,
+        records: &[Record<C>],
+        out: &mut Effects<C, S::Reply, R>,
+    ) -> Self {
+        let mut replica = Self {
+            me,
+            parameters,
+            durable: Durable::restored(records),
+            unsynced: 0,
+            role: Role::Follower,
+            applied_to: 0,
+            joined: 0,
+            leader: None,
+            heard: Ballot::default(),
+            promises: BTreeMap::new(),
+            applied: Sessions::default(),
+            leading: Leading::default(),
+        };
+        replica.choose_up_to(replica.durable.chosen, out);
+        replica.set_election_timer(out);
+        replica
+    }
+
+    /// Takes an input and appends the outputs.
+    pub fn step(&mut self, input: Input<C, S::Query, R>, out: &mut Effects<C, S::Reply, R>) {
+        match input {
+            Input::Received { from, message } => self.receive(from, message, out),
+            Input::Timer(Timer::Election) => self.stand(out),
+            Input::Timer(Timer::Heartbeat) => self.heartbeat_timeout(out),
+            Input::Request { request, command } if self.role == Role::Leader => {
+                self.take_request(request, command, out);
+            }
+            Input::Request { request, .. } => self.redirect(request, out),
+            Input::Read {
+                request,
+                query,
+                seen,
+            } => self.take_read(request, (query, seen), out),
+            Input::Persisted { records } => self.unsynced -= records.min(self.unsynced),
+        }
+    }
+
+    fn receive(
+        &mut self,
+        from: u32,
+        message: MultiPaxosMessage<C>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        match message {
+            MultiPaxosMessage::Prepare { ballot, after } => self.prepare(from, ballot, after, out),
+            MultiPaxosMessage::Promise { ballot, accepted } => {
+                self.count_promise(from, ballot, accepted, out);
+            }
+            MultiPaxosMessage::Accept(accept) => self.accept(from, accept, out),
+            MultiPaxosMessage::Accepted {
+                ballot,
+                joined,
+                gap,
+                round,
+            } => self.count_accepted(from, ballot, (joined, gap), round, out),
+            MultiPaxosMessage::Refused { promised } => self.refused(promised, out),
+        }
+    }
+
+    /// A higher ballot than its own has begun: it follows the leader of that.
+    fn follow(&mut self, ballot: Ballot, out: &mut Effects<C, S::Reply, R>) {
+        if self.role == Role::Leader {
+            out.push(Output::CancelTimer(Timer::Heartbeat));
+            self.set_election_timer(out);
+        }
+        self.role = Role::Follower;
+        self.leader = None;
+        self.joined = self.applied_to;
+        self.heard = self.heard.max(ballot);
+        self.promises.clear();
+        self.abandon_requests(out);
+    }
+
+    /// Carries out entries that were chosen, in order.
+    fn choose_up_to(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
+        while let Some(slot) = self.durable.log.get(self.applied_to as usize) {
+            if self.applied_to >= index {
+                break;
+            }
+            self.applied_to += 1;
+            if let Payload::Command { stamp, command } = &slot.value.payload {
+                let answer = self.applied.apply(*stamp, command);
+                let answer = answer.map_or(ClientReply::Expired, ClientReply::Done);
+                let request = self.leading.waiting.take_write(self.applied_to);
+                out.extend(request.map(|request| Output::Reply { request, answer }));
+            }
+        }
+        self.durable.chosen = self.applied_to;
+        self.joined = self.joined.max(self.applied_to);
+    }
+
+    /// The last index of its log.
+    fn last(&self) -> Index {
+        self.durable.log.len() as Index
+    }
+
+    /// Changes the durable state.
+    fn save(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
+        self.durable.write(&record);
+        self.persist(record, out);
+    }
+
+    fn persist(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
+        self.unsynced += 1;
+        out.push(Output::Persist(record));
+    }
+
+    fn set_election_timer(&self, out: &mut Effects<C, S::Reply, R>) {
+        out.push(Output::SetTimer {
+            timer: Timer::Election,
+            min: self.parameters.election_min,
+            max: self.parameters.election_max,
+        });
+    }
+
+    /// Names the leader, if it is known.
+    fn redirect(&self, request: R, out: &mut Effects<C, S::Reply, R>) {
+        let answer = ClientReply::NotLeader { hint: self.leader };
+        out.push(Output::Reply { request, answer });
+    }
+
+    fn others(&self) -> impl Iterator<Item = u32> + Clone + use<C, S, R> {
+        let me = self.me;
+        (0..self.parameters.replicas).filter(move |replica| *replica != me)
+    }
+}
+
+/// State that observers may read.
+impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
+    /// Role.
+    pub fn role(&self) -> Role {
+        self.role
+    }
+
+    /// The highest ballot that it has promised or begun.
+    pub fn promised(&self) -> Ballot {
+        self.durable.promised
+    }
+
+    /// Slots that it has accepted, by index from 1.
+    pub fn log(&self) -> &[Slot<C>] {
+        &self.durable.log
+    }
+
+    /// The last index that it knows to be chosen, and has carried out.
+    pub fn chosen(&self) -> Index {
+        self.applied_to
+    }
+
+    /// The state machine, as of that index.
+    pub fn state(&self) -> &S {
+        self.applied.machine()
+    }
+}

@@ -1,0 +1,244 @@
+//! Runs of a small group, breadth first and then at random: any order, loss and repetition of messages, disks that lag, crashes.
+//!
+//! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, also in a later life.
+
+use netsplit_base::machine::Output;
+
+use super::{Happening, Host, Out, execute, parameters};
+use crate::consensus::multi_paxos::{Input, MultiPaxosMessage, Parameters, Role, Timer};
+use std::collections::{BTreeSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// The most worlds that are looked at.
+const LIMIT: usize = 10_000;
+
+/// Limits on the events of a run.
+#[derive(Clone, Copy, Debug)]
+struct Bounds {
+    parameters: Parameters,
+    elections: u32,
+    heartbeats: u32,
+    requests: u32,
+    crashes: u32,
+    /// True if every record is durable at once; otherwise disks lag arbitrarily.
+    fast_disks: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct World {
+    hosts: Vec<Host>,
+    /// Messages with their hashes, by which they are ordered.
+    sent: Vec<(u64, u32, u32, MultiPaxosMessage<u32>)>,
+    /// The first command carried out at each index.
+    carried_out: Vec<u32>,
+    elections: u32,
+    heartbeats: u32,
+    requests: u32,
+    crashes: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Action {
+    Deliver(usize),
+    Stand(u32),
+    Heartbeat(u32),
+    Ask(u32),
+    Sync(u32),
+    Crash(u32),
+}
+
+fn hash(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+impl World {
+    fn new(bounds: Bounds) -> Self {
+        let host = |me| Host::new(me, bounds.parameters);
+        Self {
+            hosts: (0..bounds.parameters.replicas).map(host).collect(),
+            sent: Vec::new(),
+            carried_out: Vec::new(),
+            elections: 0,
+            heartbeats: 0,
+            requests: 0,
+            crashes: 0,
+        }
+    }
+
+    fn actions(&self, bounds: Bounds) -> Vec<Action> {
+        let mut actions: Vec<_> = (0..self.sent.len()).map(Action::Deliver).collect();
+        for (me, host) in (0..).zip(&self.hosts) {
+            let leads = host.replica.role() == Role::Leader;
+            let may = [
+                (
+                    !leads && self.elections < bounds.elections,
+                    Action::Stand(me),
+                ),
+                (
+                    leads && self.heartbeats < bounds.heartbeats,
+                    Action::Heartbeat(me),
+                ),
+                (leads && self.requests < bounds.requests, Action::Ask(me)),
+                (!host.writes.is_empty(), Action::Sync(me)),
+                (self.crashes < bounds.crashes, Action::Crash(me)),
+            ];
+            let possible = may.into_iter().filter(|(may, _)| *may);
+            actions.extend(possible.map(|(_, action)| action));
+        }
+        actions
+    }
+
+    fn act(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
+        match action {
+            Action::Deliver(place) => {
+                let (_, from, to, message) = self.sent[place].clone();
+                self.give(to, Input::Received { from, message });
+            }
+            Action::Stand(me) => {
+                self.elections += 1;
+                self.give(me, Input::Timer(Timer::Election));
+            }
+            Action::Heartbeat(me) => {
+                self.heartbeats += 1;
+                self.give(me, Input::Timer(Timer::Heartbeat));
+            }
+            Action::Ask(me) => {
+                self.requests += 1;
+                self.give(me, execute(self.requests));
+            }
+            Action::Sync(me) => self.sync(me),
+            Action::Crash(me) => {
+                self.crashes += 1;
+                self.hosts[me as usize].crash(me, bounds.parameters);
+            }
+        }
+        while bounds.fast_disks && self.hosts.iter().any(|host| !host.writes.is_empty()) {
+            (0..bounds.parameters.replicas).for_each(|me| self.sync(me));
+        }
+        self.check()
+    }
+
+    fn sync(&mut self, me: u32) {
+        let out = self.hosts[me as usize].sync();
+        self.send(me, out);
+    }
+
+    fn give(&mut self, me: u32, input: Happening) {
+        let out = self.hosts[me as usize].give(input);
+        self.send(me, out);
+    }
+
+    fn send(&mut self, me: u32, out: Out) {
+        for doing in out {
+            if let Output::Send { to, message } = doing {
+                let sent = (hash(&(me, to, &message)), me, to, message);
+                if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
+                    self.sent.insert(at, sent);
+                }
+            }
+        }
+    }
+
+    /// All have carried out the same, as far as each is.
+    fn check(&mut self) -> Result<(), String> {
+        for host in &self.hosts {
+            let own = &host.replica.state().0;
+            let known = self.carried_out.len().min(own.len());
+            if own[..known] != self.carried_out[..known] {
+                let first = &self.carried_out;
+                return Err(format!("{own:?} was carried out, and {first:?} before"));
+            }
+            self.carried_out.extend(&own[known..]);
+        }
+        Ok(())
+    }
+}
+
+/// Visits the worlds within the bounds, at most so many of them, those with the fewest steps first.
+fn search(bounds: Bounds) -> usize {
+    let first = World::new(bounds);
+    let mut seen = BTreeSet::from([hash(&first)]);
+    let mut next = VecDeque::from([first]);
+    let mut most = 0;
+    while let Some(world) = next.pop_front() {
+        most = most.max(world.carried_out.len());
+        for action in world.actions(bounds) {
+            let mut after = world.clone();
+            let kept = after.act(action, bounds);
+            kept.unwrap_or_else(|broken| panic!("{broken}, after {action:?}"));
+            if seen.len() < LIMIT && seen.insert(hash(&after)) {
+                next.push_back(after);
+            }
+        }
+    }
+    println!("{bounds:?}: {} worlds, {most} commands", seen.len());
+    most
+}
+
+/// A long run in which anything happens, by a small generator (`SplitMix64`). Returns how many commands were carried out.
+fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
+    let mut state = seed;
+    let mut below = |bound: usize| {
+        state = state.wrapping_add(0x9E37_79B9_7F4A_7C15);
+        let mixed = (state ^ (state >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
+        (mixed ^ (mixed >> 31)) as usize % bound
+    };
+    let mut world = World::new(bounds);
+    for _ in 0..1_500 {
+        let actions = world.actions(bounds);
+        let delivered = world.sent.len();
+        // Half of the time a message arrives, rather a late one than not: they are many.
+        let place = if delivered > 0 && below(2) == 0 {
+            below(delivered)
+        } else {
+            delivered + below(actions.len() - delivered + 1)
+        };
+        if let Some(action) = actions.get(place) {
+            world.act(*action, bounds)?;
+        }
+        while world.sent.len() > 12 {
+            world.sent.remove(below(world.sent.len()));
+        }
+    }
+    Ok(world.carried_out.len())
+}
+
+#[test]
+fn the_shortest_runs_carry_out_the_same_everywhere() {
+    for (parameters, fast_disks) in [
+        (parameters(2, 2, 1), false),
+        (parameters(2, 2, 2), true),
+        (parameters(2, 1, 2), true),
+    ] {
+        let bounds = Bounds {
+            parameters,
+            elections: 2,
+            heartbeats: 0,
+            requests: 2,
+            crashes: 1,
+            fast_disks,
+        };
+        assert!(search(bounds) > 0);
+    }
+}
+
+#[test]
+fn long_runs_carry_out_the_same_everywhere() {
+    for (replicas, election, commit) in [(3, 2, 2), (3, 3, 1), (5, 4, 2)] {
+        let bounds = Bounds {
+            parameters: parameters(replicas, election, commit),
+            elections: 30,
+            heartbeats: 200,
+            requests: 200,
+            crashes: 10,
+            fast_disks: false,
+        };
+        let runs = (0..100).map(|seed| long_run(bounds, seed));
+        let commands: usize = runs.map(|run| run.unwrap()).sum();
+        println!("{replicas} replicas, quorums of {election} and {commit}: {commands} commands");
+        assert!(commands > 100, "{commands} commands");
+    }
+}

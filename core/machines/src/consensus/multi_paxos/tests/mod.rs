@@ -1,0 +1,129 @@
+//! Tests of Multi-Paxos alone, in memory: no kernel, no network, no clock.
+
+mod exhaustive;
+mod scenes;
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Span;
+
+use super::{Effects, Input, MultiPaxos, Parameters, Record};
+use crate::consensus::{ClientCommand, StateMachine};
+use std::collections::VecDeque;
+
+/// A state machine that records which commands were applied.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+struct Journal(Vec<u32>);
+
+impl StateMachine<u32> for Journal {
+    type Query = ();
+    type Reply = u64;
+
+    fn apply(&mut self, command: &u32) -> u64 {
+        self.0.push(*command);
+        self.query(&())
+    }
+
+    fn query(&self, (): &()) -> u64 {
+        self.size()
+    }
+
+    fn size(&self) -> u64 {
+        self.0.len() as u64
+    }
+}
+
+type Replica = MultiPaxos<u32, Journal, u32>;
+type Happening = Input<u32, (), u32>;
+type Out = Effects<u32, u64, u32>;
+
+/// Parameters of so many replicas with these quorums.
+fn parameters(replicas: u32, election_quorum: u32, commit_quorum: u32) -> Parameters {
+    Parameters {
+        replicas,
+        election_quorum,
+        commit_quorum,
+        election_min: Span::from_millis(150),
+        election_max: Span::from_millis(300),
+        heartbeat: Span::from_millis(50),
+        batch: 64,
+        follower_reads: false,
+    }
+}
+
+fn execute(command: u32) -> Happening {
+    Input::Request {
+        request: command,
+        command: ClientCommand::Execute {
+            stamp: None,
+            command,
+        },
+    }
+}
+
+/// A replica with its disk. What follows a `Persist` waits for it.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Host {
+    replica: Replica,
+    records: Vec<Record<u32>>,
+    /// Records on their way to the disk, and the outputs that wait for them.
+    writes: VecDeque<(Record<u32>, Out)>,
+}
+
+impl Host {
+    fn new(me: u32, parameters: Parameters) -> Self {
+        Self {
+            replica: Replica::recover(me, parameters, &[], &mut Vec::new()),
+            records: Vec::new(),
+            writes: VecDeque::new(),
+        }
+    }
+
+    /// Steps with an input. Returns what leaves at once.
+    fn give(&mut self, input: Happening) -> Out {
+        let mut out = Vec::new();
+        self.replica.step(input, &mut out);
+        self.take(out)
+    }
+
+    fn take(&mut self, out: Out) -> Out {
+        let (mut now, mut waits) = (Vec::new(), false);
+        for doing in out {
+            match doing {
+                Output::Persist(record) => {
+                    self.writes.push_back((record, Vec::new()));
+                    waits = true;
+                }
+                Output::SetTimer { .. } | Output::CancelTimer(_) => {}
+                Output::Send { .. } | Output::Reply { .. } if waits => {
+                    self.writes.back_mut().unwrap().1.push(doing);
+                }
+                Output::Send { .. } | Output::Reply { .. } => now.push(doing),
+            }
+        }
+        now
+    }
+
+    /// The oldest record is durable. Returns what leaves then.
+    fn sync(&mut self) -> Out {
+        let Some((record, waiting)) = self.writes.pop_front() else {
+            return Vec::new();
+        };
+        self.records.push(record);
+        let mut out = self.take(waiting);
+        out.extend(self.give(Input::Persisted { records: 1 }));
+        out
+    }
+
+    /// It crashes, and starts again from its disk.
+    fn crash(&mut self, me: u32, parameters: Parameters) {
+        self.writes.clear();
+        self.replica = Replica::recover(me, parameters, &self.records, &mut Vec::new());
+    }
+}
+
+#[test]
+fn a_replica_is_a_plain_value() {
+    fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
+    plain::<Replica>();
+    plain::<super::MultiPaxosMessage<u32>>();
+}

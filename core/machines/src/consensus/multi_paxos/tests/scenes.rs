@@ -1,0 +1,197 @@
+//! Scripted runs: what phase one takes over, and what a leader needs to answer.
+
+use netsplit_base::machine::Output;
+
+use super::{Host, execute, parameters};
+use crate::consensus::multi_paxos::{Input, MultiPaxosMessage, Parameters, Role, Timer};
+use crate::consensus::{ClientCommand, ClientReply};
+
+/// Replicas that hear each other at once, unless they are away.
+struct Stage {
+    hosts: Vec<Host>,
+    away: Vec<u32>,
+    replies: Vec<(u32, ClientReply<u64>)>,
+    /// Messages between two replicas so far.
+    messages: u32,
+}
+
+impl Stage {
+    fn new(replicas: u32, election: u32, commit: u32) -> Self {
+        let host = |me| Host::new(me, parameters(replicas, election, commit));
+        Self {
+            hosts: (0..replicas).map(host).collect(),
+            away: Vec::new(),
+            replies: Vec::new(),
+            messages: 0,
+        }
+    }
+
+    /// Gives an input to a replica, and lets all that follows from it happen.
+    fn give(&mut self, me: u32, input: Input<u32, (), u32>) {
+        let mut inputs = vec![(me, input)];
+        while !inputs.is_empty() {
+            let (me, input) = inputs.remove(0);
+            let mut out = self.hosts[me as usize].give(input);
+            while !self.hosts[me as usize].writes.is_empty() {
+                out.extend(self.hosts[me as usize].sync());
+            }
+            for doing in out {
+                match doing {
+                    Output::Reply { request, answer } => self.replies.push((request, answer)),
+                    Output::Send { to, message } if !self.is_cut(me, to) => {
+                        self.messages += u32::from(me != to);
+                        inputs.push((to, Input::Received { from: me, message }));
+                    }
+                    Output::Send { .. }
+                    | Output::Persist(_)
+                    | Output::SetTimer { .. }
+                    | Output::CancelTimer(_) => {}
+                }
+            }
+        }
+    }
+
+    fn is_cut(&self, from: u32, to: u32) -> bool {
+        from != to && (self.away.contains(&from) || self.away.contains(&to))
+    }
+
+    fn stand(&mut self, me: u32) -> bool {
+        self.give(me, Input::Timer(Timer::Election));
+        self.hosts[me as usize].replica.role() == Role::Leader
+    }
+
+    fn journal(&self, me: u32) -> &[u32] {
+        &self.hosts[me as usize].replica.state().0
+    }
+}
+
+fn read(request: u32) -> Input<u32, (), u32> {
+    let command = ClientCommand::Read(());
+    Input::Request { request, command }
+}
+
+#[test]
+fn a_leader_skips_phase_one_for_each_command() {
+    let mut stage = Stage::new(3, 2, 2);
+    assert!(stage.stand(0));
+    stage.messages = 0;
+    for command in 1..=10 {
+        stage.give(0, execute(command));
+    }
+    assert_eq!(stage.messages, 10 * 4, "two are asked, and both answer");
+    assert_eq!(stage.replies.last(), Some(&(10, ClientReply::Done(10))));
+    stage.give(0, Input::Timer(Timer::Heartbeat));
+    assert_eq!(stage.journal(2).len(), 10, "others hear of it next");
+}
+
+#[test]
+fn phase_one_takes_over_what_may_have_been_chosen() {
+    let mut stage = Stage::new(3, 2, 2);
+    assert!(stage.stand(0));
+    stage.give(0, execute(7));
+    // Replica 2 has never heard that it was chosen, nor has replica 1.
+    stage.away = vec![0];
+    assert!(stage.stand(2));
+    stage.give(2, execute(8));
+    assert_eq!(stage.journal(2), [7, 8]);
+    stage.away.clear();
+    stage.give(0, execute(9));
+    let lost = stage.replies.iter().find(|(request, _)| *request == 9);
+    assert_eq!(lost, Some(&(9, ClientReply::Deposed)));
+    stage.give(2, Input::Timer(Timer::Heartbeat));
+    assert_eq!(stage.journal(0), [7, 8], "its own entry gave way");
+}
+
+#[test]
+fn a_read_waits_until_a_quorum_confirms_the_leader() {
+    let mut stage = Stage::new(3, 2, 2);
+    assert!(stage.stand(0));
+    stage.give(0, execute(7));
+    stage.give(0, read(50));
+    assert_eq!(stage.replies.last(), Some(&(50, ClientReply::Done(1))));
+    stage.away = vec![0];
+    assert!(stage.stand(1));
+    stage.give(1, execute(8));
+    stage.give(0, read(51));
+    assert_eq!(stage.replies.last(), Some(&(8, ClientReply::Done(2))));
+    stage.away.clear();
+    stage.give(0, Input::Timer(Timer::Heartbeat));
+    let answer = stage.replies.iter().find(|(request, _)| *request == 51);
+    let redirected = matches!(answer, Some((_, ClientReply::NotLeader { .. })));
+    assert!(redirected, "{answer:?}");
+}
+
+#[test]
+fn small_commit_quorums_need_large_elections() {
+    let mut stage = Stage::new(5, 4, 2);
+    assert!(stage.stand(0));
+    stage.away = vec![2, 3, 4];
+    stage.give(0, execute(7));
+    assert_eq!(stage.replies, [(7, ClientReply::Done(1))], "two are enough");
+    stage.away = vec![0, 1];
+    assert!(!stage.stand(2), "three are not");
+    stage.away = vec![0];
+    assert!(stage.stand(2));
+    stage.give(2, execute(8));
+    assert_eq!(stage.journal(2), [7, 8]);
+}
+
+/// Shows why the sizes of quorums are checked.
+#[test]
+fn quorums_that_do_not_meet_carry_out_two_things() {
+    let mut stage = Stage::new(3, 2, 1);
+    assert!(stage.stand(0));
+    stage.away = vec![0];
+    stage.give(0, execute(7));
+    assert!(stage.stand(1));
+    stage.give(1, execute(8));
+    assert_eq!((stage.journal(0), stage.journal(1)), (&[7][..], &[8][..]));
+}
+
+#[test]
+fn a_ballot_of_a_former_life_leads_nobody() {
+    let mut stage = Stage::new(3, 2, 2);
+    assert!(stage.stand(0));
+    let ballot = stage.hosts[0].replica.promised();
+    stage.hosts[0].crash(0, parameters(3, 2, 2));
+    for from in [1, 2] {
+        let accepted = [].into();
+        let message = MultiPaxosMessage::Promise { ballot, accepted };
+        stage.give(0, Input::Received { from, message });
+    }
+    assert_eq!(stage.hosts[0].replica.role(), Role::Follower);
+    assert!(stage.stand(0) && stage.hosts[0].replica.promised() > ballot);
+}
+
+#[test]
+fn a_follower_answers_clients_who_have_seen_no_more_than_it_has() {
+    let mut stage = Stage::new(3, 2, 2);
+    let parameters = Parameters {
+        follower_reads: true,
+        ..parameters(3, 2, 2)
+    };
+    stage.hosts = (0..3).map(|me| Host::new(me, parameters)).collect();
+    assert!(stage.stand(0));
+    stage.give(0, execute(7));
+    // The next message tells the followers what was chosen.
+    stage.give(0, Input::Timer(Timer::Heartbeat));
+    stage.replies.clear();
+    let last = stage.hosts[0].replica.chosen();
+    for (request, seen) in [(1, last), (2, last + 1)] {
+        let query = ();
+        stage.give(
+            1,
+            Input::Read {
+                request,
+                query,
+                seen,
+            },
+        );
+    }
+    let hint = Some(0);
+    let expected = [
+        (1, ClientReply::Done(1)),
+        (2, ClientReply::NotLeader { hint }),
+    ];
+    assert_eq!(stage.replies, expected);
+}

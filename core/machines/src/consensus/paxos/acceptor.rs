@@ -1,0 +1,101 @@
+//! Acceptor: promises and accepts; learner: a process that is behind asks one that is ahead.
+
+use std::sync::Arc;
+
+use netsplit_base::machine::Output;
+
+use super::super::StateMachine;
+use super::{Ballot, Effects, LESSON, Number, Paxos, PaxosMessage, Proposal, Record};
+
+impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
+    /// Phase 1b. The promise leaves when it is durable.
+    pub(super) fn prepare(
+        &mut self,
+        from: u32,
+        decree: Number,
+        ballot: Ballot,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        if decree < self.next() {
+            return self.teach(from, decree, out);
+        }
+        let message = match self.open.entry(decree).or_default().prepare(ballot) {
+            Ok(accepted) => {
+                self.give_way(decree, ballot, out);
+                out.push(Output::Persist(Record::Promised { decree, ballot }));
+                PaxosMessage::Promise {
+                    decree,
+                    ballot,
+                    accepted,
+                }
+            }
+            Err(promised) => PaxosMessage::Refused {
+                decree,
+                ballot,
+                promised,
+            },
+        };
+        out.push(Output::Send { to: from, message });
+    }
+
+    /// Phase 2b. The answer leaves when the value is durable.
+    pub(super) fn accept(
+        &mut self,
+        from: u32,
+        decree: Number,
+        ballot: Ballot,
+        value: Proposal<C>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        if decree < self.next() {
+            return self.teach(from, decree, out);
+        }
+        let open = self.open.entry(decree).or_default();
+        let message = match open.accept(ballot, value.clone()) {
+            Ok(()) => {
+                self.give_way(decree, ballot, out);
+                out.push(Output::Persist(Record::Accepted {
+                    decree,
+                    ballot,
+                    value,
+                }));
+                PaxosMessage::Accepted { decree, ballot }
+            }
+            Err(promised) => PaxosMessage::Refused {
+                decree,
+                ballot,
+                promised,
+            },
+        };
+        out.push(Output::Send { to: from, message });
+    }
+
+    /// Tells a process that is behind what was chosen, from a decree on.
+    pub(super) fn teach(&self, to: u32, first: Number, out: &mut Effects<C, S::Reply, R>) {
+        let known = self.chosen.get(first as usize - 1..).unwrap_or_default();
+        let values: Arc<[_]> = known.iter().take(LESSON).cloned().collect();
+        if !values.is_empty() {
+            let message = PaxosMessage::Decided { first, values };
+            out.push(Output::Send { to, message });
+        }
+    }
+
+    /// Takes what was chosen, in the order of the decrees, and asks for what is missing before it.
+    pub(super) fn learn(
+        &mut self,
+        from: u32,
+        first: Number,
+        values: &[Proposal<C>],
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        let next = self.next();
+        let known = next.saturating_sub(first) as usize;
+        if first <= next && known < values.len() {
+            self.take_chosen(&values[known..], out);
+        }
+        if first > next || values.len() == LESSON {
+            let message = PaxosMessage::Ask { first: self.next() };
+            out.push(Output::Send { to: from, message });
+        }
+    }
+}

@@ -1,0 +1,176 @@
+//! Paxos: replicas choose one value for each decree, whoever proposes, and carry the values out in the order of the decrees.
+//!
+//! ```text
+//! client    proposer      acceptor   acceptor
+//!   |--request->|                                a ballot of its own, durable
+//!   |           |---Prepare---->|-------->|      promise to take part in no lower ballot, durable
+//!   |           |<---Promise----|---------|      with what it has accepted before
+//!   |           |                                a quorum: take over the latest of these, or propose what waits
+//!   |           |----Accept---->|-------->|      accept unless a higher ballot was promised, durable
+//!   |           |<---Accepted---|---------|      a quorum: the value is chosen
+//!   |<--answer--|----Decided--->|-------->|      carry it out
+//! ```
+//!
+//! Any process may propose at any time, so it needs no leader and no election; and two that propose at once can stop each
+//! other again and again: each promise to one breaks the round of the other. A random wait after each defeat ends such a
+//! duel sooner or later, a single proposer avoids it. A value costs two round trips and two writes to disk;
+//! [Multi-Paxos](super::multi_paxos) does without the first half as long as one leads.
+//!
+//! Safety, for each decree: **agreement** (at most one value is chosen), **stability** (it stays chosen in every later ballot),
+//! **validity** (somebody has proposed it). Liveness, while a majority is up and connected: if one proposer is left alone for two
+//! round trips, its value is chosen.
+//!
+//! Requirements on the driver: the rule of [`machine`](netsplit_base::machine), also for messages that a process sends to itself; a crash
+//! loses everything but the durable records, from which [`Paxos::recover`] restarts. Messages may be lost, duplicated and
+//! reordered.
+//!
+//! Source: Lamport 1998, "The part-time parliament", and 2001, "Paxos made simple", sections 2.2 to 2.5.
+
+mod acceptor;
+mod decree;
+mod message;
+mod proposer;
+#[cfg(test)]
+mod tests;
+
+pub use decree::{Accepted, Ballot, Decree, highest};
+pub use message::{
+    Effect, Effects, Input, Number, Parameters, PaxosMessage, Proposal, Record, Timer,
+};
+
+use std::collections::BTreeMap;
+
+use super::{Sessions, StateMachine, quorum};
+use proposer::Proposer;
+
+/// The most values in one message to a process that is behind.
+const LESSON: usize = 64;
+
+/// A process: acceptor, proposer and learner.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Paxos<C, S: StateMachine<C>, R> {
+    me: u32,
+    parameters: Parameters,
+    /// Durable: what was chosen, decree by decree.
+    chosen: Vec<Proposal<C>>,
+    /// Durable: decrees beyond these that it has taken part in.
+    open: BTreeMap<Number, Decree<Proposal<C>>>,
+    /// Volatile: state after all that was chosen.
+    applied: Sessions<S, S::Reply>,
+    /// Volatile: what clients wait for here, and how far it is.
+    proposer: Proposer<C, S::Query, R>,
+}
+
+impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
+    /// A process at its start, with the durable records of its former lives.
+    pub fn recover(me: u32, parameters: Parameters, log: &[Record<C>]) -> Self {
+        let mut paxos = Self {
+            me,
+            parameters,
+            chosen: Vec::new(),
+            open: BTreeMap::new(),
+            applied: Sessions::default(),
+            proposer: Proposer::default(),
+        };
+        for record in log {
+            paxos.restore(record);
+        }
+        paxos
+    }
+
+    fn restore(&mut self, record: &Record<C>) {
+        match record.clone() {
+            Record::Promised { decree, ballot } => {
+                let accepted = self.open.remove(&decree);
+                let accepted = accepted.and_then(|decree| decree.accepted().cloned());
+                self.open.insert(decree, Decree::restored(ballot, accepted));
+            }
+            Record::Accepted {
+                decree,
+                ballot,
+                value,
+            } => {
+                let accepted = Some(Accepted { ballot, value });
+                self.open.insert(decree, Decree::restored(ballot, accepted));
+            }
+            Record::Chosen { decree, value } => {
+                self.open.remove(&decree);
+                self.carry_out(&value, &mut Vec::new());
+                self.chosen.push(value);
+            }
+        }
+    }
+
+    /// Takes other parameters from the next ballot on; who is an acceptor stays.
+    pub fn configure(&mut self, parameters: Parameters) {
+        self.parameters = parameters;
+    }
+
+    /// Takes an input and appends the outputs.
+    pub fn step(&mut self, input: Input<C, S::Query, R>, out: &mut Effects<C, S::Reply, R>) {
+        match input {
+            Input::Received { from, message } => self.receive(from, message, out),
+            Input::Timer(Timer::Ballot) => self.begin_ballot(out),
+            Input::Request { request, command } => self.take_request(request, command, out),
+        }
+    }
+
+    fn receive(&mut self, from: u32, message: PaxosMessage<C>, out: &mut Effects<C, S::Reply, R>) {
+        match message {
+            PaxosMessage::Prepare { decree, ballot } => self.prepare(from, decree, ballot, out),
+            PaxosMessage::Accept {
+                decree,
+                ballot,
+                value,
+            } => self.accept(from, decree, ballot, value, out),
+            PaxosMessage::Promise {
+                decree,
+                ballot,
+                accepted,
+            } => self.count_promise(from, decree, ballot, accepted, out),
+            PaxosMessage::Accepted { decree, ballot } => {
+                self.count_accept(from, decree, ballot, out);
+            }
+            PaxosMessage::Refused {
+                decree,
+                ballot,
+                promised,
+            } => self.count_refusal(from, decree, ballot, promised, out),
+            PaxosMessage::Decided { first, values } => self.learn(from, first, &values, out),
+            PaxosMessage::Ask { first } => self.teach(from, first, out),
+        }
+    }
+
+    fn quorum(&self) -> u32 {
+        quorum::majority(self.parameters.acceptors.into()) as u32
+    }
+}
+
+/// State that observers may read.
+impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
+    /// The first decree that it knows no value of.
+    pub fn next(&self) -> Number {
+        self.chosen.len() as Number + 1
+    }
+
+    /// The chosen values that it knows, decree by decree.
+    pub fn chosen(&self) -> &[Proposal<C>] {
+        &self.chosen
+    }
+
+    /// The highest ballot of the next decree that it has taken part in.
+    pub fn ballot(&self) -> Ballot {
+        let next = self.open.get(&self.next());
+        next.map_or_else(Ballot::default, Decree::ballot)
+    }
+
+    /// Requests that wait for their decree.
+    pub fn waiting(&self) -> u64 {
+        self.proposer.waiting()
+    }
+
+    /// The state machine, as of the last decree.
+    pub fn state(&self) -> &S {
+        self.applied.machine()
+    }
+}

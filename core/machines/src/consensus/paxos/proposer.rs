@@ -1,0 +1,261 @@
+//! Proposer: what clients ask for becomes a value of the next decree, or of a later one if others are faster.
+//!
+//! Waiting requests are proposed from the front, so a chosen value answers as many requests as it has commands. Reads take a place
+//! in the value and nothing else: when it is chosen, so is all that was answered before they came.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Span;
+
+use super::super::{ClientCommand, ClientReply, Payload, StateMachine};
+use super::{Accepted, Ballot, Effects, Number, Paxos, PaxosMessage, Proposal, Record, Timer};
+
+/// Volatile state of a proposer.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Proposer<C, Q, R> {
+    /// Requests without an answer, the oldest first.
+    waiting: VecDeque<(R, ClientCommand<C, Q>)>,
+    /// Its present ballot; `None` while it waits, or has nothing to propose.
+    standing: Option<Ballot>,
+    /// Ballots of the next decree in which it has proposed what waits.
+    own: Vec<Ballot>,
+    /// Acceptors that have refused its present ballot.
+    refusals: BTreeSet<u32>,
+    /// The highest ballot of the next decree that a refusal has told of.
+    heard: Ballot,
+}
+
+impl<C, Q, R> Default for Proposer<C, Q, R> {
+    fn default() -> Self {
+        Self {
+            waiting: VecDeque::new(),
+            standing: None,
+            own: Vec::new(),
+            refusals: BTreeSet::new(),
+            heard: Ballot::default(),
+        }
+    }
+}
+
+impl<C, Q, R> Proposer<C, Q, R> {
+    pub(super) fn waiting(&self) -> u64 {
+        self.waiting.len() as u64
+    }
+}
+
+impl<C: Clone, Q, R> Proposer<C, Q, R> {
+    /// A new value: what waits, up to a limit.
+    fn propose(&mut self, ballot: Ballot, limit: u32) -> Proposal<C> {
+        self.own.push(ballot);
+        let payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
+            ClientCommand::Read(_) => Payload::Noop,
+            ClientCommand::Execute { stamp, command } => Payload::Command {
+                stamp: *stamp,
+                command: command.clone(),
+            },
+        };
+        let commands = self.waiting.iter().take(limit.max(1) as usize);
+        let commands: Arc<[_]> = commands.map(payload).collect();
+        Proposal { ballot, commands }
+    }
+}
+
+impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
+    pub(super) fn take_request(
+        &mut self,
+        request: R,
+        command: ClientCommand<C, S::Query>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        self.proposer.waiting.push_back((request, command));
+        if self.proposer.waiting.len() == 1 {
+            self.begin_ballot(out);
+        }
+    }
+
+    /// Phase 1a: asks all acceptors for their promises, itself included, once its ballot is durable.
+    pub(super) fn begin_ballot(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        if self.proposer.waiting.is_empty() {
+            return;
+        }
+        let decree = self.next();
+        self.proposer.refusals.clear();
+        let open = self.open.entry(decree).or_default();
+        let ballot = open.stand(self.me, self.proposer.heard);
+        let accepted = open.accepted().cloned();
+        self.proposer.standing = Some(ballot);
+        out.push(Output::Persist(Record::Promised { decree, ballot }));
+        for to in 0..self.parameters.acceptors {
+            let message = if to == self.me {
+                let accepted = accepted.clone();
+                PaxosMessage::Promise {
+                    decree,
+                    ballot,
+                    accepted,
+                }
+            } else {
+                PaxosMessage::Prepare { decree, ballot }
+            };
+            out.push(Output::Send { to, message });
+        }
+        let patience = self.parameters.timeout;
+        out.push(wait(patience, patience));
+    }
+
+    /// Lets others go first, for a random time.
+    fn back_off(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        self.proposer.standing = None;
+        out.push(wait(Span::ZERO, self.parameters.backoff));
+    }
+
+    /// As an acceptor it has promised another ballot, so its own is lost.
+    pub(super) fn give_way(
+        &mut self,
+        decree: Number,
+        to: Ballot,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        let stands = decree == self.next() && self.proposer.standing.is_some();
+        if stands && to.proposer != self.me {
+            self.back_off(out);
+        }
+    }
+
+    /// Phase 2a, once a quorum has promised.
+    pub(super) fn count_promise(
+        &mut self,
+        from: u32,
+        decree: Number,
+        ballot: Ballot,
+        accepted: Option<Accepted<Proposal<C>>>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        // Promises to a ballot of a former life come too late: it may have proposed something then.
+        if self.proposer.standing != Some(ballot) {
+            return;
+        }
+        let (quorum, batch) = (self.quorum(), self.parameters.batch);
+        let Some(open) = self.open.get_mut(&decree) else {
+            return;
+        };
+        let new = || self.proposer.propose(ballot, batch);
+        if let Some(value) = open.count_promise(from, ballot, accepted, quorum, new) {
+            let ask = |to| Output::Send {
+                to,
+                message: PaxosMessage::Accept {
+                    decree,
+                    ballot,
+                    value: value.clone(),
+                },
+            };
+            out.extend((0..self.parameters.acceptors).map(ask));
+        }
+    }
+
+    /// A quorum has accepted: the value is chosen, and everybody hears of it.
+    pub(super) fn count_accept(
+        &mut self,
+        from: u32,
+        decree: Number,
+        ballot: Ballot,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        let quorum = self.quorum();
+        let open = self.open.get_mut(&decree);
+        let chosen = open.and_then(|open| open.count_accept(from, ballot, quorum));
+        if let Some(value) = chosen {
+            let values: Arc<[_]> = [value].into();
+            let (me, values) = (self.me, &values);
+            let others = (0..self.parameters.processes).filter(|other| *other != me);
+            out.extend(others.map(|to| Output::Send {
+                to,
+                message: PaxosMessage::Decided {
+                    first: decree,
+                    values: values.clone(),
+                },
+            }));
+            self.take_chosen(values, out);
+        }
+    }
+
+    /// Too many have promised another ballot for a quorum of this one.
+    pub(super) fn count_refusal(
+        &mut self,
+        from: u32,
+        decree: Number,
+        ballot: Ballot,
+        promised: Ballot,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        if decree != self.next() || self.proposer.standing != Some(ballot) {
+            return;
+        }
+        let needed = self.quorum();
+        let proposer = &mut self.proposer;
+        proposer.heard = proposer.heard.max(promised);
+        proposer.refusals.insert(from);
+        if self.parameters.acceptors - (proposer.refusals.len() as u32) < needed {
+            self.back_off(out);
+        }
+    }
+
+    /// Takes the values of the next decrees. Then it is the turn of what still waits: at once if its own value was chosen, after a
+    /// random time if another one was faster.
+    pub(super) fn take_chosen(
+        &mut self,
+        values: &[Proposal<C>],
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
+        let mut won = false;
+        for value in values {
+            let decree = self.next();
+            won = self.proposer.own.contains(&value.ballot);
+            self.carry_out(value, out);
+            self.open.remove(&decree);
+            self.chosen.push(value.clone());
+            self.proposer.own.clear();
+            self.proposer.heard = Ballot::default();
+        }
+        let first = self.next() - values.len() as Number;
+        let records = (first..).zip(values.iter().cloned());
+        out.extend(
+            records.map(|(decree, value)| Output::Persist(Record::Chosen { decree, value })),
+        );
+        self.proposer.standing = None;
+        if self.proposer.waiting.is_empty() {
+            out.push(Output::CancelTimer(Timer::Ballot));
+        } else if won {
+            self.begin_ballot(out);
+        } else {
+            self.back_off(out);
+        }
+    }
+
+    /// Carries out the commands of a value, and answers those who wait for them here.
+    pub(super) fn carry_out(&mut self, value: &Proposal<C>, out: &mut Effects<C, S::Reply, R>) {
+        let own = self.proposer.own.contains(&value.ballot);
+        for payload in value.commands.iter() {
+            let reply = match payload {
+                Payload::Noop => None,
+                Payload::Command { stamp, command } => self.applied.apply(*stamp, command),
+            };
+            let asked = own.then(|| self.proposer.waiting.pop_front()).flatten();
+            if let Some((request, command)) = asked {
+                let reply = match command {
+                    ClientCommand::Read(query) => Some(self.applied.machine().query(&query)),
+                    ClientCommand::Execute { .. } => reply,
+                };
+                let answer = reply.map_or(ClientReply::Expired, ClientReply::Done);
+                out.push(Output::Reply { request, answer });
+            }
+        }
+    }
+}
+
+/// Waits for a random time of this range, and then begins a ballot.
+const fn wait<M, P, R, V>(min: Span, max: Span) -> Output<M, P, Timer, R, V> {
+    let timer = Timer::Ballot;
+    Output::SetTimer { timer, min, max }
+}

@@ -1,0 +1,286 @@
+//! Every run of a small group, breadth first: any order, loss and repetition of messages, disks that lag, crashes at any moment.
+//!
+//! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, also in a later life. Requests,
+//! ballots and crashes are bounded, so that runs end.
+
+use netsplit_base::machine::Output;
+
+use super::{Out, Process, parameters};
+use crate::consensus::paxos::{Input, PaxosMessage, Proposal, Record, Timer};
+use crate::consensus::{ClientCommand, Payload};
+use std::collections::{BTreeSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// The most worlds that are looked at.
+const LIMIT: usize = 10_000;
+
+/// Limits on the events of a run.
+#[derive(Clone, Copy, Debug)]
+struct Bounds {
+    acceptors: u32,
+    /// Processes that only propose.
+    proposers: u32,
+    requests: u32,
+    /// Ballots that a timer begins.
+    ballots: u32,
+    crashes: u32,
+    /// True if every record is durable at once; otherwise disks lag arbitrarily.
+    fast_disks: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Host {
+    process: Process,
+    log: Vec<Record<u32>>,
+    /// Records on their way to the disk, and the outputs that wait for them.
+    writes: VecDeque<(Record<u32>, Out)>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct World {
+    hosts: Vec<Host>,
+    /// Messages with their hashes, by which they are ordered.
+    sent: Vec<(u64, u32, u32, PaxosMessage<u32>)>,
+    /// Values that a quorum has accepted in one ballot, by decree.
+    chosen: Vec<Option<Proposal<u32>>>,
+    requests: u32,
+    ballots: u32,
+    crashes: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Action {
+    Deliver(usize),
+    Ask(u32),
+    Timeout(u32),
+    Sync(u32),
+    Crash(u32),
+}
+
+fn hash(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+fn recover(me: u32, bounds: Bounds, log: &[Record<u32>]) -> Process {
+    let parameters = parameters(bounds.acceptors, bounds.proposers);
+    Process::recover(me, parameters, log)
+}
+
+impl World {
+    fn new(bounds: Bounds) -> Self {
+        let host = |me| Host {
+            process: recover(me, bounds, &[]),
+            log: Vec::new(),
+            writes: VecDeque::new(),
+        };
+        Self {
+            hosts: (0..bounds.acceptors + bounds.proposers).map(host).collect(),
+            sent: Vec::new(),
+            chosen: Vec::new(),
+            requests: 0,
+            ballots: 0,
+            crashes: 0,
+        }
+    }
+
+    fn actions(&self, bounds: Bounds) -> Vec<Action> {
+        let mut actions: Vec<_> = (0..self.sent.len()).map(Action::Deliver).collect();
+        for (me, host) in (0..).zip(&self.hosts) {
+            let may = [
+                (self.requests < bounds.requests, Action::Ask(me)),
+                (self.ballots < bounds.ballots, Action::Timeout(me)),
+                (!host.writes.is_empty(), Action::Sync(me)),
+                (self.crashes < bounds.crashes, Action::Crash(me)),
+            ];
+            let possible = may.into_iter().filter(|(may, _)| *may);
+            actions.extend(possible.map(|(_, action)| action));
+        }
+        actions
+    }
+
+    fn act(&mut self, action: Action, bounds: Bounds) {
+        match action {
+            Action::Deliver(place) => {
+                let (_, from, to, message) = self.sent[place].clone();
+                self.give(to, Input::Received { from, message });
+            }
+            Action::Ask(me) => {
+                self.requests += 1;
+                let command = ClientCommand::Execute {
+                    stamp: None,
+                    command: self.requests,
+                };
+                let request = self.requests;
+                self.give(me, Input::Request { request, command });
+            }
+            Action::Timeout(me) => {
+                self.ballots += 1;
+                self.give(me, Input::Timer(Timer::Ballot));
+            }
+            Action::Sync(me) => self.sync(me),
+            Action::Crash(me) => {
+                self.crashes += 1;
+                let host = &mut self.hosts[me as usize];
+                host.writes.clear();
+                host.process = recover(me, bounds, &host.log);
+            }
+        }
+        while bounds.fast_disks && self.lags() {
+            (0..self.hosts.len() as u32).for_each(|me| self.sync(me));
+        }
+    }
+
+    fn lags(&self) -> bool {
+        self.hosts.iter().any(|host| !host.writes.is_empty())
+    }
+
+    fn give(&mut self, me: u32, input: Input<u32, (), u32>) {
+        let mut out = Vec::new();
+        self.hosts[me as usize].process.step(input, &mut out);
+        self.carry_out(me, out);
+    }
+
+    fn carry_out(&mut self, me: u32, out: Out) {
+        let mut waits = false;
+        for doing in out {
+            let writes = &mut self.hosts[me as usize].writes;
+            match doing {
+                Output::Persist(record) => {
+                    writes.push_back((record, Vec::new()));
+                    waits = true;
+                }
+                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(doing),
+                Output::Send { to, message } => {
+                    let sent = (hash(&(me, to, &message)), me, to, message);
+                    if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
+                        self.sent.insert(at, sent);
+                    }
+                }
+                Output::Reply { .. } | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
+            }
+        }
+    }
+
+    fn sync(&mut self, me: u32) {
+        let host = &mut self.hosts[me as usize];
+        if let Some((record, waiting)) = host.writes.pop_front() {
+            // What repeats the last record says nothing new, and logs must end.
+            if host.log.last() != Some(&record) {
+                host.log.push(record);
+            }
+            self.carry_out(me, waiting);
+        }
+    }
+
+    /// Looks from outside at what disks have accepted, and at what processes believe.
+    fn check(&mut self, bounds: Bounds) {
+        let quorum = bounds.acceptors as usize / 2 + 1;
+        let acceptors = &self.hosts[..bounds.acceptors as usize];
+        let records = || acceptors.iter().flat_map(|host| &host.log);
+        for record in records() {
+            let Record::Accepted { decree, value, .. } = record else {
+                continue;
+            };
+            let has = |host: &&Host| host.log.contains(record);
+            if acceptors.iter().filter(has).count() >= quorum {
+                let place = *decree as usize - 1;
+                self.chosen.resize(self.chosen.len().max(place + 1), None);
+                let first = self.chosen[place].get_or_insert_with(|| value.clone());
+                assert_eq!(first, value, "two values were chosen for decree {decree}");
+            }
+        }
+        for host in &self.hosts {
+            for (known, chosen) in host.process.chosen().iter().zip(&self.chosen) {
+                assert_eq!(
+                    Some(known),
+                    chosen.as_ref(),
+                    "what is believed was not chosen"
+                );
+            }
+            assert!(host.process.chosen().len() <= self.chosen.len());
+        }
+    }
+}
+
+/// Visits the worlds within the bounds, at most so many of them, those with the fewest steps first. Returns how many there are, and
+/// the most values that were chosen in one.
+fn search(bounds: Bounds) -> (usize, usize) {
+    let first = World::new(bounds);
+    let mut seen = BTreeSet::from([hash(&first)]);
+    let mut next = VecDeque::from([first]);
+    let mut chosen = 0;
+    while let Some(world) = next.pop_front() {
+        for action in world.actions(bounds) {
+            let mut after = world.clone();
+            after.act(action, bounds);
+            after.check(bounds);
+            chosen = chosen.max(after.chosen.iter().flatten().count());
+            if seen.len() < LIMIT && seen.insert(hash(&after)) {
+                next.push_back(after);
+            }
+        }
+    }
+    println!("{bounds:?}: {} worlds, {chosen} values chosen", seen.len());
+    (seen.len(), chosen)
+}
+
+fn bounds(
+    [acceptors, proposers, requests, ballots, crashes]: [u32; 5],
+    fast_disks: bool,
+) -> Bounds {
+    Bounds {
+        acceptors,
+        proposers,
+        requests,
+        ballots,
+        crashes,
+        fast_disks,
+    }
+}
+
+#[test]
+fn every_run_of_one_request_chooses_one_value() {
+    let (worlds, chosen) = search(bounds([3, 0, 1, 0, 0], true));
+    assert!(worlds < LIMIT && chosen == 1, "{worlds} worlds");
+}
+
+/// Of longer runs the shortest: there are too many to see them all.
+#[test]
+fn duels_crashes_and_disks_that_lag_change_no_value() {
+    for (size, fast_disks) in [
+        ([3, 0, 2, 1, 0], true),
+        ([2, 1, 2, 1, 1], true),
+        ([1, 1, 2, 1, 1], false),
+    ] {
+        let (worlds, chosen) = search(bounds(size, fast_disks));
+        assert!(chosen > 0, "{worlds} worlds, none with a value");
+    }
+}
+
+#[test]
+fn a_read_has_a_place_and_no_effect() {
+    let mut process = Process::recover(0, parameters(1, 0), &[]);
+    let mut world = World::new(bounds([1, 0, 0, 0, 0], true));
+    let mut out = Vec::new();
+    let command = ClientCommand::Read(());
+    process.step(
+        Input::Request {
+            request: 9,
+            command,
+        },
+        &mut out,
+    );
+    world.hosts[0].process = process;
+    world.carry_out(0, out);
+    for _ in 0..4 {
+        world.sync(0);
+        for (_, from, _, message) in std::mem::take(&mut world.sent) {
+            world.give(0, Input::Received { from, message });
+        }
+    }
+    let chosen = world.hosts[0].process.chosen();
+    assert_eq!(chosen.len(), 1);
+    assert_eq!(*chosen[0].commands, [Payload::Noop]);
+}

@@ -1,0 +1,135 @@
+//! Scripted steps of one process of three: when it proposes, gives way, and learns.
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Span;
+
+use super::{Process, parameters, proposal};
+use crate::consensus::ClientCommand;
+use crate::consensus::paxos::{Ballot, Input, PaxosMessage, Record, Timer};
+
+fn step(process: &mut Process, input: Input<u32, (), u32>) -> super::Out {
+    let mut out = Vec::new();
+    process.step(input, &mut out);
+    out
+}
+
+fn receive(process: &mut Process, from: u32, message: PaxosMessage<u32>) -> super::Out {
+    step(process, Input::Received { from, message })
+}
+
+fn ask(process: &mut Process, request: u32) -> super::Out {
+    let command = ClientCommand::Execute {
+        stamp: None,
+        command: request,
+    };
+    step(process, Input::Request { request, command })
+}
+
+const fn ballot(round: u64, proposer: u32) -> Ballot {
+    Ballot { round, proposer }
+}
+
+/// The range of the timer that is set last, if one is.
+fn waits(out: &super::Out) -> Option<(Span, Span)> {
+    out.iter().rev().find_map(|doing| match doing {
+        Output::SetTimer { min, max, .. } => Some((*min, *max)),
+        Output::Send { .. }
+        | Output::Persist(_)
+        | Output::CancelTimer(_)
+        | Output::Reply { .. } => None,
+    })
+}
+
+fn promise(ballot: Ballot) -> PaxosMessage<u32> {
+    PaxosMessage::Promise {
+        decree: 1,
+        ballot,
+        accepted: None,
+    }
+}
+
+#[test]
+fn nobody_hears_of_a_ballot_before_it_is_durable() {
+    let mut process = Process::recover(0, parameters(3, 0), &[]);
+    let out = ask(&mut process, 7);
+    let own = Record::Promised {
+        decree: 1,
+        ballot: ballot(1, 0),
+    };
+    assert_eq!(out[0], Output::Persist(own));
+    let sent = out
+        .iter()
+        .filter(|doing| matches!(doing, Output::Send { .. }));
+    assert_eq!(sent.count(), 3);
+}
+
+/// It may have proposed another value in that ballot before it crashed.
+#[test]
+fn a_ballot_of_a_former_life_proposes_nothing() {
+    let own = ballot(1, 0);
+    let record = Record::Promised {
+        decree: 1,
+        ballot: own,
+    };
+    let mut process = Process::recover(0, parameters(3, 0), &[record]);
+    for from in [1, 2] {
+        assert_eq!(receive(&mut process, from, promise(own)), []);
+    }
+    ask(&mut process, 7);
+    assert_eq!(process.ballot(), ballot(2, 0));
+}
+
+#[test]
+fn a_proposer_backs_off_when_a_majority_refuses_it() {
+    let mut process = Process::recover(3, parameters(3, 1), &[]);
+    ask(&mut process, 7);
+    let refused = PaxosMessage::Refused {
+        decree: 1,
+        ballot: ballot(1, 3),
+        promised: ballot(4, 5),
+    };
+    assert_eq!(waits(&receive(&mut process, 0, refused.clone())), None);
+    assert_eq!(waits(&receive(&mut process, 0, refused.clone())), None);
+    let out = receive(&mut process, 2, refused.clone());
+    assert_eq!(waits(&out), Some((Span::ZERO, parameters(3, 1).backoff)));
+    assert_eq!(receive(&mut process, 1, refused), [], "it has given up");
+    step(&mut process, Input::Timer(Timer::Ballot));
+    assert_eq!(process.ballot(), ballot(5, 3), "above all that it heard of");
+}
+
+#[test]
+fn an_acceptor_that_promises_another_ballot_gives_up_its_own() {
+    let mut process = Process::recover(0, parameters(3, 0), &[]);
+    ask(&mut process, 7);
+    let prepare = PaxosMessage::Prepare {
+        decree: 1,
+        ballot: ballot(1, 2),
+    };
+    let out = receive(&mut process, 2, prepare);
+    assert_eq!(waits(&out), Some((Span::ZERO, parameters(3, 0).backoff)));
+    assert_eq!(receive(&mut process, 1, promise(ballot(1, 0))), []);
+}
+
+#[test]
+fn who_is_behind_asks_and_learns_in_order() {
+    let mut process = Process::recover(0, parameters(3, 0), &[]);
+    let decided = |first, values: &[u32]| PaxosMessage::Decided {
+        first,
+        values: values.iter().map(|value| proposal(*value)).collect(),
+    };
+    let out = receive(&mut process, 1, decided(3, &[13]));
+    let ask = Output::Send {
+        to: 1,
+        message: PaxosMessage::Ask { first: 1 },
+    };
+    assert_eq!((out, process.chosen().len()), (vec![ask], 0));
+    receive(&mut process, 1, decided(1, &[11, 12]));
+    receive(&mut process, 1, decided(2, &[12, 13]));
+    assert_eq!(process.state().0, [11, 12, 13]);
+    let out = receive(&mut process, 2, PaxosMessage::Ask { first: 2 });
+    let answer = Output::Send {
+        to: 2,
+        message: decided(2, &[12, 13]),
+    };
+    assert_eq!(out, [answer]);
+}

@@ -1,0 +1,81 @@
+//! `AppendEntries`, receiver implementation (figure 2).
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Instant;
+
+use super::super::StateMachine;
+use super::{AppendEntries, Appended, Effect, Effects, Index, Raft, RaftMessage};
+
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
+    /// Takes the entries of the leader of this term, and replies how far the logs agree.
+    pub(super) fn receive_entries(
+        &mut self,
+        now: Instant,
+        from: u32,
+        append: &AppendEntries<C>,
+        out: &mut Effects<C, S, R>,
+    ) {
+        if append.term < self.term() {
+            return self.refuse(from, append.round, out);
+        }
+        self.hear_leader(now, from, out);
+        let log = &self.durable.log;
+        let is_committed = append.previous.index < log.start().index;
+        if is_committed || log.position(append.previous.index) == Some(append.previous) {
+            self.accept_entries(from, append, out);
+        } else {
+            let conflict = self.conflict_at(append.previous.index);
+            out.push(self.reply(from, append.round, conflict));
+        }
+    }
+
+    /// There is word from the leader of this term.
+    pub(super) fn hear_leader(&mut self, now: Instant, leader: u32, out: &mut Effects<C, S, R>) {
+        self.volatile.leader = Some(leader);
+        self.volatile.heard_at = Some(now);
+        self.set_election_timer(out);
+    }
+
+    /// Refuses what a leader of a past term sends. A leader hears from no other leader in its own term.
+    pub(super) fn refuse(&self, from: u32, round: u64, out: &mut Effects<C, S, R>) {
+        out.push(self.reply(from, round, Appended::Stale));
+    }
+
+    /// Rules 3 to 5. The reply waits for the disk even if an earlier message brought the same entries, because the leader
+    /// counts this copy.
+    fn accept_entries(&mut self, from: u32, append: &AppendEntries<C>, out: &mut Effects<C, S, R>) {
+        let previous = append.previous.index;
+        if let Some(after) = self.durable.log.merge(previous, &append.entries) {
+            self.disk.mark_log(after);
+        }
+        let index = previous + append.entries.len() as u64;
+        let message = self.reply_message(append.round, Appended::Matched { index });
+        self.send_durably(from, message, out);
+        self.commit_up_to(append.leader_commit.min(index), out);
+    }
+
+    /// The conflict at `previous`: the term there and its first index, so that the leader can skip the whole term at once
+    /// (end of section 5.3).
+    fn conflict_at(&self, previous: Index) -> Appended {
+        let log = &self.durable.log;
+        let own = log.position(previous);
+        Appended::Conflict {
+            previous,
+            term: own.map(|own| own.term),
+            first: own.map_or(log.last().index + 1, |own| log.first_of_same_term(own)),
+        }
+    }
+
+    fn reply(&self, to: u32, round: u64, appended: Appended) -> Effect<C, S, R> {
+        let message = self.reply_message(round, appended);
+        Output::Send { to, message }
+    }
+
+    pub(super) fn reply_message(&self, round: u64, appended: Appended) -> RaftMessage<C, S> {
+        RaftMessage::AppendEntriesReply {
+            term: self.term(),
+            appended,
+            round,
+        }
+    }
+}

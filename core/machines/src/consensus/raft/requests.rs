@@ -1,0 +1,143 @@
+//! Requests of clients: commands through the log, reads past it (section 8; dissertation, sections 6.2 to 6.4).
+//!
+//! ```text
+//! ReadIndex   leader                         followers
+//! read ---->  remember it for round r + 1
+//!             AppendEntries(round r + 1) ---->  still in this term
+//!             <---- AppendEntriesReply(round r + 1)
+//! answer <--  a majority has answered, and an entry of this term is committed
+//! ```
+//!
+//! No newer leader existed when a majority answered a round that began after the read arrived, so this log lacks nothing
+//! that the read must show; the entry of this term guarantees that all of it is committed here. The reply is made from
+//! the newest state, which is never older than the commit index at arrival. Reads that arrive during a round share the
+//! next one. A lease (section 6.4.1) would be a further read mode: the round of the last heartbeats, valid for a time by
+//! the local clock.
+//!
+//! Other replicas answer reads from their own state, where that is allowed. A client that says which index it has seen gets its answer from one
+//! that has carried out as much.
+
+use netsplit_base::machine::Output;
+
+use super::super::{ClientCommand, ClientReply, Payload, StateMachine};
+use super::{Content, Effect, Effects, Index, Raft, ReadMode, Role};
+
+impl<Q, R> super::leader::Leading<Q, R> {
+    /// Replies to the command at an index, if a client waits for it here.
+    pub(super) fn answer_write<C, S: StateMachine<C>>(
+        &mut self,
+        index: Index,
+        answer: ClientReply<S::Reply>,
+        out: &mut Effects<C, S, R>,
+    ) {
+        if let Some(request) = self.waiting.take_write(index) {
+            out.push(Output::Reply { request, answer });
+        }
+    }
+}
+
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
+    pub(super) fn take_request(
+        &mut self,
+        request: R,
+        command: ClientCommand<C, S::Query>,
+        out: &mut Effects<C, S, R>,
+    ) {
+        match command {
+            ClientCommand::Execute { stamp, command } => {
+                let index = self.append(Content::Payload(Payload::Command { stamp, command }));
+                self.leading.waiting.add_write(index, request);
+                self.replicate(out);
+            }
+            ClientCommand::Read(query) => match self.parameters.read_mode {
+                ReadMode::LeaderLocal | ReadMode::Any => {
+                    out.push(self.answer_read(request, &query));
+                }
+                ReadMode::ReadIndex | ReadMode::Causal => self.read_index(request, query, out),
+            },
+        }
+    }
+
+    /// Answers a read if this replica may; else it is for the leader.
+    pub(super) fn take_read(
+        &mut self,
+        request: R,
+        (query, seen): (S::Query, Index),
+        out: &mut Effects<C, S, R>,
+    ) {
+        let may_answer = match self.parameters.read_mode {
+            ReadMode::LeaderLocal | ReadMode::ReadIndex => false,
+            ReadMode::Any => true,
+            ReadMode::Causal => seen <= self.volatile.last_applied,
+        };
+        if may_answer {
+            out.push(self.answer_read(request, &query));
+        } else if self.volatile.role == Role::Leader {
+            self.take_request(request, ClientCommand::Read(query), out);
+        } else {
+            self.redirect(request, out);
+        }
+    }
+
+    /// A replica that does not lead names the leader, if it knows it.
+    pub(super) fn redirect(&self, request: R, out: &mut Effects<C, S, R>) {
+        let answer = ClientReply::NotLeader {
+            hint: self.volatile.leader,
+        };
+        out.push(Output::Reply { request, answer });
+    }
+
+    fn read_index(&mut self, request: R, query: S::Query, out: &mut Effects<C, S, R>) {
+        self.leading.waiting.add_read(request, query);
+        self.answer_reads(out);
+    }
+
+    /// Answers the confirmed reads, then begins a round for those that arrived meanwhile.
+    pub(super) fn answer_reads(&mut self, out: &mut Effects<C, S, R>) {
+        if !self.leading.waiting.has_reads() {
+            return;
+        }
+        let confirmed = self.confirmed_round();
+        self.answer_confirmed_reads(confirmed, out);
+        let idle = confirmed == self.leading.waiting.round();
+        if idle && self.retry_reads() {
+            self.broadcast(out);
+            self.answer_confirmed_reads(self.confirmed_round(), out);
+        }
+    }
+
+    fn answer_confirmed_reads(&mut self, confirmed: u64, out: &mut Effects<C, S, R>) {
+        if !self.knows_what_is_committed() {
+            return;
+        }
+        let reads = self.leading.waiting.take_reads(confirmed).into_iter();
+        out.extend(reads.map(|(request, query)| self.answer_read(request, &query)));
+    }
+
+    /// Begins another round if reads wait for one. Returns true if it did.
+    pub(super) fn retry_reads(&mut self) -> bool {
+        let confirmed = self.confirmed_round();
+        self.leading.waiting.begin_round(confirmed)
+    }
+
+    /// True if an entry of this term is committed, so that every entry before it is known to be committed.
+    pub(super) fn knows_what_is_committed(&self) -> bool {
+        let commit = self.durable.log.position(self.volatile.commit_index);
+        commit.is_some_and(|commit| commit.term == self.term())
+    }
+
+    fn answer_read(&self, request: R, query: &S::Query) -> Effect<C, S, R> {
+        let answer = ClientReply::Done(self.state().query(query));
+        Output::Reply { request, answer }
+    }
+
+    /// A deposed leader cannot know the fate of its commands; its reads have done nothing.
+    pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S, R>) {
+        let (writes, reads) = std::mem::take(&mut self.leading).waiting.abandon();
+        out.extend(writes.map(|request| Output::Reply {
+            request,
+            answer: ClientReply::Deposed,
+        }));
+        reads.for_each(|request| self.redirect(request, out));
+    }
+}

@@ -1,0 +1,140 @@
+//! Snapshots: a state in place of the entries that led to it (section 7; dissertation, chapter 5).
+//!
+//! ```text
+//! log        1 2 3 4 5 6 7 8 9     snapshot after 4, then after 8: entries 5 to 8 stay for those that are a little behind
+//!                    ^ 4     ^ 8
+//! leader                           follower
+//!   |--AppendEntries after 9--------->|    it lacks all after 2
+//!   |<-----------Conflict, from 3-----|
+//!   |--InstallSnapshot up to 8------->|    3 and 4 are gone: the state after 8 in place of 3 to 8
+//!   |<-----------Matched 8------------|    once durable
+//!   |--AppendEntries after 8--------->|
+//! ```
+//!
+//! Each replica takes its own. The state includes the sessions of clients, so no retry is applied twice.
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Instant;
+
+use super::super::{Sessions, StateMachine};
+use super::{Appended, Configuration, Effects, Index, Position, Raft, RaftMessage, Term};
+use std::sync::Arc;
+
+/// A leader sends a snapshot again when a follower has refused so many messages since, and twice as many each time after that.
+const PATIENCE: u32 = 8;
+
+/// State of a group after a committed entry.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Snapshot<C, S: StateMachine<C>> {
+    /// Position of that entry.
+    pub last: Position,
+    /// The latest configuration up to there, with its index; `None` if there was none in the log.
+    pub configuration: Option<(Index, Configuration)>,
+    /// The state machine, and the sessions of its clients.
+    pub state: Sessions<S, S::Reply>,
+}
+
+/// A snapshot on its way to a follower, which refuses entries until it arrives.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Sending {
+    /// Refusals until it is sent again.
+    patience: u32,
+    /// Refusals that the last attempt was given; 0 if there was none.
+    given: u32,
+}
+
+impl Sending {
+    /// True if the snapshot has to leave now, for the first time or again.
+    pub(super) fn is_due(&mut self) -> bool {
+        self.patience = self.patience.saturating_sub(1);
+        let is_due = self.patience == 0;
+        if is_due {
+            self.given = self.given.saturating_mul(2).max(PATIENCE);
+            self.patience = self.given;
+        }
+        is_due
+    }
+}
+
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
+    /// Takes a snapshot if enough was applied since the last one.
+    pub(super) fn take_snapshot_if_due(&mut self) {
+        let Some(least) = self.parameters.snapshot_after else {
+            return;
+        };
+        let before = self.durable.snapshot.as_ref();
+        let before = before.map_or(0, |snapshot| snapshot.last.index);
+        let needed = self.applied.size().max(least.max(1).into());
+        if self.volatile.last_applied - before >= needed {
+            self.take_snapshot();
+        }
+    }
+
+    fn take_snapshot(&mut self) {
+        let log = &self.durable.log;
+        let Some(last) = log.position(self.volatile.last_applied) else {
+            return;
+        };
+        let snapshot = Snapshot {
+            last,
+            configuration: log.configuration_at(last.index),
+            state: self.applied.clone(),
+        };
+        self.durable.keep(&Arc::new(snapshot));
+        self.disk.mark_snapshot();
+    }
+
+    /// Sends the latest snapshot to a follower that lacks entries which the log no longer has.
+    pub(super) fn send_snapshot(&mut self, to: u32, out: &mut Effects<C, S, R>) {
+        let Some(snapshot) = self.durable.snapshot.clone() else {
+            return;
+        };
+        if !self.leading.progress[to as usize].expects(snapshot.last.index) {
+            return;
+        }
+        let message = RaftMessage::InstallSnapshot {
+            term: self.durable.term,
+            snapshot,
+            round: self.leading.waiting.round(),
+        };
+        out.push(Output::Send { to, message });
+    }
+
+    /// `InstallSnapshot`, receiver implementation (figure 13).
+    pub(super) fn receive_snapshot(
+        &mut self,
+        now: Instant,
+        from: u32,
+        (term, round): (Term, u64),
+        snapshot: &Arc<Snapshot<C, S>>,
+        out: &mut Effects<C, S, R>,
+    ) {
+        if term < self.term() {
+            return self.refuse(from, round, out);
+        }
+        self.hear_leader(now, from, out);
+        let index = snapshot.last.index;
+        if index > self.volatile.commit_index {
+            self.install(snapshot);
+        }
+        let message = self.reply_message(round, Appended::Matched { index });
+        self.send_durably(from, message, out);
+    }
+
+    /// Takes a state in place of what it lacks. Entries after it stay if the log leads up to it.
+    fn install(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
+        if self.durable.log.position(snapshot.last.index) != Some(snapshot.last) {
+            self.disk.mark_log(self.volatile.commit_index);
+        }
+        self.durable.keep(snapshot);
+        self.disk.mark_snapshot();
+        self.start_from(snapshot);
+    }
+
+    /// The state is that of a snapshot.
+    pub(super) fn start_from(&mut self, snapshot: &Snapshot<C, S>) {
+        self.applied = snapshot.state.clone();
+        self.volatile.commit_index = snapshot.last.index;
+        self.volatile.last_applied = snapshot.last.index;
+    }
+}

@@ -1,0 +1,84 @@
+//! Heartbeats: each member tells all others that it is up, and listens for them.
+//!
+//! ```text
+//! a --heartbeat--> b, c, d     every interval                b: a was silent for too long -> suspected
+//! ```
+//!
+//! [`Silence`] decides how long is too long. Use it in small groups: each member sends n-1 messages an interval, n(n-1) in all.
+
+use netsplit_base::luck::Draw;
+use netsplit_base::time::Instant;
+
+use super::{
+    Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, begin, go_on, others,
+};
+
+/// A heartbeat: somebody is up.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Heartbeat;
+
+/// A member that tells the others that it is up, and listens for them.
+#[derive(Clone, Debug)]
+pub struct Heartbeats<S: Silence> {
+    pace: Pace,
+    own: u32,
+    size: u32,
+    listener: Listener<S>,
+}
+
+impl<S: Silence> Heartbeats<S> {
+    /// The member with number `own` in a group of `size`.
+    pub fn new(pace: Pace, settings: S::Settings, own: u32, size: u32) -> Self {
+        Self {
+            pace,
+            own,
+            size,
+            listener: Listener::new(pace.grace, settings, size),
+        }
+    }
+
+    /// Other settings hold from now on.
+    pub fn configure(&mut self, pace: Pace, settings: S::Settings) {
+        self.pace = pace;
+        self.listener.configure(pace.grace, settings);
+    }
+
+    fn beat(&self, doing: &mut Vec<Output<Heartbeat>>) {
+        let beat = |to| Output::Send {
+            to,
+            message: Heartbeat,
+        };
+        doing.extend(others(self.size, self.own).map(beat));
+        go_on(self.pace, doing);
+    }
+}
+
+impl<S: Silence> Detector for Heartbeats<S> {
+    type Message = Heartbeat;
+
+    fn step(
+        &mut self,
+        now: Instant,
+        input: Input<Heartbeat>,
+        _: Draw,
+        doing: &mut Vec<Output<Heartbeat>>,
+    ) {
+        match input {
+            Input::Started => {
+                begin(self.pace, doing);
+                let others = others(self.size, self.own);
+                self.listener.listen(now, others, doing);
+            }
+            Input::Received { from, message } => {
+                let Heartbeat = message;
+                self.listener.heard(now, from, doing);
+            }
+            Input::Woken(NEXT_INTERVAL) => self.beat(doing),
+            Input::Woken(wake) => self.listener.woken(now, wake, doing),
+        }
+    }
+
+    fn opinion(&self, of: u32) -> Opinion {
+        self.listener.opinion(of)
+    }
+}

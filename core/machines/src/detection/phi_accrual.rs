@@ -1,0 +1,164 @@
+//! The phi accrual detector: how unlikely a silence is, by the pauses so far.
+//!
+//! ```text
+//! phi(t) = -log10(chance that a heartbeat still comes after a silence of t)
+//!
+//! heard   |  |   | |   |                phi:  1     3        8
+//!         pauses: mean 1 s, sd 0.2 s    at  1.26  1.62     2.12 s
+//! ```
+//!
+//! Phi 1 is wrong one time in 10, phi 3 one time in 1000, if pauses are normal as they are assumed to be. Use it where nobody knows in
+//! advance how regular the network is: on a quiet one it is fast, on a shaky one patient. It costs a history for each member, and it
+//! is surprised by the first long pause, after which it is patient for as long as it remembers.
+//!
+//! Source: Hayashibara, Defago, Yared and Katayama 2004, "The phi accrual failure detector", sections 3 and 4.
+
+use std::collections::VecDeque;
+
+use netsplit_base::luck::normal_quantile;
+use netsplit_base::time::{Instant, Span};
+
+use super::Silence;
+
+/// Settings of the detector.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct PhiSettings {
+    /// Phi from which on a member is suspected, in thousandths.
+    pub threshold: u32,
+    /// Pauses that are remembered.
+    pub window: u32,
+    /// The least standard deviation that pauses are assumed to have: perfectly regular ones would make a moment's delay an alarm.
+    pub least_deviation: Span,
+    /// Pause that is expected at first, give or take a quarter.
+    pub expected: Span,
+}
+
+/// Watches one member by the pauses between its heartbeats.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct PhiAccrual {
+    settings: PhiSettings,
+    last: Instant,
+    /// The last pauses, in microseconds, with their sum and the sum of their squares: whole numbers, which do not drift.
+    pauses: VecDeque<u64>,
+    sum: u64,
+    squares: u128,
+}
+
+impl PhiAccrual {
+    /// A member that was heard of now.
+    pub fn new(settings: PhiSettings, now: Instant) -> Self {
+        let mut own = Self {
+            settings,
+            last: now,
+            pauses: VecDeque::new(),
+            sum: 0,
+            squares: 0,
+        };
+        let expected = settings.expected.0 / 1000;
+        own.remember(expected - expected / 4);
+        own.remember(expected + expected / 4);
+        own
+    }
+
+    /// Silence after which phi reaches the threshold.
+    fn bound(&self) -> Span {
+        let count = self.pauses.len() as f64;
+        let mean = self.sum as f64 / count;
+        // Of whole numbers, so it cannot be less than zero but by rounding.
+        let variance = (self.squares as f64 / count - mean * mean).max(0.0);
+        let least = self.settings.least_deviation.0 as f64 / 1e3;
+        let deviation = variance.sqrt().max(least);
+        let chance = libm::exp10(-f64::from(self.settings.threshold) / 1e3);
+        let bound = mean - deviation * normal_quantile(chance);
+        Span((bound.max(0.0) * 1e3) as u64)
+    }
+
+    fn remember(&mut self, pause: u64) {
+        self.pauses.push_back(pause);
+        self.sum += pause;
+        self.squares += u128::from(pause) * u128::from(pause);
+        while self.pauses.len() > self.settings.window.max(1) as usize {
+            let Some(oldest) = self.pauses.pop_front() else {
+                return;
+            };
+            self.sum -= oldest;
+            self.squares -= u128::from(oldest) * u128::from(oldest);
+        }
+    }
+}
+
+impl Silence for PhiAccrual {
+    type Settings = PhiSettings;
+
+    fn begin(settings: PhiSettings, now: Instant) -> Self {
+        Self::new(settings, now)
+    }
+
+    fn configure(&mut self, settings: PhiSettings) {
+        self.settings = settings;
+    }
+
+    fn heard(&mut self, now: Instant) {
+        self.remember((now - self.last).0 / 1000);
+        self.last = now;
+    }
+
+    fn suspects_at(&self) -> Instant {
+        self.last + self.bound()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const EVERY: Span = Span::from_millis(1000);
+
+    /// Heartbeats a second apart, give or take 200 ms; then silence.
+    fn bound(threshold: u32, least: u64) -> f64 {
+        let settings = PhiSettings {
+            threshold,
+            window: 100,
+            least_deviation: Span::from_millis(least),
+            expected: EVERY,
+        };
+        let mut own = PhiAccrual::new(settings, Instant::ZERO);
+        let mut now = Instant::ZERO;
+        for place in 0..1000_u64 {
+            now += Span::from_millis(if place % 2 == 0 { 800 } else { 1200 });
+            own.heard(now);
+        }
+        (own.suspects_at() - now).as_millis()
+    }
+
+    /// The figures follow from the quantiles of the normal law: 1.2816, 3.0902 and 5.6120 standard deviations.
+    #[test]
+    fn silence_is_as_unlikely_as_phi_says() {
+        for (phi, millis) in [(1, 1256.3), (3, 1618.0), (8, 2122.4)] {
+            let found = bound(phi * 1000, 0);
+            assert!((found - millis).abs() < 0.1, "{phi}: {found}");
+        }
+        assert!((bound(3000, 400) - 2236.1).abs() < 0.1);
+    }
+
+    #[test]
+    fn after_a_long_pause_it_is_patient_until_it_forgets() {
+        let settings = PhiSettings {
+            threshold: 8000,
+            window: 10,
+            least_deviation: Span::from_millis(100),
+            expected: EVERY,
+        };
+        let mut own = PhiAccrual::new(settings, Instant::ZERO);
+        let mut now = Instant::ZERO;
+        let mut hear = |pause: u64| {
+            now += Span::from_millis(pause);
+            own.heard(now);
+            (own.suspects_at() - now).as_millis()
+        };
+        let calm = (0..10).map(|_| hear(1000)).last().unwrap();
+        assert!((calm - 1561.2).abs() < 0.1, "{calm}");
+        assert!(hear(5000) > 5000.0);
+        assert_eq!((0..10).map(|_| hear(1000)).last(), Some(calm));
+    }
+}

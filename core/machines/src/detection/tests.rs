@@ -1,0 +1,273 @@
+//! Detectors in groups, on a network of a few lines.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+
+use super::*;
+
+const SECOND: Span = Span::from_millis(1000);
+
+const PACE: Pace = Pace {
+    interval: SECOND,
+    grace: Span::ZERO,
+    together: false,
+};
+
+const PROBE: ProbeSettings = ProbeSettings {
+    timeout: Span::from_millis(300),
+    failures: 3,
+    successes: 1,
+};
+
+const SWIM: SwimSettings = SwimSettings {
+    timeout: Span::from_millis(200),
+    helpers: 3,
+    in_turn: true,
+};
+
+/// Inputs to come, each with its member, by their time and in the order in which they were sent.
+type Queue<D> = BTreeMap<(Instant, u64), (u32, Input<<D as Detector>::Message>)>;
+
+/// A group whose messages take 10 ms, or are lost.
+struct Group<D: Detector> {
+    members: Vec<D>,
+    /// Inputs to come.
+    queue: Queue<D>,
+    now: Instant,
+    steps: u64,
+    luck: Luck,
+    down: Vec<u32>,
+    is_lost: fn(u32, u32) -> bool,
+    /// Every change of opinion: time, member, the member that it is about, and the opinion.
+    thoughts: Vec<(Instant, u32, u32, Opinion)>,
+}
+
+impl<D: Detector> Group<D> {
+    fn new(size: u32, make: impl Fn(u32) -> D) -> Self {
+        let start = |member| ((Instant::ZERO, u64::from(member)), (member, Input::Started));
+        Self {
+            members: (0..size).map(make).collect(),
+            queue: (0..size).map(start).collect(),
+            now: Instant::ZERO,
+            steps: u64::from(size),
+            luck: Luck::new(Seed(1)),
+            down: Vec::new(),
+            is_lost: |_, _| false,
+            thoughts: Vec::new(),
+        }
+    }
+
+    fn draw(&self) -> Draw {
+        let key = DrawKey::ordinal(self.steps);
+        self.luck.draw(Entity::named("group"), Purpose::Timer, key)
+    }
+
+    fn later(&mut self, span: Span, whom: u32, input: Input<D::Message>) {
+        self.steps += 1;
+        self.queue
+            .insert((self.now + span, self.steps), (whom, input));
+    }
+
+    /// Lets time pass until then, in seconds.
+    fn until(&mut self, seconds: f64) {
+        let end = Instant::ZERO + Span::from_secs(seconds);
+        while let Some(next) = self.queue.first_entry() {
+            if next.key().0 > end {
+                break;
+            }
+            let ((now, _), (own, input)) = next.remove_entry();
+            self.now = now;
+            if !self.down.contains(&own) {
+                self.step(own, input);
+            }
+        }
+        self.now = end;
+    }
+
+    fn step(&mut self, own: u32, input: Input<D::Message>) {
+        let (mut doing, draw) = (Vec::new(), self.draw());
+        self.members[own as usize].step(self.now, input, draw, &mut doing);
+        for output in doing {
+            match output {
+                Output::Send { to, message } if !(self.is_lost)(own, to) => {
+                    let message = Input::Received { from: own, message };
+                    self.later(Span::from_millis(10), to, message);
+                }
+                Output::Send { .. } => {}
+                Output::Wake { wake, min, max } => {
+                    let span = min + (max - min).scaled(self.draw().second());
+                    self.later(span, own, Input::Woken(wake));
+                }
+                Output::Thinks { of, opinion } => {
+                    self.thoughts.push((self.now, own, of, opinion));
+                }
+            }
+        }
+    }
+
+    fn crash(&mut self, member: u32) {
+        self.down.push(member);
+    }
+
+    fn restart(&mut self, member: u32) {
+        self.down.retain(|other| *other != member);
+        self.queue.retain(|_, (whom, _)| *whom != member);
+        self.later(Span::ZERO, member, Input::Started);
+    }
+
+    /// The opinions on a member of all others that are up.
+    fn opinions(&self, of: u32) -> Vec<Opinion> {
+        let others = others(self.members.len() as u32, of);
+        others
+            .filter(|member| !self.down.contains(member))
+            .map(|member| self.members[member as usize].opinion(of))
+            .collect()
+    }
+
+    /// First moment at which a member was thought to have failed, in seconds.
+    fn noticed(&self, member: u32) -> Option<f64> {
+        let mut thoughts = self.thoughts.iter();
+        let first = thoughts.find(|thought| (thought.2, thought.3) == (member, Opinion::Failed));
+        first.map(|thought| thought.0.as_secs())
+    }
+}
+
+/// A crash and a return, as every detector must notice them.
+fn crash_and_return<D: Detector>(make: impl Fn(u32) -> D, longest: f64) {
+    let mut group = Group::new(8, make);
+    group.until(20.0);
+    assert_eq!(group.thoughts, [], "nobody is doubted without a reason");
+    group.crash(3);
+    group.until(20.0 + longest);
+    let noticed = group.noticed(3).expect("somebody has noticed it");
+    assert!(noticed > 20.0, "{noticed}");
+    group.until(40.0);
+    assert_eq!(group.opinions(3), [Opinion::Failed; 7]);
+    group.restart(3);
+    group.until(60.0);
+    for member in 0..8 {
+        assert_eq!(group.opinions(member), [Opinion::Up; 7], "of {member}");
+    }
+    let wrong = |thought: &&(Instant, u32, u32, Opinion)| thought.2 != 3;
+    assert_eq!(group.thoughts.iter().find(wrong), None);
+}
+
+#[test]
+fn every_detector_notices_a_crash_and_a_return() {
+    let timeout = Span::from_millis(3000);
+    crash_and_return(
+        |own| Heartbeats::<FixedTimeout>::new(PACE, timeout, own, 8),
+        3.1,
+    );
+    let phi = PhiSettings {
+        threshold: 8000,
+        window: 100,
+        least_deviation: Span::from_millis(100),
+        expected: SECOND,
+    };
+    crash_and_return(|own| Heartbeats::<PhiAccrual>::new(PACE, phi, own, 8), 2.5);
+    crash_and_return(|own| Probes::new(PACE, PROBE, own, 8), 3.4);
+    crash_and_return(|own| Swim::new(PACE, SWIM, own, 8), 15.0);
+}
+
+#[test]
+fn a_shorter_silence_than_the_grace_is_no_alarm() {
+    let pace = Pace {
+        grace: Span::from_millis(4000),
+        ..PACE
+    };
+    let timeout = Span::from_millis(2000);
+    for (silent, alarms) in [(4.0, 0), (8.0, 4)] {
+        let mut group = Group::new(5, |own| {
+            Heartbeats::<FixedTimeout>::new(pace, timeout, own, 5)
+        });
+        group.until(10.0);
+        group.is_lost = |from, _| from == 2;
+        group.until(10.0 + silent);
+        group.is_lost = |_, _| false;
+        group.until(30.0);
+        let thoughts = group.thoughts.iter();
+        let failed = thoughts.filter(|thought| thought.3 == Opinion::Failed);
+        assert_eq!(failed.count(), alarms, "silent for {silent} s");
+        assert_eq!(group.opinions(2), [Opinion::Up; 4]);
+    }
+}
+
+#[test]
+fn a_probe_fails_after_as_many_answers_as_are_missing() {
+    let mut probe = Probe::new(true);
+    let ends = [false, false, true, false, false, false, false, true];
+    let changes = ends.map(|answered| probe.ended(PROBE, answered));
+    let expected = [false, false, false, false, false, true, false, true];
+    assert_eq!(changes, expected);
+    assert!(probe.is_ready());
+}
+
+#[test]
+fn swim_asks_others_before_it_suspects() {
+    let group = |helpers| {
+        let settings = SwimSettings { helpers, ..SWIM };
+        let mut group = Group::new(6, |own| Swim::new(PACE, settings, own, 6));
+        // Only the way between two of them is bad.
+        group.is_lost = |from, to| from + to == 1;
+        group.until(60.0);
+        group.thoughts.len()
+    };
+    assert!(group(0) > 0);
+    assert_eq!(group(1), 0);
+}
+
+#[test]
+fn whoever_is_suspected_says_that_it_is_up() {
+    let pace = Pace {
+        grace: Span::from_millis(6000),
+        ..PACE
+    };
+    let mut group = Group::new(6, |own| Swim::new(pace, SWIM, own, 6));
+    group.is_lost = |_, to| to == 4;
+    group.until(8.0);
+    assert!(group.opinions(4).contains(&Opinion::Suspected));
+    group.is_lost = |_, _| false;
+    group.until(20.0);
+    assert_eq!(group.opinions(4), [Opinion::Up; 5]);
+}
+
+#[test]
+fn two_halves_of_a_group_find_each_other_again() {
+    let mut group = Group::new(8, |own| Swim::new(PACE, SWIM, own, 8));
+    group.is_lost = |from, to| (from < 4) != (to < 4);
+    group.until(60.0);
+    assert_eq!(group.opinions(0)[3..], [Opinion::Failed; 4]);
+    group.is_lost = |_, _| false;
+    group.until(120.0);
+    for member in 0..8 {
+        assert_eq!(group.opinions(member), [Opinion::Up; 7], "of {member}");
+    }
+}
+
+#[test]
+fn in_turn_each_member_is_asked_within_two_rounds() {
+    for seed in 0..50 {
+        let mut own = Swim::new(PACE, SWIM, 0, 8);
+        let mut last = [0; 8];
+        for period in 1..200 {
+            let key = DrawKey::ordinal(period);
+            let draw = Luck::new(Seed(seed)).draw(Entity::named("swim"), Purpose::Timer, key);
+            let mut doing = Vec::new();
+            own.step(Instant::ZERO, Input::Woken(NEXT_INTERVAL), draw, &mut doing);
+            let Some(Output::Send {
+                to,
+                message: SwimMessage::Ping(number, _),
+            }) = doing.first().cloned()
+            else {
+                panic!("{doing:?}");
+            };
+            assert!(period - last[to as usize] < 2 * 8);
+            last[to as usize] = period;
+            let message = SwimMessage::Ack(number, Vec::new());
+            let answer = Input::Received { from: to, message };
+            own.step(Instant::ZERO, answer, draw, &mut doing);
+        }
+    }
+}

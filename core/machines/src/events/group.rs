@@ -1,0 +1,322 @@
+//! A consumer group: the processes of a subscriber share out the partitions of a log, one owner each.
+//!
+//! ```text
+//!                  a member fails, or comes                        every member was heard of
+//! all have owners -------------------------> members join again -----------------------------> shared out anew
+//!                                            eager: who joins gives up all that it has
+//!                                            cooperative: it keeps what it has
+//! ```
+//!
+//! One owner each keeps the events of a partition in their order, however many processes there are. The price is the rebalance: what a
+//! failed member had waits until its session is over and all others were heard of, and with the eager protocol everything else waits
+//! for the slowest member too. A member that hands a partition in ends the event that it is at.
+//!
+//! The group sees only who was heard of and who has failed. A member that is back before its session is over has never been away (static
+//! membership), and one that only stood still has lost its partitions, whatever it does with the events in its hands.
+//!
+//! Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.2; KIP-429, "Kafka
+//! Consumer Incremental Rebalance Protocol"; KIP-345, "Introduce static membership protocol".
+
+use std::collections::BTreeSet;
+
+/// The way in which partitions change their owners.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Rebalance {
+    /// Each member gives up all partitions when it joins again.
+    Eager,
+    /// Each member keeps its partitions, but for those that go to others.
+    Cooperative,
+}
+
+/// A change of a group. Partitions and members have numbers from 0 on.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum GroupChange {
+    /// The members are to join again.
+    Rebalances,
+    /// A partition has an owner from now on.
+    Owned {
+        /// The partition.
+        partition: u16,
+        /// The member.
+        by: u16,
+    },
+    /// A partition has no owner: its last one gave it up.
+    GivenUp {
+        /// The partition.
+        partition: u16,
+    },
+    /// A partition has no owner: its last one has failed.
+    Orphaned {
+        /// The partition.
+        partition: u16,
+    },
+}
+
+/// Members of a subscriber, and the partitions of each.
+#[derive(Clone, Debug)]
+pub struct Group {
+    rebalance: Rebalance,
+    /// By partition.
+    owners: Vec<Option<u16>>,
+    members: Vec<Member>,
+    /// Members that have yet to join, while they are to.
+    missing: Option<u32>,
+}
+
+#[derive(Clone, Debug)]
+struct Member {
+    is_up: bool,
+    has_joined: bool,
+    partitions: BTreeSet<u16>,
+}
+
+impl Group {
+    /// So many members that are all up, and no partition has an owner yet: [`Group::start`] gives them theirs.
+    pub fn new(rebalance: Rebalance, partitions: u16, members: u16) -> Self {
+        let member = Member {
+            is_up: true,
+            has_joined: false,
+            partitions: BTreeSet::new(),
+        };
+        Self {
+            rebalance,
+            owners: vec![None; partitions as usize],
+            members: vec![member; members as usize],
+            missing: None,
+        }
+    }
+
+    /// Shares out the partitions for the first time.
+    pub fn start(&mut self, changes: &mut Vec<GroupChange>) {
+        self.share_out(changes);
+    }
+
+    /// The owner of a partition.
+    pub fn owner(&self, partition: u32) -> Option<u16> {
+        self.owners[partition as usize]
+    }
+
+    /// The partitions of a member.
+    pub fn partitions_of(&self, member: u16) -> impl Iterator<Item = u16> {
+        self.members[member as usize].partitions.iter().copied()
+    }
+
+    /// A member was heard of: it joins if it is to, or if it is new.
+    pub fn heard(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
+        let own = &mut self.members[member as usize];
+        if !std::mem::replace(&mut own.is_up, true) {
+            own.has_joined = false;
+            match &mut self.missing {
+                Some(missing) => *missing += 1,
+                None => self.begin(changes),
+            }
+        }
+        let own = &mut self.members[member as usize];
+        let Some(missing) = self.missing.as_mut().filter(|_| !own.has_joined) else {
+            return;
+        };
+        own.has_joined = true;
+        *missing -= 1;
+        if self.rebalance == Rebalance::Eager {
+            for partition in self.take_all(member) {
+                changes.push(GroupChange::GivenUp { partition });
+            }
+        }
+        self.end_if_complete(changes);
+    }
+
+    /// A member has failed: it has been silent for too long.
+    pub fn failed(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
+        let own = &mut self.members[member as usize];
+        if !std::mem::replace(&mut own.is_up, false) {
+            return;
+        }
+        let was_missing = !own.has_joined;
+        for partition in self.take_all(member) {
+            changes.push(GroupChange::Orphaned { partition });
+        }
+        match &mut self.missing {
+            Some(missing) => *missing -= u32::from(was_missing),
+            None => self.begin(changes),
+        }
+        self.end_if_complete(changes);
+    }
+
+    /// Asks all members that are up to join.
+    fn begin(&mut self, changes: &mut Vec<GroupChange>) {
+        let mut missing = 0;
+        for member in &mut self.members {
+            member.has_joined = false;
+            missing += u32::from(member.is_up);
+        }
+        self.missing = Some(missing);
+        changes.push(GroupChange::Rebalances);
+    }
+
+    fn end_if_complete(&mut self, changes: &mut Vec<GroupChange>) {
+        if self.missing == Some(0) {
+            self.missing = None;
+            self.share_out(changes);
+        }
+    }
+
+    /// A member has nothing any more. Returns what it had.
+    fn take_all(&mut self, member: u16) -> BTreeSet<u16> {
+        let taken = std::mem::take(&mut self.members[member as usize].partitions);
+        for partition in &taken {
+            self.owners[*partition as usize] = None;
+        }
+        taken
+    }
+
+    /// Gives partitions without an owner to those who have fewest, then moves others until all have the same number, or one more.
+    fn share_out(&mut self, changes: &mut Vec<GroupChange>) {
+        let up = (0..).zip(&self.members).filter(|(_, own)| own.is_up);
+        let mut counts: BTreeSet<(usize, u16)> = up
+            .map(|(place, own)| (own.partitions.len(), place))
+            .collect();
+        for partition in 0..self.owners.len() as u16 {
+            if self.owners[partition as usize].is_none() {
+                let Some((count, fewest)) = counts.pop_first() else {
+                    return;
+                };
+                self.give(partition, fewest, changes);
+                counts.insert((count + 1, fewest));
+            }
+        }
+        while let (Some(&(few, to)), Some(&(many, from))) = (counts.first(), counts.last())
+            && few + 1 < many
+            && let Some(partition) = self.members[from as usize].partitions.pop_last()
+        {
+            changes.push(GroupChange::GivenUp { partition });
+            self.give(partition, to, changes);
+            counts.remove(&(few, to));
+            counts.remove(&(many, from));
+            counts.extend([(few + 1, to), (many - 1, from)]);
+        }
+    }
+
+    fn give(&mut self, partition: u16, by: u16, changes: &mut Vec<GroupChange>) {
+        self.owners[partition as usize] = Some(by);
+        self.members[by as usize].partitions.insert(partition);
+        changes.push(GroupChange::Owned { partition, by });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+
+    use super::*;
+    use GroupChange::{GivenUp, Orphaned, Owned, Rebalances};
+
+    fn started(rebalance: Rebalance, partitions: u16, members: u16) -> Group {
+        let mut group = Group::new(rebalance, partitions, members);
+        group.start(&mut Vec::new());
+        group
+    }
+
+    fn heard(group: &mut Group, member: u16) -> Vec<GroupChange> {
+        let mut changes = Vec::new();
+        group.heard(member, &mut changes);
+        changes
+    }
+
+    fn failed(group: &mut Group, member: u16) -> Vec<GroupChange> {
+        let mut changes = Vec::new();
+        group.failed(member, &mut changes);
+        changes
+    }
+
+    fn owners(group: &Group) -> Vec<Option<u16>> {
+        (0..group.owners.len() as u32)
+            .map(|partition| group.owner(partition))
+            .collect()
+    }
+
+    #[test]
+    fn the_partitions_are_shared_out_in_turn_and_stay_while_nothing_happens() {
+        let mut group = started(Rebalance::Eager, 5, 2);
+        let expected = [0, 1, 0, 1, 0].map(Some);
+        assert_eq!(owners(&group), expected);
+        assert_eq!(heard(&mut group, 1), []);
+        assert!(group.partitions_of(1).eq([1, 3]));
+    }
+
+    #[test]
+    fn a_cooperative_group_moves_only_what_a_failed_member_had() {
+        let mut group = started(Rebalance::Cooperative, 6, 3);
+        let orphaned = [1, 4].map(|partition| Orphaned { partition });
+        assert_eq!(failed(&mut group, 1)[..2], orphaned);
+        assert_eq!(heard(&mut group, 0), [], "it waits for the other one");
+        assert_eq!(heard(&mut group, 0), [], "it has joined already");
+        let moved = [(1, 0), (4, 2)].map(|(partition, by)| Owned { partition, by });
+        assert_eq!(heard(&mut group, 2), moved);
+    }
+
+    #[test]
+    fn an_eager_group_gives_up_all_until_the_last_has_joined() {
+        let mut group = started(Rebalance::Eager, 4, 2);
+        failed(&mut group, 1);
+        heard(&mut group, 0);
+        assert_eq!(owners(&group), [Some(0); 4], "it is alone");
+        assert_eq!(heard(&mut group, 1), [Rebalances], "it is back");
+        assert_eq!(owners(&group), [Some(0); 4], "0 has not heard of it");
+        let changes = heard(&mut group, 0);
+        let given_up = [0, 1, 2, 3].map(|partition| GivenUp { partition });
+        assert_eq!(changes[..4], given_up);
+        assert_eq!(owners(&group), [0, 1, 0, 1].map(Some));
+    }
+
+    #[test]
+    fn who_comes_to_a_cooperative_group_gets_its_share_from_those_who_have_most() {
+        let mut group = started(Rebalance::Cooperative, 4, 2);
+        failed(&mut group, 1);
+        heard(&mut group, 0);
+        heard(&mut group, 1);
+        let changes = heard(&mut group, 0);
+        let moved = |partition| [GivenUp { partition }, Owned { partition, by: 1 }];
+        assert_eq!(changes, [moved(3), moved(2)].concat());
+    }
+
+    #[test]
+    fn without_members_nothing_has_an_owner_until_one_comes() {
+        let mut group = started(Rebalance::Eager, 2, 1);
+        failed(&mut group, 0);
+        assert_eq!(owners(&group), [None; 2]);
+        assert_eq!(failed(&mut group, 0), [], "it is known");
+        heard(&mut group, 0);
+        assert_eq!(owners(&group), [Some(0); 2]);
+    }
+
+    /// Members fail and come back at random: no partition ever has an owner that has failed, and once all were heard of, each has one
+    /// and no member has two more than another.
+    #[test]
+    fn whatever_happens_all_is_shared_out_evenly_in_the_end() {
+        for seed in 0..100 {
+            let luck = Luck::new(Seed(seed));
+            let draw = |turn, below| {
+                let key = DrawKey::ordinal(turn);
+                let draw = luck.draw(Entity::named("test"), Purpose::Timer, key);
+                draw.below(below) as u16
+            };
+            let rebalance = [Rebalance::Eager, Rebalance::Cooperative][seed as usize % 2];
+            let mut group = started(rebalance, 7, 4);
+            for turn in 0..60 {
+                match draw(turn << 1, 3) {
+                    0 => failed(&mut group, draw(turn << 1 | 1, 4)),
+                    _ => heard(&mut group, draw(turn << 1 | 1, 4)),
+                };
+                let up = |owner: &u16| group.members[*owner as usize].is_up;
+                assert!(owners(&group).iter().flatten().all(up), "seed {seed}");
+            }
+            for member in [0, 1, 2, 3, 0, 1, 2, 3] {
+                heard(&mut group, member);
+            }
+            let counts = (0..4).map(|member| group.partitions_of(member).count());
+            let counts: Vec<_> = counts.collect();
+            assert_eq!(counts.iter().sum::<usize>(), 7, "seed {seed}");
+            assert!(counts.iter().all(|count| (1..=2).contains(count)));
+        }
+    }
+}

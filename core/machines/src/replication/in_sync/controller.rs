@@ -1,0 +1,108 @@
+//! Controller: asks all replicas whether they are there, keeps who is in sync, and lets one of these lead when the leader is silent.
+
+use netsplit_base::time::{Instant, Span};
+
+use super::{Election, InSyncSettings, Message, Output, Record, Timer};
+
+/// State of the controller.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Controller {
+    settings: InSyncSettings,
+    /// Durable: what holds.
+    election: Election,
+    /// Time of the last answer of each replica.
+    heard: Vec<Instant>,
+}
+
+impl Controller {
+    pub(super) fn recover<T, R>(
+        settings: InSyncSettings,
+        log: &[Record<R>],
+        out: &mut Vec<Output<T, R>>,
+    ) -> Self {
+        let last = log.iter().rev().find_map(|record| match record {
+            Record::Decided(election) => Some(*election),
+            Record::Appended(_) | Record::Truncated(_) => None,
+        });
+        out.push(Output::timer(Timer::Ask, Span::ZERO));
+        Self {
+            settings,
+            election: last.unwrap_or_default(),
+            heard: Vec::new(),
+        }
+    }
+
+    pub(super) fn configure(&mut self, settings: InSyncSettings) {
+        self.settings = settings;
+    }
+
+    /// The election that holds.
+    pub fn election(&self) -> Election {
+        self.election
+    }
+
+    /// Tells every replica what holds, after it has replaced a leader that is silent.
+    pub(super) fn ask<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        // Who has just started has heard of nobody yet, and gives everybody time to answer.
+        self.heard.resize(self.settings.replicas as usize, now);
+        if self.election.term == 0 {
+            self.decide(0, (1 << self.settings.replicas) - 1, out);
+        } else if !self.is_present(now, self.election.leader) {
+            self.replace_leader(now, out);
+        }
+        for to in 0..self.settings.replicas {
+            let message = Message::Ping(self.election);
+            out.push(Output::Send { to, message });
+        }
+        out.push(Output::timer(Timer::Ask, self.settings.heartbeat));
+    }
+
+    fn is_present(&self, now: Instant, replica: u32) -> bool {
+        now < self.heard[replica as usize] + self.settings.timeout
+    }
+
+    /// The first of those that are in sync and answer leads. If none does, the log waits for one, or for none of them.
+    fn replace_leader<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        let in_sync = self.election.in_sync & !(1 << self.election.leader);
+        let mut present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
+        if let Some(next) = present.clone().find(|one| in_sync & 1 << one != 0) {
+            self.decide(next, in_sync, out);
+        } else if self.settings.unclean
+            && let Some(next) = present.next()
+        {
+            self.decide(next, 1 << next, out);
+        }
+    }
+
+    /// A new term begins. Nobody hears of it before the disk has it, or a crash could begin the same term twice.
+    fn decide<T, R>(&mut self, leader: u32, in_sync: u32, out: &mut Vec<Output<T, R>>) {
+        self.election = Election {
+            term: self.election.term + 1,
+            version: 0,
+            leader,
+            in_sync,
+        };
+        out.push(Output::Persist(Record::Decided(self.election)));
+    }
+
+    pub(super) fn receive<T, R>(
+        &mut self,
+        now: Instant,
+        from: u32,
+        message: &Message<R>,
+        out: &mut Vec<Output<T, R>>,
+    ) {
+        if let Some(heard) = self.heard.get_mut(from as usize) {
+            *heard = now;
+        }
+        if let Message::Alter(wanted) = message
+            && (wanted.term, wanted.version) == (self.election.term, self.election.version)
+        {
+            self.election.in_sync = wanted.in_sync;
+            self.election.version += 1;
+            out.push(Output::Persist(Record::Decided(self.election)));
+            let message = Message::Ping(self.election);
+            out.push(Output::Send { to: from, message });
+        }
+    }
+}

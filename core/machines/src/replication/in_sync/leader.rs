@@ -1,0 +1,302 @@
+//! Leader: appends, sends its log to the others, and keeps account of who is in sync.
+
+use std::collections::VecDeque;
+
+use netsplit_base::time::{Instant, Span};
+
+use super::replica::{Replica, Role};
+use super::{Acknowledge, Election, Message, Output, Position, Reply, Timer};
+
+/// The most entries of one message.
+const BATCH: u64 = 256;
+
+/// State of a replica that leads.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Leader<T> {
+    /// The last entry that it had when it began to lead.
+    start: u64,
+    /// By number of the replica; its own is not used.
+    followers: Vec<Progress>,
+    /// The set that it has asked the controller for, until that one has answered.
+    wanted: Option<u32>,
+    /// The last index that every replica in sync has.
+    committed: u64,
+    /// Those who wait until an index has enough copies, in order.
+    waiting: VecDeque<(u64, T)>,
+}
+
+/// Progress of a follower along the log.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+struct Progress {
+    /// The last index that was sent to it.
+    sent: u64,
+    /// The last index that it has on disk; `None` until it has answered.
+    stored: Option<u64>,
+    /// True if it has acknowledged something new since the last repetition.
+    moved: bool,
+    /// The last moment at which it had all that there was then, as far as is known.
+    complete: Instant,
+    /// Where the log ended at a moment since then: who has that much had all of it then.
+    mark: Option<(Instant, u64)>,
+}
+
+impl<T> Leader<T> {
+    /// Answers everybody who waits: nobody knows what will become of their entries.
+    pub(super) fn depose<R>(self, out: &mut Vec<Output<T, R>>) {
+        let replies = self.waiting.into_iter().map(|(_, request)| {
+            let answer = Reply::Deposed;
+            Output::Reply { request, answer }
+        });
+        out.extend(replies);
+    }
+}
+
+impl<T: Clone, R: Copy> Replica<T, R> {
+    /// Begins to lead: the followers are asked how far their logs are the same.
+    pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        let start = self.log.last().index;
+        let progress = Progress {
+            sent: self.log.durable(),
+            stored: None,
+            moved: false,
+            complete: now,
+            mark: None,
+        };
+        self.role = Role::Leader(Leader {
+            start,
+            followers: vec![progress; self.settings.replicas as usize],
+            wanted: None,
+            committed: 0,
+            waiting: VecDeque::new(),
+        });
+        self.repeat(now, out);
+        out.push(Output::timer(Timer::Check, self.half_of_lag()));
+        self.confirm(out);
+    }
+
+    fn half_of_lag(&self) -> Span {
+        Span(self.settings.lag.0 / 2)
+    }
+
+    fn others(&self) -> impl Iterator<Item = u32> + use<T, R> {
+        let me = self.me;
+        (0..self.settings.replicas).filter(move |one| *one != me)
+    }
+
+    /// True if fewer replicas are in sync than an entry is to have copies.
+    pub(super) fn lacks_copies(&self) -> bool {
+        let minimum = self.settings.minimum;
+        self.settings.acknowledge == Acknowledge::All
+            && self.election.in_sync.count_ones() < minimum
+    }
+
+    /// Somebody waits for the last entry to have enough copies.
+    pub(super) fn wait(&mut self, request: Option<T>, out: &mut Vec<Output<T, R>>) {
+        let last = self.log.last().index;
+        let Some(request) = request else {
+            return;
+        };
+        if self.settings.acknowledge == Acknowledge::None {
+            let answer = Reply::Kept;
+            out.push(Output::Reply { request, answer });
+        } else if let Role::Leader(led) = &mut self.role {
+            led.waiting.push_back((last, request));
+        }
+    }
+
+    /// Somebody waits for all that there is to have enough copies, which it may have already.
+    pub(super) fn confirm_to(&mut self, request: T, out: &mut Vec<Output<T, R>>) {
+        self.wait(Some(request), out);
+        self.confirm(out);
+    }
+
+    /// The disk has more of the log, which may be sent now.
+    pub(super) fn has_written(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        for to in self.others() {
+            self.feed(now, to, out);
+        }
+        self.confirm(out);
+    }
+
+    /// Sends a follower what it has not been sent: one batch at a time, as if it asked for each.
+    fn feed(&mut self, now: Instant, to: u32, out: &mut Vec<Output<T, R>>) {
+        let durable = self.log.durable();
+        let Role::Leader(led) = &self.role else {
+            return;
+        };
+        let follower = led.followers[to as usize];
+        let is_waiting = follower.stored.is_none_or(|stored| stored == follower.sent);
+        if follower.sent < durable && is_waiting {
+            self.send(now, to, durable.min(follower.sent + BATCH), out);
+        }
+    }
+
+    /// Sends a follower what comes after what it was sent, up to an index: nothing, if only to hear of it.
+    fn send(&mut self, now: Instant, to: u32, last: u64, out: &mut Vec<Output<T, R>>) {
+        let durable = self.log.durable();
+        let Role::Leader(led) = &mut self.role else {
+            return;
+        };
+        let follower = &mut led.followers[to as usize];
+        let entries = self.log.between(follower.sent, last).to_vec();
+        let message = Message::Entries {
+            term: self.election.term,
+            start: led.start,
+            after: self.log.at(follower.sent),
+            entries,
+        };
+        follower.sent = follower.sent.max(last);
+        follower.mark.get_or_insert((now, durable));
+        out.push(Output::Send { to, message });
+    }
+
+    /// Sends again what was not acknowledged, and something to everybody. Asks the controller again for what it has not answered.
+    pub(super) fn repeat(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        for to in self.others() {
+            let Role::Leader(led) = &mut self.role else {
+                return;
+            };
+            let follower = &mut led.followers[to as usize];
+            if !std::mem::replace(&mut follower.moved, false)
+                && let Some(stored) = follower.stored
+            {
+                follower.sent = stored;
+            }
+            let last = match follower.stored {
+                Some(_) => self.log.durable().min(follower.sent + BATCH),
+                None => follower.sent,
+            };
+            self.send(now, to, last, out);
+        }
+        if let Role::Leader(led) = &self.role
+            && let Some(wanted) = led.wanted
+        {
+            self.alter(wanted, out);
+        }
+        out.push(Output::timer(Timer::Repeat, self.settings.heartbeat));
+    }
+
+    /// A follower has everything up to an index on disk.
+    pub(super) fn stored(
+        &mut self,
+        now: Instant,
+        from: u32,
+        index: u64,
+        out: &mut Vec<Output<T, R>>,
+    ) {
+        let Role::Leader(led) = &mut self.role else {
+            return;
+        };
+        let follower = &mut led.followers[from as usize];
+        let before = follower.stored;
+        follower.stored = before.max(Some(index));
+        follower.moved |= before != follower.stored;
+        follower.sent = follower.sent.max(index);
+        if let Some((at, _)) = follower.mark.take_if(|(_, end)| index >= *end) {
+            follower.complete = at;
+        }
+        let is_back = index >= led.committed.max(led.start) && led.wanted.is_none();
+        if is_back && self.election.in_sync & 1 << from == 0 {
+            self.alter(self.election.in_sync | 1 << from, out);
+        }
+        self.confirm(out);
+        self.feed(now, from, out);
+    }
+
+    /// The log of a follower is another one: it goes on from the last entry that both can have.
+    pub(super) fn differs(
+        &mut self,
+        now: Instant,
+        from: u32,
+        last: Position,
+        out: &mut Vec<Output<T, R>>,
+    ) {
+        let common = last.index.min(self.log.up_to_term(last.term));
+        if let Role::Leader(led) = &mut self.role {
+            let follower = &mut led.followers[from as usize];
+            follower.sent = common.max(follower.stored.unwrap_or(0));
+            let sent = follower.sent;
+            self.send(now, from, sent, out);
+        }
+    }
+
+    /// A follower that has been behind for too long is out of sync.
+    pub(super) fn check(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        let Role::Leader(led) = &self.role else {
+            return;
+        };
+        let lag = self.settings.lag;
+        let behind = self.others().filter(|one| {
+            let follower = &led.followers[*one as usize];
+            now > follower.complete + lag
+        });
+        let behind = behind.fold(0, |bits, one| bits | 1 << one);
+        if led.wanted.is_none() && self.election.in_sync & behind != 0 {
+            self.alter(self.election.in_sync & !behind, out);
+        }
+        out.push(Output::timer(Timer::Check, self.half_of_lag()));
+    }
+
+    /// Asks the controller for another set of replicas that are in sync.
+    fn alter(&mut self, wanted: u32, out: &mut Vec<Output<T, R>>) {
+        if let Role::Leader(led) = &mut self.role {
+            led.wanted = Some(wanted);
+        }
+        let message = Message::Alter(Election {
+            in_sync: wanted,
+            ..self.election
+        });
+        let to = self.settings.replicas;
+        out.push(Output::Send { to, message });
+    }
+
+    /// The controller has another set from now on.
+    pub(super) fn altered(&mut self, out: &mut Vec<Output<T, R>>) {
+        if let Role::Leader(led) = &mut self.role {
+            led.wanted = None;
+        }
+        self.confirm(out);
+    }
+
+    /// Commits what every replica in sync has, those too that are only about to be in sync or out of it, and confirms what has enough copies.
+    fn confirm(&mut self, out: &mut Vec<Output<T, R>>) {
+        let (durable, lacks) = (self.log.durable(), self.lacks_copies());
+        let others = self.others();
+        let Role::Leader(led) = &mut self.role else {
+            return;
+        };
+        let in_sync = self.election.in_sync | led.wanted.unwrap_or(0);
+        let others = others.filter(|one| in_sync & 1 << one != 0);
+        let stored = others.map(|one| led.followers[one as usize].stored.unwrap_or(0));
+        led.committed = led.committed.max(stored.fold(durable, u64::min));
+        let (confirmed, answer) = match self.settings.acknowledge {
+            Acknowledge::None | Acknowledge::Leader => (durable, Reply::Kept),
+            Acknowledge::All if lacks => (led.committed, Reply::TooFew),
+            Acknowledge::All => (led.committed, Reply::Kept),
+        };
+        while let Some((index, _)) = led.waiting.front()
+            && *index <= confirmed
+            && let Some((_, request)) = led.waiting.pop_front()
+        {
+            out.push(Output::Reply { request, answer });
+        }
+    }
+
+    /// The last index that nobody in sync can lose, if it leads and knows of all that was there before.
+    pub fn committed(&self) -> Option<u64> {
+        match &self.role {
+            Role::Leader(led) => Some(led.committed).filter(|committed| *committed >= led.start),
+            Role::Follower(_) => None,
+        }
+    }
+
+    /// The last index that those who appended it were told of, if it leads.
+    pub fn confirmed(&self) -> Option<u64> {
+        match (&self.role, self.settings.acknowledge) {
+            (Role::Follower(_), _) => None,
+            (Role::Leader(_), Acknowledge::None) => Some(self.log.last().index),
+            (Role::Leader(_), Acknowledge::Leader) => Some(self.log.durable()),
+            (Role::Leader(led), Acknowledge::All) => Some(led.committed),
+        }
+    }
+}

@@ -1,0 +1,229 @@
+//! Replica: follows the leader, until it leads itself.
+
+use netsplit_base::time::Instant;
+
+use super::leader::Leader;
+use super::log::{Entry, Log, Position};
+use super::{Election, InSyncSettings, Input, Message, Output, Record, Reply, Timer};
+
+/// State of a replica.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Replica<T, R> {
+    pub(super) settings: InSyncSettings,
+    pub(super) me: u32,
+    pub(super) log: Log<R>,
+    /// The latest decision that it has heard of.
+    pub(super) election: Election,
+    pub(super) role: Role<T>,
+}
+
+/// Role of a replica.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Role<T> {
+    /// It follows. Its log is known to be that of the leader up to this index.
+    Follower(u64),
+    Leader(Leader<T>),
+}
+
+impl<T: Clone, R: Copy> Replica<T, R> {
+    pub(super) fn recover(settings: InSyncSettings, me: u32, log: &[Record<R>]) -> Self {
+        Self {
+            settings,
+            me,
+            log: Log::recover(log),
+            election: Election::default(),
+            role: Role::Follower(0),
+        }
+    }
+
+    pub(super) fn configure(&mut self, settings: InSyncSettings) {
+        self.settings = settings;
+    }
+
+    pub(super) fn step(&mut self, now: Instant, input: Input<T, R>, out: &mut Vec<Output<T, R>>) {
+        match input {
+            Input::Append { request, what } => self.append(request, what, out),
+            Input::Confirm { request } => match self.refusal(true) {
+                Some(answer) => out.push(Output::Reply { request, answer }),
+                None => self.confirm_to(request, out),
+            },
+            Input::Received { from, message } => self.receive(now, from, message, out),
+            Input::Timer(Timer::Repeat) => self.repeat(now, out),
+            Input::Timer(Timer::Check) => self.check(now, out),
+            Input::Timer(Timer::Ask) => {}
+            Input::Synced { records } => {
+                self.log.note_synced(records);
+                match self.role {
+                    Role::Follower(matched) if matched > 0 => self.acknowledge(matched, out),
+                    Role::Follower(_) => {}
+                    Role::Leader(_) => self.has_written(now, out),
+                }
+            }
+        }
+    }
+
+    fn receive(
+        &mut self,
+        now: Instant,
+        from: u32,
+        message: Message<R>,
+        out: &mut Vec<Output<T, R>>,
+    ) {
+        match message {
+            Message::Ping(election) => {
+                self.hear(now, election, out);
+                let message = Message::Pong;
+                out.push(Output::Send { to: from, message });
+            }
+            Message::Entries {
+                term,
+                start,
+                after,
+                entries,
+            } => self.take_entries(from, (term, start), after, &entries, out),
+            Message::Stored { term, index } if term == self.election.term => {
+                self.stored(now, from, index, out);
+            }
+            Message::Differs { term, last } if term == self.election.term => {
+                self.differs(now, from, last, out);
+            }
+            Message::Differs { term, .. } if term > self.election.term => {
+                let unknown = Election::default();
+                self.follow(Election { term, ..unknown }, out);
+            }
+            Message::Stored { .. }
+            | Message::Differs { .. }
+            | Message::Pong
+            | Message::Alter(_) => {}
+        }
+    }
+
+    /// The controller has decided something, or says it again.
+    fn hear(&mut self, now: Instant, election: Election, out: &mut Vec<Output<T, R>>) {
+        if election.term > self.election.term {
+            self.follow(election, out);
+        }
+        if election < self.election {
+            return;
+        }
+        let is_new = election != self.election;
+        self.election = election;
+        match self.role {
+            Role::Follower(_) if election.leader == self.me => self.lead(now, out),
+            Role::Leader(_) if is_new => self.altered(out),
+            Role::Follower(_) | Role::Leader(_) => {}
+        }
+    }
+
+    /// Follows in a new term. If it led until now, those who wait learn that the outcome is unknown.
+    fn follow(&mut self, election: Election, out: &mut Vec<Output<T, R>>) {
+        if let Role::Leader(led) = std::mem::replace(&mut self.role, Role::Follower(0)) {
+            led.depose(out);
+            out.extend([Timer::Repeat, Timer::Check].map(Output::CancelTimer));
+        }
+        self.election = election;
+    }
+
+    /// Takes what a leader sends, if the log is the same up to there.
+    fn take_entries(
+        &mut self,
+        from: u32,
+        (term, start): (u64, u64),
+        after: Position,
+        entries: &[Entry<R>],
+        out: &mut Vec<Output<T, R>>,
+    ) {
+        if term > self.election.term {
+            let election = Election {
+                term,
+                leader: from,
+                ..Election::default()
+            };
+            self.follow(election, out);
+        }
+        if term == self.election.term {
+            // Whatever came from earlier leaders beyond this point, the new one did not have when it began.
+            if self.log.at(start + 1).term < term {
+                out.extend(self.log.truncate(start).map(Output::Persist));
+            }
+            if self.log.at(after.index) == after {
+                return self.extend(after.index, entries, out);
+            }
+            let before = after.index.saturating_sub(1);
+            out.extend(self.log.truncate(before).map(Output::Persist));
+        }
+        let (term, last) = (self.election.term, self.log.last());
+        let message = Message::Differs { term, last };
+        out.push(Output::Send { to: from, message });
+    }
+
+    fn extend(&mut self, before: u64, entries: &[Entry<R>], out: &mut Vec<Output<T, R>>) {
+        for (index, entry) in (before + 1..).zip(entries) {
+            if self.log.at(index).term != entry.term {
+                out.extend(self.log.truncate(index - 1).map(Output::Persist));
+                out.push(Output::Persist(self.log.append(*entry)));
+            }
+        }
+        let Role::Follower(matched) = &mut self.role else {
+            return;
+        };
+        *matched = (*matched).max(before + entries.len() as u64);
+        let matched = *matched;
+        // What is on its way to the disk is acknowledged when it is there.
+        if self.log.durable() >= matched {
+            self.acknowledge(matched, out);
+        }
+    }
+
+    fn acknowledge(&self, matched: u64, out: &mut Vec<Output<T, R>>) {
+        let message = Message::Stored {
+            term: self.election.term,
+            index: self.log.durable().min(matched),
+        };
+        out.push(Output::Send {
+            to: self.election.leader,
+            message,
+        });
+    }
+
+    /// The answer to a request that this replica cannot grant; `waits`: somebody waits until there are enough copies.
+    fn refusal(&self, waits: bool) -> Option<Reply> {
+        match self.role {
+            Role::Follower(_) => Some(Reply::NotLeader {
+                hint: Some(self.election.leader).filter(|leader| *leader != self.me),
+            }),
+            Role::Leader(_) => (waits && self.lacks_copies()).then_some(Reply::TooFew),
+        }
+    }
+
+    fn append(&mut self, request: Option<T>, what: R, out: &mut Vec<Output<T, R>>) {
+        if let Some(answer) = self.refusal(request.is_some()) {
+            out.extend(request.map(|request| Output::Reply { request, answer }));
+            return;
+        }
+        let term = self.election.term;
+        let record = self.log.append(Entry { term, what });
+        self.wait(request, out);
+        out.push(Output::Persist(record));
+    }
+
+    /// True if it leads.
+    pub fn leads(&self) -> bool {
+        matches!(self.role, Role::Leader(_))
+    }
+
+    /// The latest decision that it has heard of.
+    pub fn election(&self) -> Election {
+        self.election
+    }
+
+    /// Number of entries in its log.
+    pub fn length(&self) -> u64 {
+        self.log.last().index
+    }
+
+    /// Entries after an index, up to and with another one.
+    pub fn entries(&self, after: u64, last: u64) -> &[Entry<R>] {
+        self.log.between(after, last)
+    }
+}

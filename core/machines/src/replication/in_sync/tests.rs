@@ -1,0 +1,384 @@
+//! Groups with disks and a network of a millisecond each, in which processes crash and links are cut.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+
+use super::*;
+
+const CONTROLLER: u32 = 3;
+
+enum Event {
+    Arrive { from: u32, message: Message<u32> },
+    Leave(Output<u32, u32>),
+    Synced(u64),
+    Timer(Timer, u32),
+}
+
+/// Three replicas and their controller. An entry is a number, and so is who waits for it.
+struct Group {
+    settings: InSyncSettings,
+    now: Instant,
+    processes: Vec<Option<InSync<u32, u32>>>,
+    disks: Vec<Vec<Record<u32>>>,
+    /// Records of the present life.
+    written: Vec<u64>,
+    lives: Vec<u32>,
+    timers: BTreeMap<(u32, Timer), u32>,
+    /// Events to come by their time, each with the process and its life.
+    events: BTreeMap<(Instant, u32), (u32, u32, Event)>,
+    count: u32,
+    /// Pairs that cannot reach each other.
+    cut: BTreeSet<(u32, u32)>,
+    replies: BTreeMap<u32, Reply>,
+}
+
+const SETTINGS: InSyncSettings = InSyncSettings {
+    replicas: 3,
+    acknowledge: Acknowledge::All,
+    minimum: 2,
+    unclean: false,
+    lag: Span::from_millis(1_000),
+    heartbeat: Span::from_millis(50),
+    timeout: Span::from_millis(300),
+};
+
+impl Group {
+    fn new(settings: InSyncSettings) -> Self {
+        let mut group = Self {
+            settings,
+            now: Instant::ZERO,
+            processes: vec![None; 4],
+            disks: vec![Vec::new(); 4],
+            written: vec![0; 4],
+            lives: vec![0; 4],
+            timers: BTreeMap::new(),
+            events: BTreeMap::new(),
+            count: 0,
+            cut: BTreeSet::new(),
+            replies: BTreeMap::new(),
+        };
+        (0..4).for_each(|process| group.start(process));
+        group.run(100);
+        group
+    }
+
+    fn start(&mut self, process: u32) {
+        let (mut out, disk) = (Vec::new(), &self.disks[process as usize]);
+        let machine = InSync::recover(self.settings, process, disk, &mut out);
+        self.processes[process as usize] = Some(machine);
+        self.perform(process, out);
+    }
+
+    /// Drops all that is not on the disk yet.
+    fn crash(&mut self, process: u32) {
+        self.processes[process as usize] = None;
+        self.lives[process as usize] += 1;
+        self.written[process as usize] = 0;
+    }
+
+    fn after(&mut self, millis: u64, process: u32, event: Event) {
+        self.count += 1;
+        let at = self.now + Span::from_millis(millis);
+        let life = self.lives[process as usize];
+        self.events.insert((at, self.count), (process, life, event));
+    }
+
+    fn perform(&mut self, process: u32, outputs: Vec<Output<u32, u32>>) {
+        let mut writes = false;
+        for output in outputs {
+            match output {
+                Output::Persist(record) => {
+                    self.written[process as usize] += 1;
+                    let records = self.written[process as usize];
+                    // On disk a millisecond later, unless the process crashes before.
+                    self.after(1, process, Event::Leave(Output::Persist(record)));
+                    self.after(1, process, Event::Synced(records));
+                    writes = true;
+                }
+                Output::Send { .. } | Output::Reply { .. } if writes => {
+                    self.after(1, process, Event::Leave(output));
+                }
+                output => self.leave(process, output),
+            }
+        }
+    }
+
+    fn leave(&mut self, process: u32, output: Output<u32, u32>) {
+        match output {
+            Output::Send { to, message } => {
+                let from = process;
+                self.after(1, to, Event::Arrive { from, message });
+            }
+            Output::Reply { request, answer } => {
+                self.replies.insert(request, answer);
+            }
+            Output::Persist(record) => self.disks[process as usize].push(record),
+            Output::SetTimer { timer, min, .. } => {
+                let set = self.timers.entry((process, timer)).or_default();
+                *set += 1;
+                let event = Event::Timer(timer, *set);
+                self.after(min.0 / 1_000_000, process, event);
+            }
+            Output::CancelTimer(timer) => {
+                *self.timers.entry((process, timer)).or_default() += 1;
+            }
+        }
+    }
+
+    /// Lets so many milliseconds pass.
+    fn run(&mut self, millis: u64) {
+        let end = self.now + Span::from_millis(millis);
+        while let Some(entry) = self.events.first_entry()
+            && entry.key().0 <= end
+        {
+            let ((at, _), (process, life, event)) = entry.remove_entry();
+            self.now = at;
+            if life == self.lives[process as usize] {
+                self.happen(process, event);
+            }
+        }
+        self.now = end;
+    }
+
+    fn happen(&mut self, process: u32, event: Event) {
+        let input = match event {
+            Event::Leave(output) => return self.leave(process, output),
+            Event::Arrive { from, .. } if self.is_cut(from, process) => return,
+            Event::Arrive { from, message } => Input::Received { from, message },
+            Event::Synced(records) => Input::Synced { records },
+            Event::Timer(timer, set) => {
+                if self.timers[&(process, timer)] != set {
+                    return;
+                }
+                Input::Timer(timer)
+            }
+        };
+        self.step(process, input);
+    }
+
+    fn is_cut(&self, one: u32, other: u32) -> bool {
+        self.cut.contains(&(one, other)) || self.cut.contains(&(other, one))
+    }
+
+    fn step(&mut self, process: u32, input: Input<u32, u32>) {
+        let mut out = Vec::new();
+        if let Some(machine) = &mut self.processes[process as usize] {
+            machine.step(self.now, input, &mut out);
+        }
+        self.perform(process, out);
+    }
+
+    /// Appends a number at a replica, and lets ten milliseconds pass.
+    fn append(&mut self, replica: u32, what: u32) -> Option<Reply> {
+        let request = Some(what);
+        self.step(replica, Input::Append { request, what });
+        self.run(10);
+        self.replies.get(&what).copied()
+    }
+
+    fn replica(&self, number: u32) -> Option<&Replica<u32, u32>> {
+        match &self.processes[number as usize] {
+            Some(InSync::Replica(replica)) => Some(replica),
+            Some(InSync::Controller(_)) | None => None,
+        }
+    }
+
+    /// The replica that leads the latest term.
+    fn leader(&self) -> Option<u32> {
+        let leads = |one: &u32| self.replica(*one).is_some_and(Replica::leads);
+        let term = |one: &u32| self.replica(*one).map(|replica| replica.election().term);
+        (0..3).filter(leads).max_by_key(term)
+    }
+
+    fn log(&self, number: u32) -> Vec<u32> {
+        let entries = self
+            .replica(number)
+            .map(|replica| replica.entries(0, u64::MAX));
+        let entries = entries.into_iter().flatten();
+        entries.map(|entry| entry.what).collect()
+    }
+
+    fn in_sync(&self) -> u32 {
+        match &self.processes[CONTROLLER as usize] {
+            Some(InSync::Controller(controller)) => controller.election().in_sync,
+            Some(InSync::Replica(_)) | None => 0,
+        }
+    }
+}
+
+const KEPT: Option<Reply> = Some(Reply::Kept);
+
+#[test]
+fn an_entry_is_kept_once_all_have_it() {
+    let mut group = Group::new(SETTINGS);
+    assert_eq!(group.leader(), Some(0));
+    assert_eq!(group.append(0, 7), KEPT);
+    assert_eq!([0, 1, 2].map(|one| group.log(one)), [[7], [7], [7]]);
+    let elsewhere = Reply::NotLeader { hint: Some(0) };
+    assert_eq!(group.append(1, 8), Some(elsewhere));
+}
+
+#[test]
+fn who_is_silent_holds_up_the_others_until_it_is_out_of_sync() {
+    let mut group = Group::new(SETTINGS);
+    group.crash(2);
+    assert_eq!(group.append(0, 7), None, "it waits for 2");
+    group.run(800);
+    assert_eq!(group.in_sync(), 0b111);
+    group.run(800);
+    assert_eq!(group.in_sync(), 0b011, "a second and up to half of one");
+    assert_eq!(group.replies.get(&7), KEPT.as_ref());
+    group.crash(1);
+    assert_eq!(group.append(0, 8), None);
+    group.run(1_600);
+    assert_eq!(group.in_sync(), 0b001);
+    assert_eq!(
+        group.replies.get(&8),
+        Some(&Reply::TooFew),
+        "it has one copy"
+    );
+    assert_eq!(group.append(0, 9), Some(Reply::TooFew), "two are wanted");
+    group.start(2);
+    group.run(200);
+    assert_eq!(group.in_sync(), 0b101, "it has caught up");
+    assert_eq!(group.append(0, 10), KEPT);
+    assert_eq!(group.log(2), [7, 8, 10]);
+}
+
+#[test]
+fn only_who_is_in_sync_may_lead_unless_elections_are_unclean() {
+    for (unclean, leader, log) in [(false, None, vec![7, 8]), (true, Some(1), vec![7])] {
+        let mut group = Group::new(InSyncSettings {
+            unclean,
+            minimum: 1,
+            ..SETTINGS
+        });
+        assert_eq!(group.append(0, 7), KEPT);
+        group.crash(1);
+        group.crash(2);
+        group.run(3_000);
+        assert_eq!(group.append(0, 8), KEPT, "one copy is all copies");
+        group.crash(0);
+        group.start(1);
+        group.start(2);
+        group.run(1_000);
+        assert_eq!(group.leader(), leader, "unclean: {unclean}");
+        group.start(0);
+        group.run(1_000);
+        assert_eq!(
+            [0, 1, 2].map(|one| group.log(one)),
+            [0; 3].map(|_| log.clone())
+        );
+    }
+}
+
+#[test]
+fn a_leader_that_is_cut_off_keeps_nothing_that_all_should_have() {
+    for (acknowledge, reply) in [(Acknowledge::All, None), (Acknowledge::Leader, KEPT)] {
+        let mut group = Group::new(InSyncSettings {
+            acknowledge,
+            ..SETTINGS
+        });
+        group.cut = [(0, 1), (0, 2), (0, 3)].into();
+        assert_eq!(group.append(0, 7), reply);
+        group.run(500);
+        assert_eq!(group.leader(), Some(1));
+        group.cut.clear();
+        group.run(500);
+        assert_eq!(group.append(1, 8), KEPT);
+        assert_eq!(group.log(0), [8], "what it had taken alone is gone");
+    }
+}
+
+#[test]
+fn a_leader_that_is_soon_back_goes_on() {
+    let mut group = Group::new(SETTINGS);
+    assert_eq!(group.append(0, 7), KEPT);
+    group.crash(0);
+    group.run(50);
+    group.start(0);
+    group.run(100);
+    assert_eq!(group.leader(), Some(0));
+    assert_eq!(group.append(0, 8), KEPT);
+    assert_eq!(group.log(1), [7, 8]);
+}
+
+/// Processes crash, come back and are cut off at random, while somebody appends to whoever leads. Returns how many entries that were
+/// confirmed are missing in the end, when all are there again.
+fn play(settings: InSyncSettings, seed: u64) -> usize {
+    let luck = Luck::new(Seed(seed));
+    let draw = |turn: u64, below| {
+        let key = DrawKey::ordinal(turn);
+        luck.draw(Entity::named("test"), Purpose::Timer, key)
+            .below(below)
+    };
+    let mut group = Group::new(settings);
+    for turn in 0..150 {
+        let place = draw(turn << 2, 3);
+        match draw(turn << 2 | 1, 12) {
+            0 | 1 if group.processes[place as usize].is_some() => group.crash(place),
+            0..=3 if group.processes[place as usize].is_none() => group.start(place),
+            4 => group.cut = [(place, draw(turn << 2 | 2, 4))].into(),
+            5 => group.cut.clear(),
+            0..=3 | 6.. => {
+                let leads = |one: &u32| group.replica(*one).is_some_and(Replica::leads);
+                if let Some(leader) = (0..3).find(leads) {
+                    group.append(leader, 1_000 + turn as u32);
+                }
+            }
+        }
+        group.run(u64::from(draw(turn << 2 | 3, 400)));
+    }
+    group.cut.clear();
+    for process in 0..3 {
+        if group.processes[process as usize].is_none() {
+            group.start(process);
+        }
+    }
+    group.run(5_000);
+    let leader = group.leader().expect("all are there");
+    let log = group.log(leader);
+    assert!([0, 1, 2].iter().all(|one| group.log(*one) == log), "{seed}");
+    let kept = group
+        .replies
+        .iter()
+        .filter(|(_, reply)| **reply == Reply::Kept);
+    let kept: Vec<_> = kept.collect();
+    assert!(kept.len() > 10, "{seed}: {} were kept", kept.len());
+    kept.iter().filter(|(what, _)| !log.contains(what)).count()
+}
+
+#[test]
+fn nothing_that_all_in_sync_had_is_ever_lost() {
+    for seed in 0..200 {
+        assert_eq!(play(SETTINGS, seed), 0, "seed {seed}");
+        let alone = InSyncSettings {
+            minimum: 1,
+            ..SETTINGS
+        };
+        assert_eq!(play(alone, seed), 0, "seed {seed}, one copy is enough");
+    }
+}
+
+#[test]
+fn fewer_copies_and_unclean_elections_lose_some() {
+    for weaker in [
+        InSyncSettings {
+            acknowledge: Acknowledge::None,
+            ..SETTINGS
+        },
+        InSyncSettings {
+            acknowledge: Acknowledge::Leader,
+            ..SETTINGS
+        },
+        InSyncSettings {
+            minimum: 1,
+            unclean: true,
+            ..SETTINGS
+        },
+    ] {
+        let lost: usize = (0..40).map(|seed| play(weaker, seed)).sum();
+        assert!(lost > 0, "{weaker:?}");
+    }
+}

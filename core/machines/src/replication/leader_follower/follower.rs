@@ -1,0 +1,282 @@
+//! Replica: follows the leader, until it is appointed itself.
+
+use netsplit_base::time::Instant;
+
+use super::leader::Leader;
+use super::log::Log;
+use super::reads::Follows;
+use super::{
+    Entry, Input, LeaderFollowerSettings, Message, Output, Position, Record, Request, Timer,
+};
+
+/// State of a replica.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Replica<T> {
+    pub(super) settings: LeaderFollowerSettings,
+    pub(super) me: u32,
+    pub(super) log: Log,
+    /// Durable: the latest term for which it was appointed.
+    appointed: u64,
+    /// The latest term that it has heard of.
+    pub(super) term: u64,
+    /// The leader of that term, as far as it knows.
+    pub(super) leader: Option<u32>,
+    pub(super) role: Role<T>,
+    /// Replicas that the monitor hears of, a bit each.
+    pub(super) present: u32,
+    /// End of its lease, if leaders are fenced.
+    lease: Instant,
+    /// The last index up to which its log is known to be that of the leader.
+    pub(super) matched: u64,
+    /// Volatile: what it knows as a follower, for the sake of reads.
+    pub(super) follows: Follows<T>,
+}
+
+/// Role of a replica.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Role<T> {
+    Follower,
+    /// It will lead as soon as its disk has that record.
+    Appointed(u64),
+    Leader(Leader<T>),
+}
+
+impl<T: Clone> Replica<T> {
+    /// A replica that led before a crash does not lead after it: what it had sent may be more than its disk has.
+    pub(super) fn recover(settings: LeaderFollowerSettings, me: u32, log: &[Record]) -> Self {
+        let terms = log.iter().filter_map(|record| match record {
+            Record::Appointed { term, .. } => Some(*term),
+            Record::Appended(_) | Record::Truncated(_) => None,
+        });
+        let appointed = terms.max().unwrap_or_default();
+        Self {
+            settings,
+            me,
+            log: Log::recover(log),
+            appointed,
+            term: appointed,
+            leader: None,
+            role: Role::Follower,
+            present: 0,
+            lease: Instant::ZERO,
+            matched: 0,
+            follows: Follows::default(),
+        }
+    }
+
+    pub(super) fn configure(&mut self, settings: LeaderFollowerSettings) {
+        if std::mem::replace(&mut self.settings, settings).shows_only_confirmed() {
+            self.carry_out();
+        }
+    }
+
+    pub(super) fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
+        if self.settings.fencing && self.leads() && now >= self.lease {
+            self.follow(self.term, None, out);
+        }
+        match input {
+            Input::Request { request, what } => self.request(now, request, what, out),
+            Input::Received { from, message } => self.receive(now, from, message, out),
+            Input::Timer(Timer::Repeat) => {
+                self.forget_readers(now, out);
+                self.repeat(out);
+            }
+            Input::Timer(Timer::Release) => self.release(now, out),
+            Input::Timer(Timer::Refer) => self.refer_late(now, out),
+            Input::Timer(Timer::Ask) => {}
+            Input::Synced { records } => self.synced(now, records, out),
+        }
+    }
+
+    fn request(&mut self, now: Instant, request: T, what: Request, out: &mut Vec<Output<T>>) {
+        if self.leads() {
+            return self.lead_request(now, request, what, out);
+        }
+        if let Request::Read { key, seen } = what {
+            return self.follow_read(now, request, (key, seen), out);
+        }
+        let answer = self.refer();
+        out.push(Output::Reply { request, answer });
+    }
+
+    fn receive(&mut self, now: Instant, from: u32, message: Message, out: &mut Vec<Output<T>>) {
+        match message {
+            Message::Ping {
+                term,
+                leader,
+                present,
+                heard,
+            } => {
+                if term >= self.term {
+                    self.present = present;
+                    self.lease = heard.unwrap_or(now) + self.settings.timeout;
+                    self.hear_of_leader(term, leader, out);
+                    // Whom it waited for may be gone.
+                    self.confirm(out);
+                }
+                self.answer_monitor(now, from, out);
+                self.inquire(now, out);
+            }
+            Message::Entries {
+                term,
+                start,
+                after,
+                entries,
+            } => self.take_entries(from, (term, start), after, &entries, out),
+            Message::Stored { term, index } if term == self.term => self.stored(from, index, out),
+            Message::Differs { term, last } if term == self.term => self.differs(from, last, out),
+            Message::Differs { term, .. } if term > self.term => self.follow(term, None, out),
+            Message::Inquiry { at } => self.tell(now, from, at, out),
+            Message::Latest { term, at, last } if term == self.term => {
+                self.learn_latest(at, last, out);
+            }
+            Message::Confirmed { term, last } if term == self.term => {
+                self.learn_confirmed(last, out);
+            }
+            Message::Stored { .. }
+            | Message::Confirmed { .. }
+            | Message::Differs { .. }
+            | Message::Latest { .. }
+            | Message::Pong { .. } => {}
+        }
+    }
+
+    fn answer_monitor(&self, now: Instant, monitor: u32, out: &mut Vec<Output<T>>) {
+        let message = Message::Pong {
+            term: self.term,
+            leads: !matches!(self.role, Role::Follower),
+            last: self.log.at(self.log.durable()),
+            at: now,
+        };
+        out.push(Output::Send {
+            to: monitor,
+            message,
+        });
+    }
+
+    fn hear_of_leader(&mut self, term: u64, leader: u32, out: &mut Vec<Output<T>>) {
+        if term > self.term || matches!(self.role, Role::Follower) {
+            self.follow(term, Some(leader), out);
+        }
+        if leader == self.me && term > self.appointed {
+            self.appointed = term;
+            self.role = Role::Appointed(self.log.count_record());
+            out.push(Output::Persist(Record::Appointed { term, leader }));
+        }
+    }
+
+    /// Follows in a term. If it led until now, waiting clients learn that the outcome of their requests is unknown.
+    pub(super) fn follow(&mut self, term: u64, leader: Option<u32>, out: &mut Vec<Output<T>>) {
+        if let Role::Leader(led) = std::mem::replace(&mut self.role, Role::Follower) {
+            led.depose(out);
+            out.extend([Timer::Repeat, Timer::Release].map(Output::CancelTimer));
+        }
+        if term > self.term {
+            (self.term, self.matched) = (term, 0);
+            self.follows.forget_leader();
+        }
+        self.leader = leader.filter(|leader| *leader != self.me);
+    }
+
+    /// Takes what a leader sends, if the log is the same up to there.
+    fn take_entries(
+        &mut self,
+        from: u32,
+        (term, start): (u64, u64),
+        after: Position,
+        entries: &[Entry],
+        out: &mut Vec<Output<T>>,
+    ) {
+        if term > self.term {
+            self.follow(term, Some(from), out);
+        }
+        if term == self.term {
+            self.leader = Some(from);
+            // Whatever came from earlier leaders beyond this point, the new one did not have when it began.
+            if self.log.at(start + 1).term < term {
+                self.drop_after(start, out);
+            }
+            if self.log.at(after.index) == after {
+                return self.extend(after.index, entries, out);
+            }
+            self.drop_after(after.index.saturating_sub(1), out);
+        }
+        let (term, last) = (self.term, self.log.last());
+        let message = Message::Differs { term, last };
+        out.push(Output::Send { to: from, message });
+    }
+
+    fn drop_after(&mut self, index: u64, out: &mut Vec<Output<T>>) {
+        out.extend(self.log.truncate(index).map(Output::Persist));
+    }
+
+    fn extend(&mut self, before: u64, entries: &[Entry], out: &mut Vec<Output<T>>) {
+        for (index, entry) in (before + 1..).zip(entries) {
+            if self.log.at(index).term == entry.term {
+                continue;
+            }
+            self.drop_after(index - 1, out);
+            out.push(Output::Persist(self.log.append(*entry)));
+        }
+        self.matched = self.matched.max(before + entries.len() as u64);
+        // What is on its way to the disk is acknowledged when it is there.
+        if self.log.durable() >= self.matched {
+            self.acknowledge(out);
+        }
+    }
+
+    fn synced(&mut self, now: Instant, records: u64, out: &mut Vec<Output<T>>) {
+        self.log.note_synced(records);
+        match self.role {
+            Role::Follower if self.matched > 0 => self.acknowledge(out),
+            Role::Appointed(record) if record <= records => {
+                self.lead(now, out);
+                self.answer_waiting(now, out);
+            }
+            Role::Leader(_) => self.confirm(out),
+            Role::Follower | Role::Appointed(_) => {}
+        }
+    }
+
+    /// Carries out what the disk has of the leader's log, and tells the leader.
+    fn acknowledge(&mut self, out: &mut Vec<Output<T>>) {
+        let index = self.log.durable().min(self.matched);
+        self.carry_out();
+        self.catch_up(out);
+        if let Some(to) = self.leader {
+            let term = self.term;
+            let message = Message::Stored { term, index };
+            out.push(Output::Send { to, message });
+        }
+    }
+
+    /// True if it leads.
+    pub fn leads(&self) -> bool {
+        matches!(self.role, Role::Leader(_))
+    }
+
+    /// The latest term that it has heard of.
+    pub fn term(&self) -> u64 {
+        self.term
+    }
+
+    /// The entries of its log.
+    pub fn entries(&self) -> &[Entry] {
+        self.log.entries()
+    }
+
+    /// The last index that it has carried out.
+    pub fn applied(&self) -> u64 {
+        self.log.applied()
+    }
+
+    /// Keys that have a value.
+    pub fn keys(&self) -> u64 {
+        self.log.keys()
+    }
+
+    /// Value of a key, as far as the log is carried out.
+    pub fn value(&self, key: u32) -> Option<u32> {
+        self.log.value(key)
+    }
+}

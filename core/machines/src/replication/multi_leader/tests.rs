@@ -1,0 +1,439 @@
+//! Groups whose disks are at once, and whose messages arrive when and as often as a test wants.
+
+use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+
+use super::*;
+
+struct Group {
+    settings: MultiLeaderSettings,
+    replicas: Vec<MultiLeader<()>>,
+    disks: Vec<Vec<Write>>,
+    /// Records of the present life.
+    written: Vec<u64>,
+    /// Receiver, sender and message.
+    mail: Vec<(u32, u32, Message)>,
+    now: u64,
+    /// How far each clock is ahead.
+    ahead: [u64; 3],
+}
+
+impl Group {
+    fn new(settings: MultiLeaderSettings) -> Self {
+        let start = |me| MultiLeader::recover(settings, me, &[], &mut Vec::new());
+        Self {
+            settings,
+            replicas: (0..3).map(start).collect(),
+            disks: vec![Vec::new(); 3],
+            written: vec![0; 3],
+            mail: Vec::new(),
+            now: 100,
+            ahead: [0; 3],
+        }
+    }
+
+    fn of(conflicts: Conflicts) -> Self {
+        Self::new(MultiLeaderSettings {
+            conflicts,
+            ..MultiLeaderSettings::default()
+        })
+    }
+
+    fn input(&mut self, me: u32, input: Input<()>) -> Vec<Output<()>> {
+        let mut out = Vec::new();
+        let place = me as usize;
+        let now = Instant(self.now + self.ahead[place]);
+        self.replicas[place].step(now, input, &mut out);
+        for output in &out {
+            match output {
+                Output::Persist(write) => {
+                    self.disks[place].push(*write);
+                    self.written[place] += 1;
+                }
+                Output::Send { to, message } => self.mail.push((*to, me, message.clone())),
+                Output::SetTimer { .. } | Output::CancelTimer(_) | Output::Reply { .. } => {}
+            }
+        }
+        if out
+            .iter()
+            .any(|output| matches!(output, Output::Persist(_)))
+        {
+            let records = self.written[place];
+            out.extend(self.input(me, Input::Synced { records }));
+        }
+        out
+    }
+
+    fn write(&mut self, me: u32, key: u32, value: u32) {
+        self.now += 1;
+        let request = ();
+        self.input(
+            me,
+            Input::Write {
+                request,
+                key,
+                value,
+                seen: 0,
+            },
+        );
+    }
+
+    /// Delivers the message at a place.
+    fn deliver(&mut self, place: usize) {
+        let (to, from, message) = self.mail.remove(place);
+        self.input(to, Input::Received { from, message });
+    }
+
+    fn deliver_all(&mut self) {
+        while !self.mail.is_empty() {
+            self.deliver(0);
+        }
+    }
+
+    /// All tell each other what they have, and get the rest.
+    fn exchange(&mut self) {
+        (0..3).for_each(|me| drop(self.input(me, Input::Timer(Timer::Exchange))));
+        self.deliver_all();
+    }
+
+    fn restart(&mut self, me: u32) {
+        let disk = &self.disks[me as usize];
+        let fresh = MultiLeader::recover(self.settings, me, disk, &mut Vec::new());
+        self.replicas[me as usize] = fresh;
+        self.written[me as usize] = 0;
+    }
+
+    fn values(&self, key: u32) -> [Option<u32>; 3] {
+        [0, 1, 2].map(|me: usize| self.replicas[me].value(key))
+    }
+
+    /// All values of a key that count at a replica.
+    fn all(&self, me: usize, key: u32) -> Vec<u32> {
+        let versions = self.replicas[me].keys.get(&key);
+        versions.map_or_else(Vec::new, Versions::values)
+    }
+}
+
+const EVERY: [Conflicts; 3] = [
+    Conflicts::LastWriteWins,
+    Conflicts::Siblings,
+    Conflicts::Union,
+];
+
+#[test]
+fn a_write_is_confirmed_by_one_replica_and_reaches_the_others_later() {
+    for conflicts in EVERY {
+        let mut group = Group::of(conflicts);
+        group.write(0, 7, 5);
+        assert_eq!(group.values(7), [Some(5), None, None]);
+        group.deliver_all();
+        assert_eq!(group.values(7), [Some(5); 3]);
+    }
+}
+
+#[test]
+fn of_two_writes_that_have_not_seen_each_other_the_last_wins_or_both_stay() {
+    for (conflicts, left) in EVERY.into_iter().zip([vec![6], vec![5, 6], vec![5, 6]]) {
+        let mut group = Group::of(conflicts);
+        group.write(0, 7, 5);
+        group.write(1, 7, 6);
+        group.deliver_all();
+        (0..3).for_each(|me| assert_eq!(group.all(me, 7), left, "{conflicts:?}"));
+    }
+}
+
+#[test]
+fn a_writer_replaces_what_its_replica_has_seen_unless_the_key_is_a_set() {
+    for (conflicts, left) in EVERY.into_iter().zip([vec![8], vec![8], vec![5, 6, 8]]) {
+        let mut group = Group::of(conflicts);
+        group.write(0, 7, 5);
+        group.write(1, 7, 6);
+        group.deliver_all();
+        group.write(2, 7, 8);
+        group.deliver_all();
+        (0..3).for_each(|me| assert_eq!(group.all(me, 7), left, "{conflicts:?}"));
+    }
+}
+
+#[test]
+fn a_clock_that_is_behind_loses_even_what_has_seen_the_other_write() {
+    for (hybrid_clock, left) in [(false, 5), (true, 6)] {
+        let mut group = Group::new(MultiLeaderSettings {
+            hybrid_clock,
+            ..MultiLeaderSettings::default()
+        });
+        group.ahead[0] = 50;
+        group.write(0, 7, 5);
+        group.deliver_all();
+        group.write(1, 7, 6);
+        group.deliver_all();
+        assert_eq!(group.values(7), [Some(left); 3]);
+    }
+}
+
+#[test]
+fn an_answer_is_not_shown_before_its_question_if_order_is_causal() {
+    for (causal, early) in [(false, Some(6)), (true, None)] {
+        let mut group = Group::new(MultiLeaderSettings {
+            causal,
+            ..MultiLeaderSettings::default()
+        });
+        group.write(0, 1, 5);
+        // To replica 1, not yet to replica 2.
+        group.deliver(0);
+        group.write(1, 2, 6);
+        let answer = group.mail.iter().rposition(|(to, ..)| *to == 2);
+        group.deliver(answer.unwrap());
+        assert_eq!(group.replicas[2].value(2), early);
+        group.deliver_all();
+        assert_eq!(group.replicas[2].value(2), Some(6));
+    }
+}
+
+#[test]
+fn a_write_that_waits_leaves_by_no_way() {
+    let mut group = Group::new(MultiLeaderSettings {
+        lag: Span(10),
+        ..MultiLeaderSettings::default()
+    });
+    group.write(0, 7, 5);
+    group.exchange();
+    assert_eq!(group.values(7), [Some(5), None, None]);
+    group.input(0, Input::Timer(Timer::Release(1)));
+    group.deliver_all();
+    assert_eq!(group.values(7), [Some(5); 3]);
+}
+
+#[test]
+fn what_is_not_on_disk_is_neither_shown_nor_sent() {
+    let mut replica = MultiLeader::recover(MultiLeaderSettings::default(), 0, &[], &mut Vec::new());
+    let mut out = Vec::new();
+    let write = Input::Write {
+        request: (),
+        key: 7,
+        value: 5,
+        seen: 0,
+    };
+    replica.step(Instant(1), write, &mut out);
+    assert!(matches!(
+        out[..],
+        [Output::Persist(_), Output::Reply { .. }]
+    ));
+    out.clear();
+    replica.step(Instant(1), Input::Timer(Timer::Release(1)), &mut out);
+    let message = Message::Digest(Vector::default());
+    replica.step(Instant(1), Input::Received { from: 1, message }, &mut out);
+    assert_eq!((out.len(), replica.value(7)), (0, None));
+    replica.step(Instant(1), Input::Synced { records: 1 }, &mut out);
+    assert_eq!((out.len(), replica.value(7)), (2, Some(5)));
+}
+
+#[test]
+fn what_got_lost_is_found_by_digests_through_anybody() {
+    let mut group = Group::of(Conflicts::LastWriteWins);
+    for value in 1..=200 {
+        group.write(0, value, value);
+    }
+    group.mail.retain(|(to, ..)| *to == 1);
+    group.deliver_all();
+    // Replica 0 is away from now on: replica 1 has all that it had confirmed.
+    group.input(2, Input::Timer(Timer::Exchange));
+    group.mail.retain(|(to, ..)| *to == 1);
+    group.deliver(0);
+    assert_eq!(group.mail.len(), 4, "in batches of 64");
+    // The second batch waits for the first.
+    group.deliver(1);
+    assert_eq!(group.replicas[2].writes(), 0);
+    group.deliver(0);
+    assert_eq!(group.replicas[2].writes(), 128);
+    group.mail.clear();
+    group.exchange();
+    assert_eq!(group.replicas[2].writes(), 200);
+    assert_eq!(group.replicas[2].keys(), 200);
+}
+
+#[test]
+fn a_replica_that_was_down_has_what_its_disk_has_and_gets_the_rest() {
+    let mut group = Group::of(Conflicts::Siblings);
+    group.write(0, 7, 5);
+    group.write(1, 7, 6);
+    group.deliver_all();
+    group.restart(0);
+    assert_eq!(group.all(0, 7), [5, 6]);
+    group.write(1, 7, 8);
+    group.mail.clear();
+    group.write(0, 9, 1);
+    group.exchange();
+    assert_eq!(
+        (group.values(7), group.values(9)),
+        ([Some(8); 3], [Some(1); 3])
+    );
+}
+
+#[test]
+fn clocks_and_loss_and_order_do_not_keep_replicas_apart() {
+    for (place, conflicts) in EVERY.into_iter().cycle().take(300).enumerate() {
+        let luck = Luck::new(Seed(place as u64));
+        let mut draws = 0;
+        let mut below = |most: u32| {
+            draws += 1;
+            let draw = luck.draw(Entity::named("test"), Purpose::Key, DrawKey::ordinal(draws));
+            draw.below(most)
+        };
+        let mut group = Group::new(MultiLeaderSettings {
+            conflicts,
+            causal: place % 2 == 0,
+            hybrid_clock: place % 5 == 0,
+            ..MultiLeaderSettings::default()
+        });
+        group.ahead = [0, 5, 20];
+        for value in 1..=40 {
+            group.write(below(3), below(3), value);
+            for _ in 0..below(4) {
+                if !group.mail.is_empty() {
+                    let any = below(group.mail.len() as u32) as usize;
+                    group.deliver(any);
+                }
+            }
+            if below(10) == 0 {
+                group.restart(below(3));
+                group.mail.clear();
+            }
+        }
+        group.exchange();
+        group.exchange();
+        for key in 0..3 {
+            let all = [0, 1, 2].map(|me| group.all(me, key));
+            assert!(
+                all[0] == all[1] && all[1] == all[2],
+                "{conflicts:?} {all:?}"
+            );
+        }
+    }
+}
+
+/// The answers among the outputs.
+fn answers(out: &[Output<()>]) -> Vec<Reply> {
+    let answer = |output: &Output<()>| match output {
+        Output::Reply { answer, .. } => Some(*answer),
+        Output::Persist(_)
+        | Output::Send { .. }
+        | Output::SetTimer { .. }
+        | Output::CancelTimer(_) => None,
+    };
+    out.iter().filter_map(answer).collect()
+}
+
+#[test]
+fn a_read_waits_for_what_its_user_has_seen_and_is_refused_if_that_does_not_come() {
+    let mut group = Group::new(MultiLeaderSettings {
+        sessions: true,
+        wait: Span(50),
+        ..MultiLeaderSettings::default()
+    });
+    group.write(0, 7, 5);
+    let timestamp = group.replicas[0].timestamp(7);
+    let read = |seen| Input::Read {
+        request: (),
+        key: 7,
+        seen,
+    };
+    let nothing = Reply::Value {
+        value: None,
+        timestamp: 0,
+    };
+    let value = Some(5);
+    let written = Reply::Value { value, timestamp };
+    assert_eq!(answers(&group.input(0, read(timestamp))), [written]);
+    assert_eq!(answers(&group.input(1, read(0))), [nothing]);
+    assert_eq!(answers(&group.input(1, read(timestamp))), []);
+    assert_eq!(answers(&group.input(1, read(timestamp + 1))), []);
+    let (_, from, message) = group.mail.remove(0);
+    let arrives = Input::Received { from, message };
+    assert_eq!(answers(&group.input(1, arrives)), [written]);
+    let late = |group: &mut Group| answers(&group.input(1, Input::Timer(Timer::Refuse)));
+    group.now += 49;
+    assert_eq!(late(&mut group), []);
+    group.now += 1;
+    assert_eq!(late(&mut group), [Reply::Behind]);
+}
+
+#[test]
+fn in_a_session_a_write_is_newer_than_what_its_user_has_seen() {
+    let mut group = Group::new(MultiLeaderSettings {
+        sessions: true,
+        ..MultiLeaderSettings::default()
+    });
+    let write = Input::Write {
+        request: (),
+        key: 7,
+        value: 5,
+        seen: 1_000,
+    };
+    let written = Reply::Written { timestamp: 1_001 };
+    assert_eq!(answers(&group.input(0, write)), [written]);
+}
+
+fn holding(data: Data, conflicts: Conflicts) -> Group {
+    Group::new(MultiLeaderSettings {
+        data,
+        conflicts,
+        ..MultiLeaderSettings::default()
+    })
+}
+
+/// The table of `content.rs`.
+#[test]
+fn only_a_crdt_keeps_the_updates_of_both_sides() {
+    for (data, conflicts, content) in [
+        (Data::Counter, Conflicts::LastWriteWins, 2),
+        (Data::Counter, Conflicts::Siblings, 2),
+        (Data::Counter, Conflicts::Crdt, 3),
+        (Data::Set, Conflicts::LastWriteWins, 0b00),
+        (Data::Set, Conflicts::Siblings, 0b11),
+        (Data::Set, Conflicts::Crdt, 0b10),
+    ] {
+        let mut group = holding(data, conflicts);
+        group.write(0, 7, 0);
+        group.deliver_all();
+        group.write(0, 7, 1);
+        group.write(1, 7, 0);
+        group.deliver_all();
+        for replica in &group.replicas {
+            assert_eq!(replica.content(7), Some(content), "{data:?}, {conflicts:?}");
+        }
+    }
+}
+
+/// The set by its definition: the items with an addition that no removal had seen.
+fn observed_remove(writes: &[Write]) -> u32 {
+    let stands = |item: &u8| {
+        let all = |update| writes.iter().filter(move |one| one.update == Some(update));
+        let is_seen = |dot| all(Update::Remove(*item)).any(|one| one.after.covers(dot));
+        all(Update::Add(*item)).any(|one| !is_seen(one.dot))
+    };
+    (0..ITEMS).filter(stands).map(|item| 1 << item).sum()
+}
+
+#[test]
+fn a_set_is_what_its_definition_says_in_any_order_of_arrival() {
+    for seed in 0..100 {
+        let luck = Luck::new(Seed(seed));
+        let mut group = holding(Data::Set, Conflicts::Crdt);
+        for turn in 0..150 {
+            let draw = |purpose| luck.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));
+            let (me, item) = draw(Purpose::Key).two_below(3, 2);
+            match (draw(Purpose::Operation).below(20), group.mail.len() as u32) {
+                (0, _) => group.restart(me),
+                (1..8, _) | (_, 0) => group.write(me, 7, item),
+                (_, mail) => group.deliver(draw(Purpose::Reorder).below(mail) as usize),
+            }
+            for (replica, disk) in group.replicas.iter().zip(&group.disks) {
+                assert_eq!(
+                    replica.content(7),
+                    Some(observed_remove(disk)),
+                    "seed {seed}"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,457 @@
+//! Coordinator: asks all replicas, and answers when enough of them have.
+//!
+//! ```text
+//! read:   READING --R values--> [WRITING BACK --W have it-->] answer --> [REPAIRING --all N, or timeout-->]
+//! write:  [ASKING --R values-->] WRITING --W have it--> answer --> [SPREADING --all N, or timeout-->]
+//! ```
+//!
+//! If there are spares, a replica that is away is replaced by one of them, whose answer counts in its place.
+//!
+//! All of its state is volatile: a crash forgets the operations, and their clients get no answer.
+
+use netsplit_base::time::Instant;
+
+use super::stand_ins::{Presence, StandIns};
+use super::{Output, QuorumMessage, QuorumReply, QuorumSettings, Round, Timer, Version, Versioned};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Phase of an operation: the answers that its coordinator waits for.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Phase {
+    /// R values, to answer a read with.
+    Reading,
+    /// W replicas to confirm the version that a read has found.
+    WritingBack(Versioned),
+    /// The values of the other replicas, to repair those that are behind. The read is answered.
+    Repairing,
+    /// R values, to find the version that a write must exceed.
+    Asking {
+        /// Value to write.
+        value: u32,
+    },
+    /// W replicas to confirm a write.
+    Writing(Versioned),
+    /// The confirmations of the other replicas, or of spares in their place. The write is answered.
+    Spreading(Versioned),
+}
+
+impl Phase {
+    /// The version that replicas are to take, if it is no question.
+    fn written(self) -> Option<Versioned> {
+        match self {
+            Self::Reading | Self::Repairing | Self::Asking { .. } => None,
+            Self::WritingBack(copy) | Self::Writing(copy) | Self::Spreading(copy) => Some(copy),
+        }
+    }
+}
+
+/// An operation in progress.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Pending<T> {
+    request: T,
+    coordinator: u32,
+    key: u32,
+    /// Timestamp of the newest version that the user has seen; 0 if none.
+    seen: u64,
+    phase: Phase,
+    settings: QuorumSettings,
+    /// Copies that replicas have reported.
+    copies: BTreeMap<u32, Option<Versioned>>,
+    /// Replicas that have the version being written.
+    holders: BTreeSet<u32>,
+    /// Spares that stand in for replicas in this phase.
+    stand_ins: StandIns,
+}
+
+impl<T> Pending<T> {
+    fn newest(&self) -> Option<Versioned> {
+        self.copies.values().copied().max().flatten()
+    }
+
+    /// Timestamp of the newest version that replicas have reported.
+    fn found(&self) -> u64 {
+        self.newest().map_or(0, |copy| copy.version.timestamp)
+    }
+
+    fn has_read_quorum(&self) -> bool {
+        self.counted(self.copies.keys()) >= self.settings.read
+    }
+
+    fn has_write_quorum(&self) -> bool {
+        self.counted(self.holders.iter()) >= self.settings.write
+    }
+
+    /// Number of those among some replicas that count for quorums.
+    fn counted<'a>(&self, replicas: impl Iterator<Item = &'a u32>) -> u32 {
+        let regions = &self.settings.regions;
+        let near = replicas.filter(|replica| regions.are_near(**replica, self.coordinator));
+        near.count() as u32
+    }
+
+    /// The write that has to reach the other replicas, too, or spares that keep it for them.
+    fn to_spread(&self) -> Option<Versioned> {
+        match self.phase {
+            Phase::Writing(copy) => Some(copy).filter(|_| self.settings.spares > 0),
+            Phase::Reading
+            | Phase::WritingBack(_)
+            | Phase::Repairing
+            | Phase::Asking { .. }
+            | Phase::Spreading(_) => None,
+        }
+    }
+
+    /// Replicas for which nobody has answered in this phase.
+    fn unanswered(&self) -> Vec<u32> {
+        let writes = self.phase.written().is_some();
+        let answered = |replica: &u32| {
+            if writes {
+                self.holders.contains(replica)
+            } else {
+                self.copies.contains_key(replica)
+            }
+        };
+        let all = 0..self.settings.replicas;
+        all.filter(|replica| !answered(replica)).collect()
+    }
+}
+
+impl<T: Clone> Pending<T> {
+    fn start_writing(&mut self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
+        self.phase = Phase::Writing(copy);
+        self.write_all(round, copy, out);
+    }
+
+    /// R replicas have answered a read. Returns true if there is more to do.
+    fn answer_read(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
+        let newest = self.newest();
+        if self.settings.write_back
+            && let Some(copy) = newest
+        {
+            let held = self.copies.iter().filter(|(_, held)| **held == newest);
+            self.holders = held.map(|(replica, _)| *replica).collect();
+            if !self.has_write_quorum() {
+                self.phase = Phase::WritingBack(copy);
+                self.write_all(round, copy, out);
+                return true;
+            }
+        }
+        self.reply(QuorumReply::Value(newest), out);
+        self.phase = Phase::Repairing;
+        self.settings.read_repair && self.repair(round, out)
+    }
+
+    /// Sends the newest version to replicas that are behind. Returns true if others have yet to answer.
+    fn repair(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
+        let newest = self.newest();
+        let key = self.key;
+        if let Some(copy) = newest {
+            let behind = self.copies.iter_mut().filter(|(_, had)| **had < newest);
+            for (to, had) in behind {
+                *had = newest;
+                let message = QuorumMessage::Write { round, key, copy };
+                out.push(Output::Send { to: *to, message });
+            }
+        }
+        (self.copies.len() as u32) < self.settings.replicas
+    }
+
+    /// Asks every replica for its copy.
+    fn ask_all(&self, round: Round, out: &mut Vec<Output<T>>) {
+        let message = QuorumMessage::Read {
+            round,
+            key: self.key,
+        };
+        out.extend((0..self.settings.replicas).map(|to| Output::Send { to, message }));
+    }
+
+    /// Sends a version to all replicas that are not known to have it.
+    fn write_all(&self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
+        let key = self.key;
+        let message = QuorumMessage::Write { round, key, copy };
+        let others = (0..self.settings.replicas).filter(|to| !self.holders.contains(to));
+        out.extend(others.map(|to| Output::Send { to, message }));
+    }
+
+    /// Asks a spare for each replica that is away.
+    fn ask_spares(&mut self, round: Round, presence: &Presence, out: &mut Vec<Output<T>>) {
+        let unanswered = self.unanswered().into_iter();
+        for home in unanswered.filter(|home| presence.is_away(*home)) {
+            let Some(to) = self.stand_ins.next(home, presence, &self.settings) else {
+                continue;
+            };
+            let key = self.key;
+            let message = match self.phase.written() {
+                None => QuorumMessage::Read { round, key },
+                Some(copy) => QuorumMessage::Hint {
+                    round,
+                    home,
+                    key,
+                    copy,
+                },
+            };
+            out.push(Output::Send { to, message });
+        }
+    }
+
+    fn reply(&self, answer: QuorumReply, out: &mut Vec<Output<T>>) {
+        let request = self.request.clone();
+        out.push(Output::Reply { request, answer });
+    }
+}
+
+/// State of a coordinator.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Coordinator<T> {
+    settings: QuorumSettings,
+    versions: Versions,
+    presence: Presence,
+    /// Round of the next operation.
+    round: Round,
+    operations: BTreeMap<Round, Pending<T>>,
+}
+
+/// Generator of versions.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Versions {
+    me: u32,
+    /// Latest timestamp, so that two writes of one moment differ.
+    last: u64,
+}
+
+impl Versions {
+    /// A version newer than all before it and than the latest that is known.
+    fn next(&mut self, now: Instant, round: Round, latest: u64) -> Version {
+        self.last = now.0.max(self.last + 1).max(latest + 1);
+        Version {
+            timestamp: self.last,
+            coordinator: self.me,
+            round,
+        }
+    }
+}
+
+impl<T: Clone> Coordinator<T> {
+    pub(super) fn new(settings: QuorumSettings, me: u32, incarnation: u32) -> Self {
+        let number = 0;
+        Self {
+            settings,
+            versions: Versions { me, last: 0 },
+            presence: Presence::default(),
+            round: Round {
+                incarnation,
+                number,
+            },
+            operations: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn configure(&mut self, settings: QuorumSettings) {
+        self.settings = settings;
+    }
+
+    pub(super) fn under_way(&self) -> u64 {
+        self.operations.len() as u64
+    }
+
+    /// Something is heard of a process.
+    pub(super) fn hear(&mut self, now: Instant, of: u32) {
+        if self.settings.spares > 0 {
+            self.presence.hear(now, of);
+        }
+    }
+
+    /// A read of a key, of which the user has seen a version of that timestamp.
+    pub(super) fn read(&mut self, request: T, asked: (u32, u64), out: &mut Vec<Output<T>>) {
+        let round = self.begin(out);
+        let operation = self.operation(request, asked, Phase::Reading);
+        operation.ask_all(round, out);
+        self.operations.insert(round, operation);
+        self.ask_spares(round, out);
+    }
+
+    /// The same for a write.
+    pub(super) fn write(
+        &mut self,
+        now: Instant,
+        request: T,
+        asked: (u32, u64),
+        value: u32,
+        out: &mut Vec<Output<T>>,
+    ) {
+        let round = self.begin(out);
+        let mut operation = self.operation(request, asked, Phase::Asking { value });
+        if self.settings.read_before_write {
+            operation.ask_all(round, out);
+        } else {
+            let version = self.versions.next(now, round, operation.seen);
+            operation.start_writing(round, Versioned { version, value }, out);
+        }
+        self.operations.insert(round, operation);
+        self.ask_spares(round, out);
+    }
+
+    /// A replica reports its copy.
+    pub(super) fn value(
+        &mut self,
+        now: Instant,
+        from: u32,
+        round: Round,
+        copy: Option<Versioned>,
+        out: &mut Vec<Output<T>>,
+    ) {
+        // A late answer to an operation that is over is ignored.
+        let Some(operation) = self.operations.get_mut(&round) else {
+            return;
+        };
+        let Some(from) = operation.stand_ins.place_of(from, &operation.settings) else {
+            return;
+        };
+        let phase = operation.phase;
+        let goes_on = match phase {
+            Phase::Reading => {
+                operation.copies.insert(from, copy);
+                // The user is to see no less than before.
+                let is_enough = operation.has_read_quorum() && operation.found() >= operation.seen;
+                !is_enough || operation.answer_read(round, out)
+            }
+            Phase::Repairing => {
+                // A replica that answers twice was repaired the first time.
+                operation.copies.entry(from).or_insert(copy);
+                operation.repair(round, out)
+            }
+            Phase::Asking { value } => {
+                operation.copies.insert(from, copy);
+                if operation.has_read_quorum() {
+                    let latest = operation.found().max(operation.seen);
+                    let version = self.versions.next(now, round, latest);
+                    operation.start_writing(round, Versioned { version, value }, out);
+                }
+                true
+            }
+            Phase::WritingBack(_) | Phase::Writing(_) | Phase::Spreading(_) => true,
+        };
+        let is_next = operation.phase != phase;
+        if !goes_on {
+            self.end(round, out);
+        } else if is_next {
+            operation.stand_ins = StandIns::default();
+            self.ask_spares(round, out);
+        }
+    }
+
+    /// A replica confirms a write.
+    pub(super) fn written(&mut self, from: u32, round: Round, out: &mut Vec<Output<T>>) {
+        let Some(operation) = self.operations.get_mut(&round) else {
+            return;
+        };
+        let answer = match operation.phase {
+            Phase::WritingBack(copy) => Some(QuorumReply::Value(Some(copy))),
+            Phase::Writing(copy) => Some(QuorumReply::Written(copy.version)),
+            // Nobody waits for the confirmation of a repair.
+            Phase::Reading | Phase::Repairing | Phase::Asking { .. } | Phase::Spreading(_) => None,
+        };
+        if let Some(place) = operation.stand_ins.place_of(from, &operation.settings) {
+            operation.holders.insert(place);
+        }
+        let answer = answer.filter(|_| operation.has_write_quorum());
+        if let Some(answer) = answer {
+            operation.reply(answer, out);
+            let Some(copy) = operation.to_spread() else {
+                return self.end(round, out);
+            };
+            operation.phase = Phase::Spreading(copy);
+        }
+        let is_everywhere = operation.holders.len() as u32 == operation.settings.replicas;
+        if matches!(operation.phase, Phase::Spreading(_)) && is_everywhere {
+            self.end(round, out);
+        }
+    }
+
+    /// The operation timed out without a quorum.
+    pub(super) fn give_up(&mut self, round: Round, out: &mut Vec<Output<T>>) {
+        let Some(operation) = self.operations.remove(&round) else {
+            return;
+        };
+        let QuorumSettings { read, write, .. } = operation.settings;
+        let unavailable = |answered: usize, needed| QuorumReply::Unavailable {
+            answered: answered as u32,
+            needed,
+        };
+        match operation.phase {
+            Phase::Reading | Phase::Asking { .. } => {
+                operation.reply(unavailable(operation.copies.len(), read), out);
+            }
+            Phase::WritingBack(_) | Phase::Writing(_) => {
+                operation.reply(unavailable(operation.holders.len(), write), out);
+            }
+            Phase::Repairing | Phase::Spreading(_) => {}
+        }
+    }
+
+    /// Turns to spares in place of replicas that are away, and looks again after a while.
+    fn ask_spares(&mut self, round: Round, out: &mut Vec<Output<T>>) {
+        if self.settings.spares == 0 {
+            return;
+        }
+        // The rest of the answers, after a read has its own, is not worth a spare.
+        let operation = self.operations.get_mut(&round);
+        let Some(operation) = operation.filter(|one| one.phase != Phase::Repairing) else {
+            return;
+        };
+        operation.ask_spares(round, &self.presence, out);
+        let writes = operation.phase.written().is_some();
+        let timer = Timer::Silence { round, writes };
+        out.push(Output::timer(timer, operation.settings.patience));
+    }
+
+    /// Some have not answered an operation for a while.
+    pub(super) fn notice_silence(
+        &mut self,
+        now: Instant,
+        (round, writes): (Round, bool),
+        out: &mut Vec<Output<T>>,
+    ) {
+        let Some(operation) = self.operations.get(&round) else {
+            return;
+        };
+        if operation.phase.written().is_some() != writes {
+            return;
+        }
+        let unanswered = operation.unanswered();
+        let asked = unanswered
+            .iter()
+            .copied()
+            .chain(operation.stand_ins.of(&unanswered));
+        for process in asked {
+            self.presence
+                .miss(now, process, operation.settings.patience);
+        }
+        self.ask_spares(round, out);
+    }
+
+    fn begin(&mut self, out: &mut Vec<Output<T>>) -> Round {
+        let round = self.round;
+        self.round.number += 1;
+        out.push(Output::timer(Timer::GiveUp(round), self.settings.timeout));
+        round
+    }
+
+    fn operation(&self, request: T, (key, seen): (u32, u64), phase: Phase) -> Pending<T> {
+        Pending {
+            request,
+            coordinator: self.versions.me,
+            key,
+            seen,
+            phase,
+            settings: self.settings,
+            copies: BTreeMap::new(),
+            holders: BTreeSet::new(),
+            stand_ins: StandIns::default(),
+        }
+    }
+
+    fn end(&mut self, round: Round, out: &mut Vec<Output<T>>) {
+        self.operations.remove(&round);
+        out.push(Output::CancelTimer(Timer::GiveUp(round)));
+    }
+}

@@ -1,0 +1,158 @@
+//! Merkle tree over the versions of a replica: two replicas find in a few short messages the keys in which they differ.
+//!
+//! ```text
+//! level 0            0                     one node: all keys
+//! level 1      1 ......... 8               8 children each
+//! level 2    9..16 ..... 65..72
+//! level 3  73..80 ........ 577..584        leaves: the keys that fall there
+//! ```
+//!
+//! The sum of a node is a hash of all versions below it, and changes with each of them. Where two sums are equal, nothing below
+//! needs a look. Source: Merkle 1987, "A digital signature based on a conventional encryption function".
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::luck::mixed;
+
+use super::Version;
+
+/// Children of a node.
+const CHILDREN: u32 = 8;
+
+/// The first node of the lowest level.
+const FIRST_LEAF: u32 = 1 + CHILDREN + CHILDREN * CHILDREN;
+
+/// Number of leaves.
+const LEAVES: u32 = CHILDREN * CHILDREN * CHILDREN;
+
+/// The sums of the children of a node.
+pub type Sums = [u64; CHILDREN as usize];
+
+/// The tree of a replica.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct MerkleTree {
+    /// By number of the node; those that are not here are 0.
+    sums: BTreeMap<u32, u64>,
+    /// The keys of each leaf.
+    keys: BTreeSet<(u32, u32)>,
+}
+
+impl MerkleTree {
+    /// The node above all others.
+    pub(super) const ROOT: u32 = 0;
+
+    pub(super) fn is_leaf(node: u32) -> bool {
+        node >= FIRST_LEAF
+    }
+
+    /// A key has another version, or its first one.
+    pub(super) fn replace(&mut self, key: u32, before: Option<Version>, now: Version) {
+        let leaf = FIRST_LEAF + (mixed(u64::from(key)) % u64::from(LEAVES)) as u32;
+        self.keys.insert((leaf, key));
+        let change = before.map_or(0, |version| hash(key, version)) ^ hash(key, now);
+        let mut node = leaf;
+        while node != Self::ROOT {
+            *self.sums.entry(node).or_default() ^= change;
+            node = (node - 1) / CHILDREN;
+        }
+    }
+
+    /// The sums of the children of a node that is no leaf.
+    pub(super) fn sums_below(&self, node: u32) -> Sums {
+        let first = node * CHILDREN + 1;
+        std::array::from_fn(|child| {
+            let sum = self.sums.get(&(first + child as u32));
+            sum.copied().unwrap_or_default()
+        })
+    }
+
+    /// The children of a node whose sums are others than these.
+    pub(super) fn differing(&self, node: u32, sums: Sums) -> impl Iterator<Item = u32> + use<> {
+        let (own, first) = (self.sums_below(node), node * CHILDREN + 1);
+        let pairs = (first..).zip(own.into_iter().zip(sums));
+        pairs.filter_map(|(child, (own, other))| (own != other).then_some(child))
+    }
+
+    /// The keys of a leaf.
+    pub(super) fn keys_of(&self, leaf: u32) -> impl Iterator<Item = u32> + '_ {
+        let keys = self.keys.range((leaf, 0)..=(leaf, u32::MAX));
+        keys.map(|(_, key)| *key)
+    }
+}
+
+fn hash(key: u32, version: Version) -> u64 {
+    let Version {
+        timestamp,
+        coordinator,
+        round,
+    } = version;
+    let words = [key, coordinator, round.incarnation, round.number].map(u64::from);
+    let all = words.into_iter().chain([timestamp]);
+    all.fold(0, |hash, word| mixed(hash ^ word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Round;
+    use super::*;
+
+    fn version(timestamp: u64) -> Version {
+        let round = Round {
+            incarnation: 0,
+            number: 0,
+        };
+        Version {
+            timestamp,
+            coordinator: 0,
+            round,
+        }
+    }
+
+    fn tree(versions: &[(u32, u64)]) -> MerkleTree {
+        let mut tree = MerkleTree::default();
+        for (key, timestamp) in versions {
+            tree.replace(*key, None, version(*timestamp));
+        }
+        tree
+    }
+
+    /// The leaves in which two trees differ.
+    fn leaves(one: &MerkleTree, other: &MerkleTree) -> Vec<u32> {
+        let (mut nodes, mut leaves) = (vec![MerkleTree::ROOT], Vec::new());
+        while let Some(node) = nodes.pop() {
+            if MerkleTree::is_leaf(node) {
+                leaves.push(node);
+            } else {
+                nodes.extend(one.differing(node, other.sums_below(node)));
+            }
+        }
+        leaves
+    }
+
+    #[test]
+    fn trees_differ_in_the_leaves_of_keys_that_differ() {
+        let all: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
+        let (one, mut other) = (tree(&all), tree(&all));
+        assert!(leaves(&one, &other).is_empty());
+        other.replace(7, Some(version(5)), version(6));
+        let found = leaves(&one, &other);
+        assert_eq!(found.len(), 1);
+        assert!(one.keys_of(found[0]).any(|key| key == 7));
+        assert!(one.keys_of(found[0]).count() < 20);
+    }
+
+    #[test]
+    fn the_order_of_changes_does_not_matter() {
+        let mut one = tree(&[(1, 5), (2, 5)]);
+        one.replace(1, Some(version(5)), version(6));
+        assert_eq!(one, tree(&[(2, 5), (1, 6)]));
+    }
+
+    #[test]
+    fn every_key_has_a_leaf() {
+        let tree = tree(&[(0, 1), (1, 1), (u32::MAX, 1)]);
+        let leaves = FIRST_LEAF..FIRST_LEAF + LEAVES;
+        let keys: BTreeSet<_> = leaves.flat_map(|leaf| tree.keys_of(leaf)).collect();
+        assert_eq!(keys, BTreeSet::from([0, 1, u32::MAX]));
+    }
+}

@@ -1,0 +1,331 @@
+//! Leaderless replication by quorums: a write is confirmed when W of N replicas have it, a read when R have answered.
+//!
+//! ```text
+//! client        coordinator            replicas 0, 1, 2                   N = 3, W = 2, R = 2
+//!   | write x=5      |  Write x=5 (t, c)   |  |  |
+//!   |--------------->|-------------------->|->|->|   each: newer? then Persist; Written
+//!   |     written    |<--- Written --------|  |  |
+//!   |<---------------|<--- Written -----------|  |   W of them: answer; the third may come whenever
+//!   | read x         |  Read x             |  |  |
+//!   |--------------->|-------------------->|->|->|
+//!   |                |<--- Value (t, c) 5 -|  |  |
+//!   |<------- 5 -----|<--- Value none ----------|   R of them: answer with the newest
+//!   |                |---- Write x=5 (t, c) --->|   read repair, after the answer
+//! ```
+//!
+//! Any process coordinates any request. With W + R > N every read sees every write that was confirmed before it. That
+//! alone is not linearizable: while a write is in progress, one read may see it and a later one may not. To be
+//! linearizable, a read writes back its result to W replicas before it answers, and a write first asks for the newest
+//! version, so that it is newer whatever the clocks say (the ABD algorithm).
+//!
+//! Where more processes than N replicas are at hand, quorums may be sloppy: a spare takes the write of a replica that is away,
+//! as a hint, and hands it over when the replica answers again.
+//!
+//! ```text
+//! coordinator      replica 2       spare 3
+//!   | Write x=5        X             |      no answer within `patience`: replica 2 is away
+//!   |------ Hint for 2: x=5 -------->|      counts as the third of N
+//!   |                  |<-- Write ---|      replica 2 is back, and gets what it lacks
+//! ```
+//!
+//! So a write is confirmed as long as W processes of all are up. But W + R > N means nothing then: the W that have the write and
+//! the R that are asked need not meet. What replicas lack otherwise, such as writes that got lost, they find by
+//! anti-entropy: now and then each compares its Merkle tree with another's.
+//!
+//! Use it where writes must continue while any minority of replicas is down, without the pause of an election.
+//! It costs waiting for W or R replicas, N messages per phase, and a second round trip each for write-back and
+//! read-before-write. A write that found no quorum has an unknown outcome: its copies at some replicas stay, and a
+//! later read may return it.
+//!
+//! In a session a user says which version of a key they have seen last. A coordinator answers once a replica has reported that one or a
+//! newer one, and a write gets a later timestamp. So users see their own writes, and never less than before, even if W + R <= N.
+//!
+//! With replicas in several regions, quorums may be local: only replicas in the region of the coordinator count. Then nobody waits for
+//! another region, and users of one miss for a while what was confirmed in another.
+//!
+//! A spare answers reads with the hints that it has. A replica is taken for away by its coordinator alone, by silence, and is
+//! asked all the same: so its first answer ends that.
+//!
+//! Sources: `DeCandia` et al. 2007, "Dynamo", sections 4.4 to 4.7 (coordinators, quorums, read repair, hinted handoff,
+//! Merkle trees); Attiya,
+//! Bar-Noy and Dolev 1995, "Sharing memory robustly in message-passing systems", section 3, and Lynch and
+//! Shvartsman 1997 for several writers (write-back, read before write); Bailis et al. 2012, "Probabilistically
+//! bounded staleness", section 3 (what W + R <= N gives); Terry et al. 2013, "Consistency-based service level agreements for cloud
+//! storage", section 4.4 (the timestamp that a read must reach in a session).
+
+mod coordinator;
+mod copies;
+mod hints;
+mod merkle;
+mod messages;
+mod overlap;
+mod regions;
+mod replica;
+mod stand_ins;
+#[cfg(test)]
+mod tests;
+mod wars;
+
+pub use overlap::{miss_probability, within_versions};
+
+use netsplit_base::time::{Instant, Span};
+
+use coordinator::Coordinator;
+use hints::Hints;
+pub use merkle::Sums;
+pub use messages::{Input, Output, QuorumMessage, QuorumReply, Record, Timer};
+pub use regions::Regions;
+use replica::Replica;
+pub use wars::{Trip, fresh_after};
+
+#[doc(hidden)]
+pub use crate::deprecated::quorum::*;
+
+/// Settings of a store with quorums.
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent choices, each asked by its name"
+)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct QuorumSettings {
+    /// N: replicas of every key. Default: 3.
+    pub replicas: u32,
+    /// W: replicas that must have a write before it is confirmed. Default: 2.
+    pub write: u32,
+    /// R: replicas that must answer a read. Default: 2.
+    pub read: u32,
+    /// After a read, replicas that were seen to be behind get the newest version. Default: yes.
+    pub read_repair: bool,
+    /// A read is answered only when W replicas have what it shows. Default: no.
+    pub write_back: bool,
+    /// A write first asks R replicas for their versions, to be newer than all. Default: no, it trusts the clock.
+    pub read_before_write: bool,
+    /// Users are told which version they have seen, and say so when they come back. Default: no.
+    pub sessions: bool,
+    /// Users also name the versions on which the writes that they have read depend. Default: no.
+    pub dependencies: bool,
+    /// Time to wait for a quorum, by the local clock. Default: 1 s.
+    pub timeout: Span,
+    /// Processes beside the replicas that stand in for those that are away. Default: none.
+    pub spares: u32,
+    /// Time without a word after which a process that was asked is away. Default: 100 ms.
+    pub patience: Span,
+    /// Time between two attempts of a spare to hand over its hints, if it does. Default: 1 s.
+    pub handoff: Option<Span>,
+    /// Time between two comparisons of a replica with another one, if they compare. Default: never.
+    pub anti_entropy: Option<Span>,
+    /// Where processes are, if only replicas near the coordinator count for W and R. Default: all do.
+    pub regions: Regions,
+}
+
+impl Default for QuorumSettings {
+    fn default() -> Self {
+        Self {
+            replicas: 3,
+            write: 2,
+            read: 2,
+            read_repair: true,
+            write_back: false,
+            read_before_write: false,
+            sessions: false,
+            dependencies: false,
+            timeout: Span::from_millis(1_000),
+            spares: 0,
+            patience: Span::from_millis(100),
+            handoff: Some(Span::from_millis(1_000)),
+            anti_entropy: None,
+            regions: Regions::default(),
+        }
+    }
+}
+
+/// Identifier of an operation, unique at its coordinator across restarts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Round {
+    /// Number of earlier starts of the coordinator.
+    pub incarnation: u32,
+    /// Ordinal of the operation since the start.
+    pub number: u32,
+}
+
+impl Round {
+    /// In place of an operation: nobody waits for the confirmation.
+    const NOBODY: Self = Self {
+        incarnation: u32::MAX,
+        number: u32::MAX,
+    };
+}
+
+/// Version of a write: the one with the later timestamp is newer; ties are broken by coordinator and round, so that every
+/// replica decides alike.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Version {
+    /// Nanoseconds by the clock of the coordinator, or one more than the newest timestamp that it found.
+    pub timestamp: u64,
+    /// The coordinator of the write.
+    pub coordinator: u32,
+    /// The write's round at that coordinator.
+    pub round: Round,
+}
+
+/// A value and its version.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Versioned {
+    /// Version, which decides the order.
+    pub version: Version,
+    /// Value.
+    pub value: u32,
+}
+
+/// Process of a store with quorums. By its number it is a replica (the first N), a spare (the next ones), or just a coordinator.
+/// Every process can coordinate.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Quorum<T> {
+    settings: QuorumSettings,
+    me: u32,
+    coordinator: Coordinator<T>,
+    replica: Replica,
+    hints: Hints,
+}
+
+impl<T: Clone> Quorum<T> {
+    /// State of process `me` at its start, from the records of its log. `incarnation` is the number of earlier starts; the
+    /// driver keeps that count.
+    pub fn recover(settings: QuorumSettings, me: u32, incarnation: u32, log: &[Record]) -> Self {
+        Self {
+            settings,
+            me,
+            coordinator: Coordinator::new(settings, me, incarnation),
+            replica: Replica::recover(&settings, log),
+            hints: Hints::recover(incarnation, log),
+        }
+    }
+
+    /// Starts the timer of the work that the process does by itself, if there is some.
+    pub fn start(&self, out: &mut Vec<Output<T>>) {
+        if let Some((timer, every)) = self.chore() {
+            // Not all at the same moment.
+            let (min, max) = (Span::ZERO, every);
+            out.push(Output::SetTimer { timer, min, max });
+        }
+    }
+
+    /// Work that the process does by itself, and how often.
+    fn chore(&self) -> Option<(Timer, Span)> {
+        let QuorumSettings {
+            replicas, spares, ..
+        } = self.settings;
+        if self.me < replicas {
+            let every = self.settings.anti_entropy?;
+            Some((Timer::Compare, every))
+        } else {
+            let every = self.settings.handoff.filter(|_| spares > 0)?;
+            Some((Timer::HandOver, every))
+        }
+    }
+
+    /// Takes an input at the local time and appends the outputs.
+    pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
+        match input {
+            Input::Read { request, key, seen } => self.coordinator.read(request, (key, seen), out),
+            Input::Write {
+                request,
+                key,
+                value,
+                seen,
+            } => self
+                .coordinator
+                .write(now, request, (key, seen), value, out),
+            Input::Received { from, message } => {
+                self.coordinator.hear(now, from);
+                self.receive(now, from, message, out);
+            }
+            Input::Timer(timer) => self.expire(now, timer, out),
+            Input::Synced { records } => {
+                self.replica.note_synced(records);
+                self.hints.note_synced(records);
+            }
+        }
+    }
+
+    fn expire(&mut self, now: Instant, timer: Timer, out: &mut Vec<Output<T>>) {
+        let replicas = self.settings.replicas;
+        match timer {
+            Timer::GiveUp(round) => self.coordinator.give_up(round, out),
+            Timer::Silence { round, writes } => {
+                self.coordinator.notice_silence(now, (round, writes), out);
+            }
+            Timer::HandOver => self.hints.hand_over(replicas, out),
+            Timer::Compare => self.replica.compare_with_next(self.me, replicas, out),
+        }
+        if let Some((chore, every)) = self.chore().filter(|(chore, _)| *chore == timer) {
+            out.push(Output::timer(chore, every));
+        }
+    }
+
+    fn receive(
+        &mut self,
+        now: Instant,
+        from: u32,
+        message: QuorumMessage,
+        out: &mut Vec<Output<T>>,
+    ) {
+        match message {
+            QuorumMessage::Read { round, key } if self.me < self.settings.replicas => {
+                self.replica.read(from, round, key, out);
+            }
+            QuorumMessage::Read { round, key } => {
+                let replicas = self.settings.replicas;
+                self.hints.read(from, (round, key), replicas, out);
+            }
+            QuorumMessage::Write { round, key, copy } => {
+                self.replica.write(from, round, key, copy, out);
+            }
+            QuorumMessage::Hint {
+                round,
+                home,
+                key,
+                copy,
+            } => self.hints.write(from, round, (home, key), copy, out),
+            QuorumMessage::Compare { node, sums } => self.replica.compare(from, node, sums, out),
+            QuorumMessage::Value { round, copy } => {
+                self.coordinator.value(now, from, round, copy, out);
+            }
+            // One of the two knows the round at most: a spare that hands over coordinates nothing.
+            QuorumMessage::Written { round } => {
+                self.coordinator.written(from, round, out);
+                self.hints.confirmed(round, out);
+            }
+        }
+    }
+
+    /// Changes the settings from the next operation on.
+    pub fn configure(&mut self, settings: QuorumSettings) {
+        self.coordinator.configure(settings);
+    }
+
+    /// The replica's copy of a key.
+    pub fn copy(&self, key: u32) -> Option<Versioned> {
+        self.replica.copy(key)
+    }
+
+    /// All copies of the replica, by key.
+    pub fn copies(&self) -> impl Iterator<Item = (u32, Versioned)> + '_ {
+        self.replica.copies()
+    }
+
+    /// Number of keys of the replica.
+    pub fn keys(&self) -> u64 {
+        self.replica.keys()
+    }
+
+    /// Number of copies that it keeps for replicas that are away.
+    pub fn hints(&self) -> u64 {
+        self.hints.count()
+    }
+
+    /// Number of operations in progress.
+    pub fn under_way(&self) -> u64 {
+        self.coordinator.under_way()
+    }
+}

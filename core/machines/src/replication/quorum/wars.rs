@@ -1,0 +1,64 @@
+//! WARS: from when on a read returns a write that was confirmed before it, by the times of the messages alone.
+//!
+//! ```text
+//! write    W --> replica --> A      confirmed with the W-th smallest W + A
+//! read     R --> replica --> S      answered with the R-th smallest R + S
+//! ```
+//!
+//! The read is fresh if one of the replicas that answer it first had the write when it was asked.
+//!
+//! Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
+
+use netsplit_base::time::Span;
+
+/// Times of the messages of a write and of a read to one replica, and back.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Trip {
+    /// W: until the replica has the write.
+    pub write: Span,
+    /// A: until its coordinator knows.
+    pub acknowledgement: Span,
+    /// R: until the replica is asked.
+    pub read: Span,
+    /// S: until its answer is there.
+    pub answer: Span,
+}
+
+/// Time between the confirmation of a write by so many replicas and the beginning of a read from so many, from which on the read
+/// returns the write. There is a trip for each replica.
+pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {
+    trips.sort_unstable_by_key(|trip| trip.write + trip.acknowledgement);
+    let last = trips.get((write as usize).saturating_sub(1));
+    let confirmed = last.map_or(Span::ZERO, |trip| trip.write + trip.acknowledgement);
+    trips.sort_unstable_by_key(|trip| trip.read + trip.answer);
+    let asked = trips.iter().take(read as usize);
+    let lacking = asked.map(|trip| trip.write.0.saturating_sub((confirmed + trip.read).0));
+    Span(lacking.min().unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn trip(times: [u64; 4]) -> Trip {
+        let [write, acknowledgement, read, answer] = times.map(Span);
+        Trip {
+            write,
+            acknowledgement,
+            read,
+            answer,
+        }
+    }
+
+    #[test]
+    fn a_read_is_fresh_once_one_of_the_first_to_answer_has_the_write() {
+        let trips = || [trip([1, 1, 9, 9]), trip([50, 1, 3, 1]), trip([20, 1, 5, 1])];
+        // Confirmed after 2; the second replica answers first, and has the write after 50.
+        assert_eq!(fresh_after(&mut trips(), 1, 1), Span(45));
+        assert_eq!(fresh_after(&mut trips(), 1, 2), Span(13));
+        assert_eq!(fresh_after(&mut trips(), 1, 3), Span(0));
+        assert_eq!(fresh_after(&mut trips(), 2, 1), Span(26));
+        assert_eq!(fresh_after(&mut trips(), 2, 2), Span(0));
+        assert_eq!(fresh_after(&mut trips(), 3, 1), Span(0));
+    }
+}

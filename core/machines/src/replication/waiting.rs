@@ -1,0 +1,90 @@
+//! Reads that wait until a replica has what their users have seen, each for so long at most.
+//!
+//! ```text
+//! read, seen 7     the replica is at 5: it waits     7 arrives: it is answered
+//!                                                    nothing comes for too long: others have to
+//! ```
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
+
+use netsplit_base::time::{Instant, Span};
+
+/// Reads `R` that wait for a place `P`, such as an index of a log.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Waiting<P, R> {
+    /// By the place that each waits for, and its number.
+    reads: BTreeMap<(P, u64), R>,
+    /// The same reads in the order in which their time is up. Some may have been answered since.
+    patience: VecDeque<(Instant, (P, u64))>,
+    /// Number of the next one.
+    number: u64,
+}
+
+impl<P, R> Default for Waiting<P, R> {
+    fn default() -> Self {
+        Self {
+            reads: BTreeMap::new(),
+            patience: VecDeque::new(),
+            number: 0,
+        }
+    }
+}
+
+impl<P: Ord + Copy, R> Waiting<P, R> {
+    /// A read waits for a place until its time is up. Returns true if no timer runs yet that tells when.
+    pub(super) fn add(&mut self, until: Instant, place: P, read: R) -> bool {
+        let place = (place, self.number);
+        self.number += 1;
+        self.reads.insert(place, read);
+        self.patience.push_back((until, place));
+        self.patience.len() == 1
+    }
+
+    /// Takes a read that waits for one of these places, the first of them first.
+    pub(super) fn take(&mut self, places: RangeInclusive<P>) -> Option<R> {
+        let places = (*places.start(), 0)..=(*places.end(), u64::MAX);
+        let place = *self.reads.range(places).next()?.0;
+        self.reads.remove(&place)
+    }
+
+    /// Takes all of them, with their places.
+    pub(super) fn take_all(&mut self) -> impl Iterator<Item = (P, R)> + use<P, R> {
+        let reads = std::mem::take(&mut self.reads).into_iter();
+        reads.map(|((place, _), read)| (place, read))
+    }
+
+    /// Takes those whose time is up. Returns the time until that of the next one, too, if there is one.
+    pub(super) fn take_late(&mut self, now: Instant) -> (Vec<R>, Option<Span>) {
+        let mut late = Vec::new();
+        while let Some((until, place)) = self.patience.front().copied() {
+            if until > now {
+                return (late, Some(until - now));
+            }
+            self.patience.pop_front();
+            late.extend(self.reads.remove(&place));
+        }
+        (late, None)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_read_is_taken_once_when_its_place_is_reached_or_its_time_is_up() {
+        let mut waiting = Waiting::default();
+        assert!(waiting.add(Instant(10), 7, 'a'));
+        assert!(!waiting.add(Instant(20), 5, 'b'));
+        assert!(!waiting.add(Instant(30), 7, 'c'));
+        assert_eq!(waiting.take(0..=4), None);
+        assert_eq!(waiting.take(0..=6), Some('b'));
+        assert_eq!(waiting.take(0..=6), None);
+        assert_eq!(waiting.take_late(Instant(9)), (vec![], Some(Span(1))));
+        assert_eq!(waiting.take_late(Instant(10)), (vec!['a'], Some(Span(10))));
+        assert_eq!(waiting.take_late(Instant(20)), (vec![], Some(Span(10))));
+        assert_eq!(waiting.take_all().collect::<Vec<_>>(), [(7, 'c')]);
+        assert_eq!(waiting.take_late(Instant(30)), (vec![], None));
+    }
+}

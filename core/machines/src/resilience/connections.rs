@@ -1,0 +1,358 @@
+//! A connection pool keeps connections to a callee open, so that most calls need not wait for a new one.
+//!
+//! ```text
+//! call -> [ idle | idle | ... ] -> busy -> idle -> ... -> idle for too long -> closed
+//!    |          ^ opened, or free again
+//!    +-> [ queue, first come first served ] -- waited too long --> none
+//! ```
+//!
+//! The connection that was used last is used next, so that those that are not needed stay idle and are closed. The pool opens
+//! one for each call that waits, up to its size. After a refusal it pauses, and then tries one at a time until one is opened.
+//!
+//! Use it where a connection costs much more than a call, as with databases: a process for each, a handshake, memory. It
+//! costs the callee a place for each connection, used or not. Pools count for themselves, so the callee must have room for
+//! `processes x size`, or some callers will be refused.
+//!
+//! Sources: `HikariCP` (`maximumPoolSize`, `minimumIdle`, `idleTimeout`, `connectionTimeout`) and Tomcat's JDBC pool
+//! (`initialSize`, `minIdle`), each with names of its own for these.
+
+use std::collections::VecDeque;
+
+use netsplit_base::time::{Instant, Span};
+
+/// Size of a pool of connections, and its times.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ConnectionSettings {
+    /// The most connections.
+    pub size: u32,
+    /// Connections that it opens at the start, and is complete with.
+    pub initial: u32,
+    /// Connections that it keeps, whether they are used or not.
+    pub least: u32,
+    /// Time that one beyond these may be idle.
+    pub idle: Span,
+    /// Longest time that a call may wait for one.
+    pub wait: Span,
+    /// Pause after a connection was refused.
+    pub pause: Span,
+}
+
+/// The answer to a call that needs a connection.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Lease<C> {
+    /// It has this one.
+    Connection(C),
+    /// It waits, for this long at most.
+    Queued(Span),
+}
+
+/// Connections to one callee, and the queue for them. `T` names a call, `C` a connection.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct ConnectionPool<T, C> {
+    settings: ConnectionSettings,
+    /// Idle connections, each with the time from which it is idle: the longest first.
+    idle: VecDeque<(C, Instant)>,
+    busy: u32,
+    opening: u32,
+    waiting: VecDeque<T>,
+    /// True until it first had all connections that it opens at the start.
+    is_starting: bool,
+    /// True from a refusal until a connection is opened.
+    was_refused: bool,
+    paused_until: Instant,
+}
+
+impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
+    /// A pool at its start, without connections.
+    pub fn new(settings: ConnectionSettings) -> Self {
+        Self {
+            settings,
+            idle: VecDeque::new(),
+            busy: 0,
+            opening: 0,
+            waiting: VecDeque::new(),
+            is_starting: true,
+            was_refused: false,
+            paused_until: Instant::ZERO,
+        }
+    }
+
+    /// Changes the settings. Connections that are open stay so until they are idle for too long.
+    pub fn configure(&mut self, settings: ConnectionSettings) {
+        self.settings = settings;
+    }
+
+    /// The pool as it is when its process has been up for long, with what it had of the connections that it keeps.
+    pub fn resume(&mut self, connections: impl IntoIterator<Item = C>, now: Instant) {
+        let connections = connections.into_iter();
+        self.idle
+            .extend(connections.map(|connection| (connection, now)));
+        self.is_starting = self.open() < self.least();
+    }
+
+    /// Connections that it keeps.
+    pub fn least(&self) -> u32 {
+        self.settings.least.min(self.settings.size)
+    }
+
+    /// Asks for a connection for a call, which does not overtake those that wait.
+    pub fn lease(&mut self, call: T) -> Lease<C> {
+        if self.waiting.is_empty()
+            && let Some((connection, _)) = self.idle.pop_back()
+        {
+            self.busy += 1;
+            return Lease::Connection(connection);
+        }
+        self.waiting.push_back(call);
+        Lease::Queued(self.settings.wait)
+    }
+
+    /// Number of connections to open now. They count as being opened from here on.
+    pub fn open_more(&mut self, now: Instant) -> u32 {
+        let more = match (self.was_refused, self.opening) {
+            (false, _) => self.missing(),
+            (true, 0) if now >= self.paused_until => self.missing().min(1),
+            (true, _) => 0,
+        };
+        self.opening += more;
+        more
+    }
+
+    /// Connections that it wants and does not have.
+    fn missing(&self) -> u32 {
+        let needed = self.busy + self.waiting.len() as u32;
+        let wanted = needed.max(self.kept()).min(self.settings.size);
+        wanted.saturating_sub(self.open() + self.opening)
+    }
+
+    /// Connections that it has even if nobody uses them.
+    fn kept(&self) -> u32 {
+        if self.is_starting {
+            self.least()
+                .max(self.settings.initial.min(self.settings.size))
+        } else {
+            self.least()
+        }
+    }
+
+    /// A connection is there.
+    pub fn opened(&mut self, connection: C, now: Instant) {
+        self.opening = self.opening.saturating_sub(1);
+        self.was_refused = false;
+        self.idle.push_back((connection, now));
+        self.is_starting &= self.open() < self.kept();
+    }
+
+    /// A connection was refused, or nobody answered.
+    pub fn refused(&mut self, now: Instant) {
+        self.opening = self.opening.saturating_sub(1);
+        self.was_refused = true;
+        self.paused_until = now + self.settings.pause;
+    }
+
+    /// A call has ended. Its connection is free, unless it is of no use any more.
+    pub fn give_back(&mut self, connection: Option<C>, now: Instant) {
+        debug_assert!(self.busy > 0, "a connection came back that was not out");
+        self.busy = self.busy.saturating_sub(1);
+        self.idle
+            .extend(connection.map(|connection| (connection, now)));
+    }
+
+    /// Gives an idle connection to the call that has waited longest.
+    pub fn lease_next(&mut self) -> Option<(T, C)> {
+        let (connection, _) = *self.idle.back()?;
+        let next = self.waiting.pop_front()?;
+        self.idle.pop_back();
+        self.busy += 1;
+        Some((next, connection))
+    }
+
+    /// Removes a call from the queue. Returns false if it did not wait.
+    pub fn give_up(&mut self, call: &T) -> bool {
+        let place = self.waiting.iter().position(|waiting| waiting == call);
+        place.and_then(|place| self.waiting.remove(place)).is_some()
+    }
+
+    /// The callee has closed a connection. One that is busy is noticed when its call ends.
+    pub fn lose(&mut self, connection: C) {
+        // Whoever closes all begins with those that were opened first, and these are in front unless they were used.
+        let place = self.idle.iter().position(|(idle, _)| *idle == connection);
+        place.and_then(|place| self.idle.remove(place));
+    }
+
+    /// A connection to be closed because it was idle for too long, if there is one.
+    pub fn close_idle(&mut self, now: Instant) -> Option<C> {
+        let until = self.idle_until()?;
+        let (connection, _) = self.idle.front().copied().filter(|_| until <= now)?;
+        self.idle.pop_front();
+        Some(connection)
+    }
+
+    /// Time up to which the next connection to be closed may be idle.
+    fn idle_until(&self) -> Option<Instant> {
+        let (_, since) = self.idle.front()?;
+        (self.open() > self.kept()).then(|| *since + self.settings.idle)
+    }
+
+    /// Time of the next look at it, if nothing happens before: to close idle connections, or to try again after a refusal.
+    pub fn next_look(&self) -> Option<Instant> {
+        let retries = self.was_refused && self.opening == 0 && self.missing() > 0;
+        let retry = retries.then_some(self.paused_until);
+        [self.idle_until(), retry].into_iter().flatten().min()
+    }
+
+    /// True once it has had all connections that it opens at the start.
+    pub fn is_complete(&self) -> bool {
+        !self.is_starting || self.kept() == 0
+    }
+
+    /// Connections that are open.
+    pub fn open(&self) -> u32 {
+        self.idle.len() as u32 + self.busy
+    }
+
+    /// Number of calls that wait.
+    pub fn waiting(&self) -> u32 {
+        self.waiting.len() as u32
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SETTINGS: ConnectionSettings = ConnectionSettings {
+        size: 4,
+        initial: 3,
+        least: 1,
+        idle: Span(100),
+        wait: Span(50),
+        pause: Span(10),
+    };
+
+    /// A pool that has opened its first three connections, 0 to 2, at 0.
+    fn complete() -> ConnectionPool<u32, u32> {
+        let mut pool = ConnectionPool::new(SETTINGS);
+        assert_eq!(pool.open_more(Instant::ZERO), 3);
+        for connection in 0..3 {
+            assert!(!pool.is_complete());
+            pool.opened(connection, Instant::ZERO);
+        }
+        assert!(pool.is_complete());
+        pool
+    }
+
+    /// The same, with calls 10 to 12 on its connections; one more is opened for call 13.
+    fn with_one_who_waits() -> ConnectionPool<u32, u32> {
+        let mut pool = complete();
+        for call in 10..14 {
+            pool.lease(call);
+        }
+        assert_eq!(pool.open_more(Instant(1)), 1);
+        pool
+    }
+
+    #[test]
+    fn one_more_is_opened_for_one_who_waits_as_far_as_the_size_allows() {
+        let mut pool = with_one_who_waits();
+        pool.lease(14);
+        pool.configure(ConnectionSettings {
+            size: 5,
+            ..SETTINGS
+        });
+        assert_eq!(pool.open_more(Instant(1)), 1);
+    }
+
+    #[test]
+    fn nobody_tries_again_for_a_connection_that_nobody_wants() {
+        let mut pool = with_one_who_waits();
+        pool.refused(Instant(2));
+        assert_eq!(pool.next_look(), Some(Instant(12)));
+        assert!(pool.give_up(&13));
+        assert_eq!(pool.next_look(), None);
+    }
+
+    #[test]
+    fn the_last_used_is_used_next_and_one_more_is_opened_for_who_waits() {
+        let mut pool = complete();
+        let leases: Vec<_> = (10..15).map(|call| pool.lease(call)).collect();
+        let queued = Lease::Queued(SETTINGS.wait);
+        let connections = [2, 1, 0].map(Lease::Connection);
+        assert_eq!(leases[..3], connections);
+        assert_eq!(leases[3..], [queued, queued]);
+        // Two wait, and there is room for one.
+        assert_eq!(pool.open_more(Instant(1)), 1);
+        assert_eq!(pool.open_more(Instant(1)), 0);
+        pool.opened(3, Instant(2));
+        assert_eq!(pool.lease_next(), Some((13, 3)));
+        pool.give_back(Some(1), Instant(3));
+        assert_eq!(pool.lease_next(), Some((14, 1)));
+        assert_eq!(pool.lease_next(), None);
+        assert_eq!((pool.open(), pool.waiting()), (4, 0));
+    }
+
+    #[test]
+    fn a_refusal_makes_it_pause() {
+        let mut pool = ConnectionPool::<u32, u32>::new(SETTINGS);
+        assert_eq!(pool.open_more(Instant::ZERO), 3);
+        pool.opened(0, Instant(5));
+        pool.refused(Instant(5));
+        pool.refused(Instant(6));
+        assert_eq!(
+            (pool.open_more(Instant(15)), pool.is_complete()),
+            (0, false)
+        );
+        assert_eq!(pool.next_look(), Some(Instant(16)));
+        assert_eq!(pool.open_more(Instant(16)), 1);
+        assert_eq!(pool.open_more(Instant(17)), 0);
+        pool.opened(1, Instant(18));
+        assert_eq!(pool.open_more(Instant(18)), 1);
+    }
+
+    #[test]
+    fn what_is_idle_for_too_long_is_closed_but_for_the_least() {
+        let mut pool = complete();
+        assert_eq!(pool.lease(10), Lease::Connection(2));
+        pool.give_back(Some(2), Instant(60));
+        assert_eq!(pool.next_look(), Some(Instant(100)));
+        assert_eq!(pool.close_idle(Instant(99)), None);
+        assert_eq!(pool.close_idle(Instant(100)), Some(0));
+        assert_eq!(pool.close_idle(Instant(100)), Some(1));
+        assert_eq!(pool.close_idle(Instant(1000)), None);
+        assert_eq!((pool.open(), pool.next_look()), (1, None));
+    }
+
+    #[test]
+    fn who_has_been_up_for_long_has_what_it_keeps() {
+        let mut pool = ConnectionPool::<u32, u32>::new(SETTINGS);
+        pool.resume([7], Instant::ZERO);
+        assert!(pool.is_complete());
+        assert_eq!((pool.open_more(Instant(1)), pool.next_look()), (0, None));
+        let mut pool = ConnectionPool::<u32, u32>::new(SETTINGS);
+        pool.resume([], Instant::ZERO);
+        assert!(!pool.is_complete());
+        assert_eq!(pool.open_more(Instant(1)), 3);
+    }
+
+    #[test]
+    fn a_connection_that_broke_is_replaced_if_it_is_needed() {
+        let mut pool = complete();
+        pool.lose(0);
+        pool.lose(1);
+        assert_eq!(pool.open_more(Instant(1)), 0);
+        assert_eq!(pool.lease(10), Lease::Connection(2));
+        pool.give_back(None, Instant(2));
+        assert_eq!((pool.open(), pool.open_more(Instant(2))), (0, 1));
+    }
+
+    #[test]
+    fn whoever_gives_up_gets_no_connection() {
+        let mut pool = ConnectionPool::new(SETTINGS);
+        for call in 0..2 {
+            pool.lease(call);
+        }
+        assert!(pool.give_up(&0) && !pool.give_up(&0));
+        pool.opened(7, Instant(1));
+        assert_eq!(pool.lease_next(), Some((1, 7)));
+    }
+}

@@ -1,0 +1,232 @@
+//! An adaptive limit finds how many calls a callee can take at once, from how long they take and how they fail.
+//!
+//! ```text
+//! AIMD       answered in time: limit + 1, if it was used      failed or slow: limit x 0.9
+//! gradient   limit x (usual latency / latency now) + sqrt(limit)       slower than usual: less at once
+//! ```
+//!
+//! Use it where the right limit is not known, or changes: with deployments, neighbours, the hour. It is found by going too far now and then, which
+//! costs a few slow or refused calls each time. Where the limit is known, a bulkhead needs no search.
+//!
+//! Sources: Chiu and Jain 1989, "Analysis of the increase and decrease algorithms for congestion avoidance"; Netflix's
+//! `concurrency-limits` (0.5), `AIMDLimit` and `Gradient2Limit`, of which the second smooths with 0.2 and tolerates 1.5 times the usual latency.
+
+use netsplit_base::time::Span;
+
+/// How the limit is searched.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Search {
+    /// One more after each good call, a tenth less after each bad one.
+    Aimd,
+    /// In proportion to how much longer calls take than usual.
+    Gradient,
+}
+
+/// Settings of an adaptive limit.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct AdaptiveSettings {
+    /// How the limit is searched.
+    pub search: Search,
+    /// The limit at first. Default: 20.
+    pub initial: u32,
+    /// The least limit. Default: 1.
+    pub min: u32,
+    /// The greatest limit. Default: 200.
+    pub max: u32,
+    /// A call that takes longer is a bad one. Default: 5 s.
+    pub slow: Span,
+}
+
+impl Default for AdaptiveSettings {
+    fn default() -> Self {
+        Self {
+            search: Search::Aimd,
+            initial: 20,
+            min: 1,
+            max: 200,
+            slow: Span::from_millis(5_000),
+        }
+    }
+}
+
+/// Share of the limit that remains after a bad call, in thousandths.
+const LESS: u64 = 900;
+/// Latency above which the limit falls, in thousandths of the usual one.
+const TOLERANCE: u64 = 1500;
+/// Share of the old limit in each new one, in fifths: the rest is what was just found.
+const KEPT: u64 = 4;
+/// Calls over which the usual latency is taken.
+const LONG: u64 = 600;
+
+/// Calls under way, and how many there may be.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct AdaptiveLimit {
+    settings: AdaptiveSettings,
+    /// The limit, in thousandths.
+    limit: u64,
+    under_way: u32,
+    /// Latency of calls, over the last few hundred; zero before the first.
+    usual: Span,
+}
+
+impl AdaptiveLimit {
+    /// A limit before its first call.
+    pub fn new(settings: AdaptiveSettings) -> Self {
+        Self {
+            settings,
+            limit: u64::from(settings.initial) * 1000,
+            under_way: 0,
+            usual: Span::ZERO,
+        }
+    }
+
+    /// Changes the settings. The limit that was found stays, if it is allowed.
+    pub fn configure(&mut self, settings: AdaptiveSettings) {
+        if settings.initial != self.settings.initial {
+            self.limit = u64::from(settings.initial) * 1000;
+        }
+        self.settings = settings;
+        self.set(self.limit);
+    }
+
+    /// A call asks to pass. One that does must [`leave`](Self::leave).
+    pub fn enter(&mut self) -> bool {
+        let passes = self.under_way < self.limit();
+        self.under_way += u32::from(passes);
+        passes
+    }
+
+    /// A call has ended after so long, with an answer or without.
+    pub fn leave(&mut self, latency: Span, answered: bool) {
+        let under_way = self.under_way;
+        debug_assert!(under_way > 0, "a call left that had not entered");
+        self.under_way = under_way.saturating_sub(1);
+        let good = answered && latency <= self.settings.slow;
+        // A limit that is not used is not tested by calls that go well.
+        let used = u64::from(under_way) * 2000 >= self.limit;
+        match self.settings.search {
+            _ if !good => self.set(self.limit * LESS / 1000),
+            Search::Aimd if used => self.set(self.limit + 1000),
+            Search::Gradient if used => self.follow(latency),
+            Search::Aimd | Search::Gradient => {}
+        }
+    }
+
+    /// Calls that may be under way at once.
+    pub fn limit(&self) -> u32 {
+        (self.limit / 1000) as u32
+    }
+
+    /// Calls that are.
+    pub fn under_way(&self) -> u32 {
+        self.under_way
+    }
+
+    /// Gradient: as many as the latency allows, and room for a queue.
+    fn follow(&mut self, latency: Span) {
+        let (latency, usual) = (latency.0.max(1), self.usual.0);
+        // The usual latency follows slowly, so that a slow time does not become usual at once.
+        self.usual = Span(if usual == 0 {
+            latency
+        } else {
+            (usual * (LONG - 1) + latency) / LONG
+        });
+        let gradient = (u128::from(self.usual.0) * u128::from(TOLERANCE) / u128::from(latency))
+            .clamp(500, 1000) as u64;
+        let queue = (self.limit * 1000).isqrt();
+        let found = self.limit * gradient / 1000 + queue;
+        self.set((self.limit * KEPT + found) / (KEPT + 1));
+    }
+
+    fn set(&mut self, limit: u64) {
+        let AdaptiveSettings { min, max, .. } = self.settings;
+        let least = u64::from(min.max(1)) * 1000;
+        self.limit = limit.clamp(least, least.max(u64::from(max) * 1000));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn limit(search: Search) -> AdaptiveLimit {
+        AdaptiveLimit::new(AdaptiveSettings {
+            search,
+            ..AdaptiveSettings::default()
+        })
+    }
+
+    /// Lets as many calls pass as may, again and again; the callee works on so many at once, the others wait their turn.
+    fn settle(own: &mut AdaptiveLimit, capacity: u32, rounds: u32) -> u32 {
+        for _ in 0..rounds {
+            let mut entered = 0;
+            while own.enter() {
+                entered += 1;
+            }
+            for call in 0..entered {
+                let turns = u64::from(call / capacity + 1);
+                own.leave(Span::from_millis(10) * turns, true);
+            }
+        }
+        own.limit()
+    }
+
+    #[test]
+    fn another_first_limit_begins_anew() {
+        let mut own = limit(Search::Aimd);
+        own.configure(AdaptiveSettings {
+            initial: 30,
+            ..AdaptiveSettings::default()
+        });
+        assert_eq!(own.limit(), 30);
+    }
+
+    #[test]
+    fn good_calls_add_one_and_bad_ones_take_a_tenth() {
+        let mut own = limit(Search::Aimd);
+        while own.enter() {}
+        assert_eq!((own.limit(), own.under_way()), (20, 20));
+        own.leave(Span::from_millis(10), true);
+        assert_eq!(own.limit(), 21);
+        own.leave(Span::from_millis(10), false);
+        assert_eq!(own.limit(), 18);
+        own.leave(Span::from_millis(6_000), true);
+        assert_eq!(own.limit(), 17);
+    }
+
+    #[test]
+    fn a_limit_that_is_not_used_stays() {
+        for search in [Search::Aimd, Search::Gradient] {
+            let mut own = limit(search);
+            for _ in 0..100 {
+                assert!(own.enter());
+                own.leave(Span::from_millis(10), true);
+            }
+            assert_eq!(own.limit(), 20, "{search:?}");
+        }
+    }
+
+    #[test]
+    fn the_gradient_finds_what_a_callee_can_take() {
+        let mut own = limit(Search::Gradient);
+        let wide = settle(&mut own, 100, 200);
+        assert!((90..=200).contains(&wide), "{wide} for 100 at once");
+        let narrow = settle(&mut own, 10, 50);
+        assert!(narrow < wide / 2, "{narrow} for 10 at once");
+    }
+
+    #[test]
+    fn limits_have_limits() {
+        let mut own = limit(Search::Aimd);
+        for _ in 0..1000 {
+            own.enter();
+            own.leave(Span::ZERO, false);
+        }
+        assert_eq!(own.limit(), 1);
+        own.configure(AdaptiveSettings {
+            max: 5,
+            ..AdaptiveSettings::default()
+        });
+        assert_eq!(settle(&mut own, 1000, 100), 5);
+    }
+}

@@ -1,0 +1,157 @@
+//! Adaptive throttling: a caller refuses its own calls by chance while the callee refuses many of them.
+//!
+//! ```text
+//!                          requests - K accepts
+//! chance to refuse = max(0, -------------------- )     of the last two minutes
+//!                              requests + 1
+//! ```
+//!
+//! Use it in callers of what may be overloaded: refusing a call costs the callee too, and with `K = 2` it never sees much more than twice
+//! what it accepts. A larger `K` sends more that will be refused, and notices sooner that the callee has recovered. It needs no limit and no
+//! word from anybody.
+//!
+//! Source: Beyer et al. 2016, "Site Reliability Engineering", chapter 21, "Client-side throttling".
+
+use netsplit_base::luck::Draw;
+use netsplit_base::time::{Instant, Span};
+
+use crate::resilience::recent::RecentTime;
+
+/// Number of slices of the time that counts.
+const SLICES: u64 = 100;
+
+/// Settings of adaptive throttling.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ThrottleSettings {
+    /// Requests for each one that is accepted, in thousandths, before any is refused. Default: 2000, twice as many.
+    pub multiplier: u32,
+    /// Time for which requests and answers count. Default: 2 minutes.
+    pub window: Span,
+}
+
+impl Default for ThrottleSettings {
+    fn default() -> Self {
+        Self {
+            multiplier: 2000,
+            window: Span::from_millis(120_000),
+        }
+    }
+}
+
+/// A caller's latest requests, and those that were accepted.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct AdaptiveThrottle {
+    settings: ThrottleSettings,
+    requests: RecentTime<i64>,
+    accepts: RecentTime<i64>,
+}
+
+impl AdaptiveThrottle {
+    /// A throttle that has seen nothing, and lets all pass.
+    pub fn new(settings: ThrottleSettings) -> Self {
+        Self {
+            settings,
+            requests: RecentTime::new(settings.window, SLICES),
+            accepts: RecentTime::new(settings.window, SLICES),
+        }
+    }
+
+    /// Changes the settings. Slices of another length are not comparable: another window begins anew.
+    pub fn configure(&mut self, settings: ThrottleSettings) {
+        if settings.window != self.settings.window {
+            *self = Self::new(settings);
+        }
+        self.settings = settings;
+    }
+
+    /// A request is to be sent. Returns whether it is; it counts in any case.
+    pub fn ask(&mut self, now: Instant, draw: Draw) -> bool {
+        let refused = draw.chance(self.chance_to_refuse(now));
+        self.requests.add(now, 1);
+        !refused
+    }
+
+    /// The callee has accepted a request, whatever came of it.
+    pub fn accepted(&mut self, now: Instant) {
+        self.accepts.add(now, 1);
+    }
+
+    /// Chance that a request is refused now.
+    pub fn chance_to_refuse(&mut self, now: Instant) -> f64 {
+        let requests = self.requests.total(now) as f64;
+        let accepts = self.accepts.total(now) as f64;
+        let multiplier = f64::from(self.settings.multiplier) / 1000.0;
+        ((requests - multiplier * accepts) / (requests + 1.0)).max(0.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+
+    use super::*;
+
+    fn at(millis: u64) -> Instant {
+        Instant(millis * 1_000_000)
+    }
+
+    /// Requests that are sent in the last of several windows, of 1000 a second, to a callee that accepts so many a second.
+    fn sent(multiplier: u32, capacity: u64) -> f64 {
+        let luck = Luck::new(Seed(1));
+        let mut own = AdaptiveThrottle::new(ThrottleSettings {
+            multiplier,
+            window: Span::from_millis(10_000),
+        });
+        let (mut sent, mut accepted) = (0, 0);
+        for millis in 0..100_000 {
+            let key = DrawKey::ordinal(millis);
+            let draw = luck.draw(Entity::named("caller"), Purpose::Error, key);
+            if !own.ask(at(millis), draw) {
+                continue;
+            }
+            sent += u32::from(millis >= 50_000);
+            if accepted * 1000 <= millis * capacity {
+                accepted += 1;
+                own.accepted(at(millis));
+            }
+        }
+        f64::from(sent) / 50.0
+    }
+
+    #[test]
+    fn a_callee_sees_so_many_times_what_it_accepts() {
+        // In balance: sent = requests (1 - refused) = K accepts.
+        for (multiplier, expected) in [(2000, 200.0), (1100, 110.0), (4000, 400.0)] {
+            let rate = sent(multiplier, 100);
+            assert!(
+                (rate / expected - 1.0).abs() < 0.05,
+                "{multiplier}: {rate} a second"
+            );
+        }
+    }
+
+    #[test]
+    fn nothing_is_refused_while_half_is_accepted() {
+        assert_eq!(sent(2000, 500), 1000.0);
+    }
+
+    #[test]
+    fn the_formula_of_the_source() {
+        let mut own = AdaptiveThrottle::new(ThrottleSettings::default());
+        let luck = Luck::new(Seed(1));
+        for key in 0..100 {
+            let draw = luck.draw(
+                Entity::named("caller"),
+                Purpose::Error,
+                DrawKey::ordinal(key),
+            );
+            own.ask(at(0), draw);
+        }
+        assert_eq!(own.chance_to_refuse(at(0)), 100.0 / 101.0);
+        for _ in 0..30 {
+            own.accepted(at(0));
+        }
+        assert_eq!(own.chance_to_refuse(at(0)), 40.0 / 101.0);
+        assert_eq!(own.chance_to_refuse(at(121_000)), 0.0);
+    }
+}

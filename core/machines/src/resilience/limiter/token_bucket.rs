@@ -1,0 +1,160 @@
+//! A token bucket lets calls pass at a rate, and a burst of them at once after a quiet time.
+//!
+//! ```text
+//! one token each 1/rate --> [ o o o _ _ ]  holds `burst` tokens, what is more runs over
+//!                                |
+//! call ------ takes a token -----+--> passes;  none there: waits for the next one, or is refused
+//! ```
+//!
+//! Use it before whatever can do so many calls a second. In any time `t` at most `burst + rate t` calls pass. With a burst of one and
+//! calls that wait it is a leaky bucket used as a queue: what comes in bursts leaves evenly. It costs calls that are refused
+//! although the callee was idle a moment before.
+//!
+//! Nothing is counted: the bucket knows only when it will be full again, and each call moves that moment by one interval. Sources:
+//! Turner 1986, "New Directions in Communications"; ITU-T I.371, annex A, which shows that the two buckets are one (generic cell
+//! rate algorithm).
+
+use netsplit_base::time::{Instant, Span};
+
+use super::Grant;
+
+/// Settings of a token bucket.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct TokenBucketSettings {
+    /// Time in which one token comes: the inverse of the rate.
+    pub interval: Span,
+    /// Tokens that it holds.
+    pub burst: u32,
+    /// Longest time that a call waits for its token.
+    pub wait: Span,
+}
+
+/// A bucket of tokens, full at first.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct TokenBucket {
+    settings: TokenBucketSettings,
+    /// Time at which it is full if nobody takes a token.
+    full_at: Instant,
+}
+
+impl TokenBucket {
+    /// A full bucket.
+    pub fn new(settings: TokenBucketSettings) -> Self {
+        let full_at = Instant::ZERO;
+        Self { settings, full_at }
+    }
+
+    /// Changes the settings from now on.
+    pub fn configure(&mut self, settings: TokenBucketSettings) {
+        self.settings = settings;
+    }
+
+    /// A call asks for a token, and would wait for it as long as its patience lasts.
+    pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
+        let TokenBucketSettings {
+            interval,
+            burst,
+            wait,
+        } = self.settings;
+        let full_at = self.full_at.max(now);
+        // A token is there while no more than burst - 1 are missing.
+        let missing = interval * u64::from(burst.saturating_sub(1));
+        let due = (full_at - now) - missing;
+        if due > wait.min(patience) {
+            return Grant::Denied(due);
+        }
+        self.full_at = full_at + interval;
+        if due == Span::ZERO {
+            Grant::Now
+        } else {
+            Grant::After(due)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_base::luck::{self, DrawKey, Entity, Luck, Purpose, Seed};
+
+    use super::super::{RateLimiter, RateSettings};
+    use super::*;
+
+    const FOR_EVER: Span = Span(u64::MAX);
+
+    fn at(millis: u64) -> Instant {
+        Instant(millis * 1_000_000)
+    }
+
+    fn bucket(per_second: u64, burst: u32, wait: u64) -> TokenBucket {
+        TokenBucket::new(TokenBucketSettings {
+            interval: Span(1_000_000_000 / per_second),
+            burst,
+            wait: Span::from_millis(wait),
+        })
+    }
+
+    #[test]
+    fn another_rate_holds_from_the_next_token_on() {
+        let mut own = RateLimiter::Bucket(bucket(10, 1, 0));
+        let passes = |own: &mut RateLimiter, millis| own.take(at(millis), FOR_EVER) == Grant::Now;
+        assert!(passes(&mut own, 0) && !passes(&mut own, 10));
+        own.configure(RateSettings::Bucket(bucket(100, 1, 0).settings));
+        assert!(passes(&mut own, 100) && passes(&mut own, 110));
+    }
+
+    #[test]
+    fn a_burst_passes_then_the_rate() {
+        let mut own = bucket(10, 3, 0);
+        let mut passed = |millis| own.take(at(millis), FOR_EVER) == Grant::Now;
+        let passes = [0, 0, 0, 0, 99, 100, 100, 199, 200].map(&mut passed);
+        assert_eq!(
+            passes,
+            [true, true, true, false, false, true, false, false, true]
+        );
+        // After a quiet time the bucket is full, and never more than that.
+        let burst = [5000; 5].map(passed);
+        assert_eq!(burst, [true, true, true, false, false]);
+    }
+
+    #[test]
+    fn who_waits_leaves_evenly() {
+        let mut own = bucket(10, 1, 250);
+        let grants = [0; 5].map(|millis| own.take(at(millis), FOR_EVER));
+        let after = |millis| Grant::After(Span::from_millis(millis));
+        let denied = Grant::Denied(Span::from_millis(300));
+        assert_eq!(grants, [Grant::Now, after(100), after(200), denied, denied]);
+        // A place is kept only for those who will come.
+        assert_eq!(own.take(at(0), Span::from_millis(50)), denied);
+        assert_eq!(own.take(at(100), FOR_EVER), after(200));
+    }
+
+    /// The share that passes of Poisson arrivals, from a simulation of its own: rate of the bucket 1, tokens come steadily.
+    #[test]
+    fn the_share_that_passes_is_the_known_one() {
+        for (arrivals, burst, expected) in [
+            (1.0, 1, 0.5),
+            (1.0, 5, 0.8970),
+            (1.0, 10, 0.9492),
+            (0.9, 10, 0.9830),
+            (2.0, 10, 0.5),
+        ] {
+            let luck = Luck::new(Seed(u64::from(burst)));
+            let mut own = bucket(1, burst, 0);
+            let (mut now, mut passed) = (0.0, 0);
+            for key in 0..200_000 {
+                let draw = luck.draw(
+                    Entity::named("calls"),
+                    Purpose::Arrival,
+                    DrawKey::ordinal(key),
+                );
+                now -= luck::ln(draw.uniform()) / arrivals;
+                passed += u32::from(own.take(Instant::from_secs(now), FOR_EVER) == Grant::Now);
+            }
+            let share = f64::from(passed) / 200_000.0;
+            assert!(
+                (share - expected).abs() < 0.006,
+                "{arrivals}, {burst}: {share}"
+            );
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! A window limiter lets so many calls pass in each window of time.
+//!
+//! ```text
+//! calls           . . .:. .    :   |       limit 5 in 1 s
+//! fixed      |--------------|--------------|    counts from 0 in each: 10 calls may pass around the border
+//! log              |--------------|             remembers each call of the last second
+//! sliding    |--------------|--------------|    the count of this window, and of the last one the part that the
+//!                     `- - - - - - -'           last second still covers
+//! ```
+//!
+//! Use it for quotas ("1000 calls an hour"). A fixed window needs one number a client, and lets up to twice the limit pass at its border;
+//! a log is exact and needs a place for each call; the sliding window lies between them: one number more, right if calls come evenly. A
+//! call that is refused does not count.
+//!
+//! Sources: Redis documentation, `INCR`, "Pattern: rate limiter"; Sari 2017, "How we built rate limiting capable of scaling to
+//! millions of domains", Cloudflare, for the sliding window.
+
+use std::collections::VecDeque;
+
+use netsplit_base::time::{Instant, Span};
+
+use super::Grant;
+
+/// How calls are counted.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Counting {
+    /// From zero in each window.
+    Fixed,
+    /// Each call of the last window, one by one.
+    Log,
+    /// This window, and the part of the last one that still counts.
+    Sliding,
+}
+
+/// Settings of a window limiter.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct WindowSettings {
+    /// How calls are counted.
+    pub counting: Counting,
+    /// Calls that may pass in a window.
+    pub limit: u32,
+    /// Length of a window.
+    pub window: Span,
+}
+
+/// Calls that passed lately.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct WindowLimiter {
+    settings: WindowSettings,
+    /// Number of the present window.
+    number: u64,
+    /// Calls that passed in it, and in the one before.
+    passed: (u32, u32),
+    /// Times of the calls that still count, if they are counted one by one.
+    log: VecDeque<Instant>,
+}
+
+impl WindowLimiter {
+    /// A limiter that nobody has passed.
+    pub fn new(settings: WindowSettings) -> Self {
+        Self {
+            settings,
+            number: 0,
+            passed: (0, 0),
+            log: VecDeque::new(),
+        }
+    }
+
+    /// Changes the settings. Counts of other windows say nothing about the new ones, and are dropped.
+    pub fn configure(&mut self, settings: WindowSettings) {
+        let (old, new) = (self.settings, settings);
+        if (old.counting, old.window) != (new.counting, new.window) {
+            *self = Self::new(settings);
+        }
+        self.settings = settings;
+    }
+
+    /// A call asks to pass.
+    pub fn take(&mut self, now: Instant) -> Grant {
+        match self.settings.counting {
+            Counting::Log => self.take_by_log(now),
+            Counting::Fixed | Counting::Sliding => self.take_by_count(now),
+        }
+    }
+
+    fn take_by_log(&mut self, now: Instant) -> Grant {
+        let WindowSettings { limit, window, .. } = self.settings;
+        while self.log.front().is_some_and(|at| *at + window <= now) {
+            self.log.pop_front();
+        }
+        if self.log.len() < limit as usize {
+            self.log.push_back(now);
+            return Grant::Now;
+        }
+        let oldest = self.log.front().map_or(now, |at| *at + window);
+        Grant::Denied(oldest - now)
+    }
+
+    fn take_by_count(&mut self, now: Instant) -> Grant {
+        let WindowSettings { limit, window, .. } = self.settings;
+        self.turn_to(now.0 / window.0.max(1));
+        let left = Span(window.0 - now.0 % window.0.max(1));
+        let whole = u128::from(window.0);
+        let counted = u128::from(self.passed.0) * whole + self.still_counted(left);
+        if counted + whole > u128::from(limit) * whole {
+            return Grant::Denied(left);
+        }
+        self.passed.0 += 1;
+        Grant::Now
+    }
+
+    /// Share of the last window that still counts, in calls times nanoseconds. `left` is the rest of this one.
+    fn still_counted(&self, left: Span) -> u128 {
+        match self.settings.counting {
+            Counting::Sliding => u128::from(self.passed.1) * u128::from(left.0),
+            Counting::Fixed | Counting::Log => 0,
+        }
+    }
+
+    /// Begins the window of that number. A clock that was set back stays in the present one.
+    fn turn_to(&mut self, number: u64) {
+        if number <= self.number {
+            return;
+        }
+        let last = if number == self.number + 1 {
+            self.passed.0
+        } else {
+            0
+        };
+        self.passed = (0, last);
+        self.number = number;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(millis: u64) -> Instant {
+        Instant(millis * 1_000_000)
+    }
+
+    fn limiter(counting: Counting) -> WindowLimiter {
+        WindowLimiter::new(WindowSettings {
+            counting,
+            limit: 10,
+            window: Span::from_millis(1000),
+        })
+    }
+
+    /// Calls that pass of so many at each of these moments.
+    fn passed(own: &mut WindowLimiter, calls: u32, moments: &[u64]) -> Vec<u32> {
+        let at_once = |millis: &u64| {
+            let passes = (0..calls).map(|_| u32::from(own.take(at(*millis)) == Grant::Now));
+            passes.sum()
+        };
+        moments.iter().map(at_once).collect()
+    }
+
+    #[test]
+    fn a_border_lets_twice_the_limit_pass_only_where_windows_are_fixed() {
+        let moments = [990, 1010, 1500, 1995];
+        for (counting, expected) in [
+            (Counting::Fixed, [10, 10, 0, 0]),
+            (Counting::Log, [10, 0, 0, 10]),
+            // 99 % of the last window still count at first, half of it at 1.5 s, and nearly nothing at its end.
+            (Counting::Sliding, [10, 0, 5, 4]),
+        ] {
+            let mut own = limiter(counting);
+            assert_eq!(passed(&mut own, 20, &moments), expected, "{counting:?}");
+        }
+    }
+
+    #[test]
+    fn a_refusal_says_when_to_come_back() {
+        for (counting, wait) in [
+            (Counting::Fixed, 700),
+            (Counting::Log, 900),
+            (Counting::Sliding, 700),
+        ] {
+            let mut own = limiter(counting);
+            assert_eq!(passed(&mut own, 10, &[200]), [10]);
+            let wait = Grant::Denied(Span::from_millis(wait));
+            assert_eq!(own.take(at(300)), wait, "{counting:?}");
+        }
+    }
+
+    #[test]
+    fn another_window_begins_anew_and_a_clock_set_back_does_not() {
+        let mut own = limiter(Counting::Fixed);
+        assert_eq!(passed(&mut own, 20, &[5000, 4000, 6000]), [10, 0, 10]);
+        let settings = WindowSettings {
+            window: Span::from_millis(100),
+            ..own.settings
+        };
+        own.configure(settings);
+        assert_eq!(passed(&mut own, 20, &[6050]), [10]);
+    }
+}

@@ -1,0 +1,195 @@
+//! Limits on all retries of a caller together: a budget, tokens, or a share of the calls under way.
+//!
+//! ```text
+//! budget   as many retries as a share of the calls of the last seconds       Finagle, Linkerd, tower
+//! tokens   a failure takes one, a success gives a part of one back;          gRPC
+//!          no retry with half of them or fewer
+//! active   retries under way are a share of the calls under way              Envoy
+//! ```
+//!
+//! Use one wherever calls are retried. A budget follows the load; tokens need no clock, and stop retries after a few failures in a row; the share
+//! of what is under way also counts how long calls take. Each costs retries that would have helped.
+//!
+//! Sources: gRPC proposal A6, "gRPC Retry Design", "Throttling Retry Attempts and Hedged RPCs"; Envoy 1.32, `RetryBudget` of circuit
+//! breakers.
+
+use netsplit_base::time::Instant;
+
+use super::budget::{BudgetSettings, RetryBudget};
+
+/// Limits on retries, each if it is there.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct RetryLimitSettings {
+    /// By the calls of the last seconds.
+    pub budget: Option<BudgetSettings>,
+    /// By tokens.
+    pub tokens: Option<TokenSettings>,
+    /// By the calls under way.
+    pub active: Option<ActiveSettings>,
+}
+
+/// Tokens that failures take and successes give back.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct TokenSettings {
+    /// The most tokens, and those at first. gRPC allows up to 1000.
+    pub most: u32,
+    /// Thousandths of a token that a success gives back.
+    pub ratio: u32,
+}
+
+/// A share of the calls under way.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ActiveSettings {
+    /// Retries for each call under way, in thousandths. Default: 200.
+    pub share: u32,
+    /// Retries that may be under way in any case. Default: 3.
+    pub minimum: u32,
+}
+
+impl Default for ActiveSettings {
+    fn default() -> Self {
+        Self {
+            share: 200,
+            minimum: 3,
+        }
+    }
+}
+
+/// A caller's record of its calls and retries on one route.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct RetryLimits {
+    settings: RetryLimitSettings,
+    budget: RetryBudget,
+    /// Tokens that are missing, in thousandths.
+    missing: u32,
+    calls: u32,
+    retries: u32,
+}
+
+impl RetryLimits {
+    /// The limits of a caller that has not called yet.
+    pub fn new(settings: RetryLimitSettings) -> Self {
+        Self {
+            settings,
+            budget: RetryBudget::new(settings.budget.unwrap_or_default()),
+            missing: 0,
+            calls: 0,
+            retries: 0,
+        }
+    }
+
+    /// Changes the settings from now on.
+    pub fn configure(&mut self, settings: RetryLimitSettings) {
+        self.settings = settings;
+        self.budget.configure(settings.budget.unwrap_or_default());
+    }
+
+    /// A call begins.
+    pub fn call_begins(&mut self, now: Instant) {
+        self.calls += 1;
+        self.budget.deposit(now);
+    }
+
+    /// A call ends, with whatever attempts it had.
+    pub fn call_ends(&mut self) {
+        self.calls = self.calls.saturating_sub(1);
+    }
+
+    /// An attempt has ended.
+    pub fn attempt_ended(&mut self, success: bool, was_retry: bool) {
+        self.retries = self.retries.saturating_sub(u32::from(was_retry));
+        if let Some(TokenSettings { most, ratio }) = self.settings.tokens {
+            self.missing = if success {
+                self.missing.saturating_sub(ratio)
+            } else {
+                (self.missing + 1000).min(most * 1000)
+            };
+        }
+    }
+
+    /// Pays for a retry, if all limits allow it.
+    pub fn try_retry(&mut self, now: Instant) -> bool {
+        let tokens = self.settings.tokens;
+        let enough = tokens.is_none_or(|own| self.missing * 2 < own.most * 1000);
+        let active = self.settings.active;
+        let few = active.is_none_or(|own| {
+            let share = u64::from(self.calls) * u64::from(own.share) / 1000;
+            u64::from(self.retries) < share.max(u64::from(own.minimum))
+        });
+        let allowed =
+            enough && few && (self.settings.budget.is_none() || self.budget.try_withdraw(now));
+        self.retries += u32::from(allowed);
+        allowed
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: Instant = Instant::ZERO;
+
+    fn limits(tokens: Option<TokenSettings>, active: Option<ActiveSettings>) -> RetryLimits {
+        RetryLimits::new(RetryLimitSettings {
+            budget: None,
+            tokens,
+            active,
+        })
+    }
+
+    #[test]
+    fn half_of_the_tokens_are_for_hard_times() {
+        let tokens = TokenSettings {
+            most: 10,
+            ratio: 100,
+        };
+        let mut own = limits(Some(tokens), None);
+        for failures in 1..=10 {
+            own.attempt_ended(false, false);
+            assert_eq!(own.try_retry(NOW), failures < 5, "after {failures}");
+        }
+        // 0.1 token for each success: 50 of them until more than half are there.
+        for _ in 0..50 {
+            assert!(!own.try_retry(NOW));
+            own.attempt_ended(true, false);
+        }
+        own.attempt_ended(true, false);
+        assert!(own.try_retry(NOW));
+    }
+
+    #[test]
+    fn retries_are_a_share_of_what_is_under_way() {
+        let mut own = limits(None, Some(ActiveSettings::default()));
+        let at_once = |own: &mut RetryLimits| {
+            let mut retries = 0;
+            while own.try_retry(NOW) {
+                retries += 1;
+            }
+            retries
+        };
+        assert_eq!(at_once(&mut own), 3);
+        for _ in 0..50 {
+            own.call_begins(NOW);
+        }
+        assert_eq!(at_once(&mut own), 7);
+        own.attempt_ended(false, true);
+        assert!(own.try_retry(NOW) && !own.try_retry(NOW));
+        for _ in 0..50 {
+            own.call_ends();
+        }
+        own.attempt_ended(false, true);
+        assert!(!own.try_retry(NOW));
+    }
+
+    #[test]
+    fn without_limits_all_is_retried() {
+        let mut own = limits(None, None);
+        assert!((0..1000).all(|_| own.try_retry(NOW)));
+        let active = Some(ActiveSettings::default());
+        own.configure(RetryLimitSettings {
+            active,
+            ..RetryLimitSettings::default()
+        });
+        assert!(!own.try_retry(NOW), "what is under way counts");
+    }
+}

@@ -1,0 +1,367 @@
+//! Cache: keeps the values that were asked for last, for a while, and sees to it that few have to load one.
+//!
+//! ```text
+//! lookup -> there, not too old ------------------> hit
+//!        -> there, but soon too old, and unlucky -> load   (early refresh: the others still hit)
+//!        -> not there, somebody loads it ---------> wait   (coalescing: at most for the time of a lease)
+//!        -> not there ----------------------------> load --> keep: those that wait get it
+//! ```
+//!
+//! A caller that is told to load puts the value into the cache with [`Cache::keep`]. Without coalescing all load that miss: when a
+//! popular value is gone, as many as ask in the time of one load hit the store at once. The least recently used value makes
+//! room for a new one.
+//!
+//! Use it where the same things are read again and again, and a value may be old for as long as its time to live.
+//! It costs a look-up for each read and memory, and it answers with what has changed meanwhile.
+//!
+//! Sources: Nishtala et al. 2013, "Scaling Memcache at Facebook", section 3.2.1 (leases); Vattani, Chierichetti and Lowenstein
+//! 2015, "Optimal probabilistic cache stampede prevention", section 3 (early refresh, "`XFetch`").
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::ln;
+use netsplit_base::time::{Instant, Span};
+
+/// Settings of a cache.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct CacheSettings {
+    /// Values that it holds at most.
+    pub capacity: u32,
+    /// Time to live: how old a value may get; without end if `None`.
+    pub ttl: Option<Span>,
+    /// Share of that time by which it is shortened at most, at random for each value.
+    pub jitter: f64,
+    /// True if others wait while one loads a value.
+    pub coalesce: bool,
+    /// Time that they wait for it.
+    pub lease: Span,
+    /// Eagerness of early refreshes: 0 is never, 1 the best for exponential arrivals.
+    pub eagerness: f64,
+}
+
+/// Answer to a look-up.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Lookup {
+    /// The value.
+    Hit(u32),
+    /// Nothing: the caller loads the value, and keeps it here.
+    Load,
+    /// Somebody else loads it.
+    Wait,
+}
+
+/// A cache. `T` identifies who waits.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Cache<T> {
+    settings: CacheSettings,
+    entries: BTreeMap<u32, Entry>,
+    /// Keys by when they were used last.
+    order: BTreeMap<u64, u32>,
+    uses: u64,
+    loads: BTreeMap<u32, Load<T>>,
+    /// Number of the next load.
+    next: u32,
+}
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+struct Entry {
+    value: u32,
+    /// Its place in the order of use.
+    used: u64,
+    expires: Instant,
+    /// Time that it took to load.
+    took: Span,
+}
+
+/// A value that somebody loads.
+#[derive(Clone, PartialEq, Debug)]
+struct Load<T> {
+    number: u32,
+    since: Instant,
+    waiting: Vec<T>,
+}
+
+impl<T> Cache<T> {
+    /// An empty cache.
+    pub fn new(settings: CacheSettings) -> Self {
+        Self {
+            settings,
+            entries: BTreeMap::new(),
+            order: BTreeMap::new(),
+            uses: 0,
+            loads: BTreeMap::new(),
+            next: 0,
+        }
+    }
+
+    /// Looks a key up. `luck` is uniform between 0 and 1, and decides on an early refresh.
+    pub fn look_up(&mut self, now: Instant, key: u32, luck: f64, who: T) -> Lookup {
+        if let Some(entry) = self.entries.get(&key).copied()
+            && now < entry.expires
+            && !self.refreshes(now, key, &entry, luck)
+        {
+            self.touch(key);
+            return Lookup::Hit(entry.value);
+        }
+        if let Some(load) = self.loads.get_mut(&key)
+            && self.settings.coalesce
+        {
+            load.waiting.push(who);
+            return Lookup::Wait;
+        }
+        self.begin_load(now, key);
+        Lookup::Load
+    }
+
+    fn begin_load(&mut self, now: Instant, key: u32) {
+        let number = self.next;
+        self.next += 1;
+        // Where all load that miss, the first one tells how long it takes.
+        if !self.is_loaded(now, key) {
+            let load = Load {
+                number,
+                since: now,
+                waiting: Vec::new(),
+            };
+            self.loads.insert(key, load);
+        }
+    }
+
+    /// True if somebody loads a key, and has not taken longer than a lease.
+    fn is_loaded(&self, now: Instant, key: u32) -> bool {
+        let load = self.loads.get(&key);
+        load.is_some_and(|load| now < load.since + self.settings.lease)
+    }
+
+    /// True if a value that is still good is loaded anew: the sooner it is too old and the longer a load takes, the likelier.
+    fn refreshes(&self, now: Instant, key: u32, entry: &Entry, luck: f64) -> bool {
+        let eagerness = self.settings.eagerness;
+        let ahead = || entry.took.as_secs() * eagerness * -ln(1.0 - luck);
+        eagerness > 0.0 && !self.is_loaded(now, key) && ahead() >= (entry.expires - now).as_secs()
+    }
+
+    /// Keeps a value. Returns those that waited for it. A value whose key was dropped while it was loaded is not kept where
+    /// loads are coalesced: it may be from before the change. `luck` is uniform between 0 and 1, and shortens its time.
+    pub fn keep(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
+        let load = self.loads.remove(&key);
+        if load.is_none() && self.settings.coalesce {
+            return Vec::new();
+        }
+        let took = load.as_ref().map_or(Span::ZERO, |load| now - load.since);
+        self.put(now, key, value, (took, luck));
+        load.map_or_else(Vec::new, |load| load.waiting)
+    }
+
+    /// Replaces the value of a key, whoever loads it.
+    pub fn replace(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
+        let waiting = self.drop(key);
+        self.put(now, key, value, (Span::ZERO, luck));
+        waiting
+    }
+
+    fn put(&mut self, now: Instant, key: u32, value: u32, (took, luck): (Span, f64)) {
+        let ttl = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * luck);
+        let entry = Entry {
+            value,
+            used: 0,
+            expires: self.settings.ttl.map_or(Instant::NEVER, ttl),
+            took,
+        };
+        if let Some(old) = self.entries.insert(key, entry) {
+            self.order.remove(&old.used);
+        }
+        self.touch(key);
+        while self.entries.len() > self.settings.capacity as usize {
+            if let Some((_, oldest)) = self.order.pop_first() {
+                self.entries.remove(&oldest);
+            }
+        }
+    }
+
+    /// Notes that a key was used.
+    fn touch(&mut self, key: u32) {
+        self.uses += 1;
+        if let Some(entry) = self.entries.get_mut(&key) {
+            self.order.remove(&entry.used);
+            entry.used = self.uses;
+            self.order.insert(self.uses, key);
+        }
+    }
+
+    /// Drops a key. Returns those that wait for it: what is being loaded for them may be old already.
+    pub fn drop(&mut self, key: u32) -> Vec<T> {
+        if let Some(entry) = self.entries.remove(&key) {
+            self.order.remove(&entry.used);
+        }
+        self.give_up_load(key)
+    }
+
+    /// The number of the load of a key that is under way.
+    pub fn load(&self, key: u32) -> Option<u32> {
+        self.loads.get(&key).map(|load| load.number)
+    }
+
+    /// Nobody counts on the load of a key any more. Returns those that wait for it.
+    pub fn give_up_load(&mut self, key: u32) -> Vec<T> {
+        let load = self.loads.remove(&key);
+        load.map_or_else(Vec::new, |load| load.waiting)
+    }
+
+    /// Drops all values.
+    pub fn flush(&mut self) {
+        self.entries.clear();
+        self.order.clear();
+    }
+
+    /// Takes other settings.
+    pub fn configure(&mut self, settings: CacheSettings) {
+        self.settings = settings;
+    }
+
+    /// Settings that hold now.
+    pub fn settings(&self) -> &CacheSettings {
+        &self.settings
+    }
+
+    /// Number of values.
+    pub fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// True if it has none.
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PLAIN: CacheSettings = CacheSettings {
+        capacity: 2,
+        ttl: Some(Span(100)),
+        jitter: 0.0,
+        coalesce: false,
+        lease: Span(50),
+        eagerness: 0.0,
+    };
+
+    fn at(nanos: u64) -> Instant {
+        Instant(nanos)
+    }
+
+    /// A cache with key 1 = 7, loaded from 0 to 10.
+    fn warm(settings: CacheSettings) -> Cache<char> {
+        let mut cache = Cache::new(settings);
+        assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
+        assert_eq!(cache.keep(at(10), 1, 7, 0.5), []);
+        cache
+    }
+
+    #[test]
+    fn a_value_is_there_until_it_is_too_old() {
+        let mut cache = warm(PLAIN);
+        assert_eq!(cache.look_up(at(109), 1, 0.5, 'b'), Lookup::Hit(7));
+        assert_eq!(cache.look_up(at(110), 1, 0.5, 'b'), Lookup::Load);
+        let endless = CacheSettings { ttl: None, ..PLAIN };
+        assert_eq!(
+            warm(endless).look_up(at(1 << 60), 1, 0.5, 'b'),
+            Lookup::Hit(7)
+        );
+    }
+
+    #[test]
+    fn the_least_recently_used_makes_room() {
+        let mut cache = warm(PLAIN);
+        cache.keep(at(11), 2, 8, 0.5);
+        cache.look_up(at(12), 1, 0.5, 'b');
+        cache.keep(at(13), 3, 9, 0.5);
+        assert_eq!(cache.len(), 2);
+        let found = [1, 2, 3].map(|key| cache.look_up(at(14), key, 0.5, 'b'));
+        assert_eq!(found, [Lookup::Hit(7), Lookup::Load, Lookup::Hit(9)]);
+    }
+
+    #[test]
+    fn jitter_shortens_the_time_to_live() {
+        let jittered = CacheSettings {
+            jitter: 0.4,
+            ..PLAIN
+        };
+        let mut cache = warm(jittered);
+        assert_eq!(cache.look_up(at(89), 1, 0.5, 'b'), Lookup::Hit(7));
+        assert_eq!(cache.look_up(at(90), 1, 0.5, 'b'), Lookup::Load);
+    }
+
+    #[test]
+    fn one_loads_and_the_others_wait_if_they_may() {
+        let coalescing = CacheSettings {
+            coalesce: true,
+            ..PLAIN
+        };
+        let mut cache = Cache::new(coalescing);
+        assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
+        assert_eq!(cache.look_up(at(1), 1, 0.5, 'b'), Lookup::Wait);
+        assert_eq!(cache.keep(at(2), 1, 7, 0.5), ['b']);
+        let mut cache = Cache::new(PLAIN);
+        assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
+        assert_eq!(cache.look_up(at(1), 1, 0.5, 'b'), Lookup::Load);
+    }
+
+    #[test]
+    fn what_was_dropped_while_it_was_loaded_is_not_kept() {
+        let coalescing = CacheSettings {
+            coalesce: true,
+            ..PLAIN
+        };
+        for (settings, expected) in [(coalescing, Lookup::Load), (PLAIN, Lookup::Hit(7))] {
+            let mut cache = Cache::new(settings);
+            cache.look_up(at(0), 1, 0.5, 'a');
+            cache.drop(1);
+            cache.keep(at(2), 1, 7, 0.5);
+            assert_eq!(cache.look_up(at(3), 1, 0.5, 'b'), expected);
+        }
+    }
+
+    #[test]
+    fn a_load_that_is_given_up_leaves_those_that_waited_to_others() {
+        let mut cache = Cache::new(CacheSettings {
+            coalesce: true,
+            ..PLAIN
+        });
+        cache.look_up(at(0), 1, 0.5, 'a');
+        cache.look_up(at(1), 1, 0.5, 'b');
+        assert_eq!(cache.load(1), Some(0));
+        assert_eq!(cache.give_up_load(1), ['b']);
+        assert_eq!(
+            (cache.load(1), cache.look_up(at(2), 1, 0.5, 'b')),
+            (None, Lookup::Load)
+        );
+        assert_eq!(cache.load(1), Some(1));
+    }
+
+    #[test]
+    fn one_refreshes_early_and_the_others_hit() {
+        let eager = CacheSettings {
+            eagerness: 1.0,
+            ..PLAIN
+        };
+        let mut cache = warm(eager);
+        // It took 10 to load and has 20 left: 1 - e^-2 is the luck that decides.
+        assert_eq!(cache.look_up(at(90), 1, 0.86, 'b'), Lookup::Hit(7));
+        assert_eq!(cache.look_up(at(90), 1, 0.87, 'b'), Lookup::Load);
+        assert_eq!(cache.look_up(at(91), 1, 0.99, 'c'), Lookup::Hit(7));
+        cache.keep(at(95), 1, 8, 0.5);
+        assert_eq!(cache.look_up(at(180), 1, 0.5, 'd'), Lookup::Hit(8));
+    }
+
+    #[test]
+    fn a_replaced_value_counts_at_once() {
+        let mut cache = warm(PLAIN);
+        assert_eq!(cache.replace(at(20), 1, 8, 0.5), []);
+        assert_eq!(cache.look_up(at(21), 1, 0.5, 'b'), Lookup::Hit(8));
+        cache.flush();
+        assert!(cache.is_empty());
+        assert_eq!(cache.look_up(at(22), 1, 0.5, 'b'), Lookup::Load);
+    }
+}

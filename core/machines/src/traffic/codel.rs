@@ -1,0 +1,166 @@
+//! `CoDel` sends requests away while a queue stands, rather than when it is full.
+//!
+//! ```text
+//! waited  ..::::::||||||||||||||||||||||||::..
+//! target ----------------------------------------
+//!               |<- interval ->x     x   x  x x      sent away: more and more often, until the wait is below the target
+//! ```
+//!
+//! A queue that empties now and then only smooths bursts. One that never does is pure delay, however short: `CoDel` looks for the
+//! least wait within an interval and sends away the one that has waited longest, the next one after `interval / sqrt(n)`. Use it
+//! before servers that may be overloaded; it needs no tuning to their speed. It costs requests that would have been answered late.
+//!
+//! Source: Nichols and others 2018, RFC 8289, "Controlled Delay Active Queue Management", section 5.
+
+use netsplit_base::time::{Instant, Span};
+
+/// Settings of `CoDel`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct CoDelSettings {
+    /// Acceptable wait. Default: 5 ms.
+    pub target: Span,
+    /// Time that waits may stay above it. Default: 100 ms.
+    pub interval: Span,
+}
+
+impl Default for CoDelSettings {
+    fn default() -> Self {
+        Self {
+            target: Span::from_millis(5),
+            interval: Span::from_millis(100),
+        }
+    }
+}
+
+/// State of `CoDel` for one queue.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct CoDel {
+    /// Time from which waits have been above the target for an interval.
+    standing_from: Option<Instant>,
+    /// True while it sends requests away.
+    dropping: bool,
+    next: Instant,
+    /// Requests sent away since it began, and when it began before.
+    count: u32,
+    last_count: u32,
+}
+
+/// Intervals within which it goes on with the pace that it had.
+const MEMORY: u64 = 16;
+
+impl CoDel {
+    /// True if the request at the head of the queue, which has waited this long, is to be sent away. `last`: nobody waits after it.
+    pub fn drops(
+        &mut self,
+        now: Instant,
+        waited: Span,
+        last: bool,
+        settings: CoDelSettings,
+    ) -> bool {
+        let stands = self.stands(now, waited, last, settings);
+        let due = stands && (!self.dropping || now >= self.next);
+        if due && self.dropping {
+            self.count += 1;
+            self.next = self.after(self.next, settings.interval);
+        } else if due {
+            self.begin(now, settings.interval);
+        }
+        self.dropping = stands && (self.dropping || due);
+        due
+    }
+
+    /// True if waits have been above the target for an interval.
+    fn stands(&mut self, now: Instant, waited: Span, last: bool, settings: CoDelSettings) -> bool {
+        if waited < settings.target || last {
+            self.standing_from = None;
+            return false;
+        }
+        let from = *self.standing_from.get_or_insert(now + settings.interval);
+        now >= from
+    }
+
+    /// Begins to send away: at the pace that was right a moment ago, or slowly.
+    fn begin(&mut self, now: Instant, interval: Span) {
+        let since = self.count - self.last_count;
+        let lately = now - self.next < interval * MEMORY;
+        self.count = if lately && since > 1 { since } else { 1 };
+        self.last_count = self.count;
+        self.next = self.after(now, interval);
+    }
+
+    fn after(&self, at: Instant, interval: Span) -> Instant {
+        at + interval.scaled(1.0 / f64::from(self.count).sqrt())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MS: u64 = 1_000_000;
+
+    /// Times at which a queue that always stands sends requests away, in milliseconds since the first.
+    fn dropped(codel: &mut CoDel, from: u64, to: u64) -> Vec<f64> {
+        let settings = CoDelSettings::default();
+        let mut times = Vec::new();
+        for tick in from * 1000..to * 1000 {
+            let now = Instant(tick * MS / 1000);
+            if codel.drops(now, Span::from_millis(50), false, settings) {
+                times.push(now);
+            }
+        }
+        times
+            .iter()
+            .map(|at| (*at - times[0]).as_millis())
+            .collect()
+    }
+
+    #[test]
+    fn the_sequence_of_the_control_law() {
+        let times = dropped(&mut CoDel::default(), 0, 2100);
+        let expected = [
+            0.0, 100.0, 170.711, 228.446, 278.446, 323.167, 363.992, 401.788, 437.144, 470.477,
+            502.100,
+        ];
+        for (found, expected) in times.iter().zip(expected) {
+            assert!((found - expected).abs() < 0.01, "{found}, not {expected}");
+        }
+        for (number, expected) in [(20, 759.526), (50, 1275.237), (100, 1858.960)] {
+            let found = times[number];
+            assert!(
+                (found - expected).abs() < 0.1,
+                "{number}: {found}, not {expected}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_queue_that_empties_loses_nobody() {
+        let mut codel = CoDel::default();
+        let settings = CoDelSettings::default();
+        for tick in 0..10_000 {
+            let last = tick % 90 == 0;
+            let now = Instant(tick * MS);
+            assert!(!codel.drops(now, Span::from_millis(50), last, settings));
+        }
+    }
+
+    #[test]
+    fn it_goes_on_at_its_pace_after_a_short_rest() {
+        let mut codel = CoDel::default();
+        let first = dropped(&mut codel, 0, 1000);
+        codel.drops(
+            Instant(1000 * MS),
+            Span::ZERO,
+            false,
+            CoDelSettings::default(),
+        );
+        let again = dropped(&mut codel, 1001, 2000);
+        assert!(
+            again.len() > first.len() + 10,
+            "{} {}",
+            first.len(),
+            again.len()
+        );
+    }
+}

@@ -1,0 +1,130 @@
+//! Service discovery: which processes of a callee there are, as a registry lists them and as a caller remembers it.
+//!
+//! ```text
+//! registry   a b c      b has crashed, and its time to live runs out      a c
+//! caller     a b c   asks: a b c             calls b, in vain                    asks: a c
+//! ```
+//!
+//! A caller that keeps its list saves a question before each call, and goes on without the registry. It pays with calls to processes that
+//! are gone, for as long as the registry is late and the list is old.
+//!
+//! Sources: Richardson 2018, "Microservices patterns", section 3.2.4 (client-side and server-side discovery); RFC 1035, section 3.2.1 (time to live).
+
+use netsplit_base::time::Instant;
+
+/// Processes of one callee, by a bit for each: such a list fits into an answer.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Listing(pub u32);
+
+impl Listing {
+    /// A list holds so many processes.
+    pub const MOST: u32 = u32::BITS;
+
+    /// True if a process is listed, by its place among those of the callee.
+    pub fn has(self, place: u32) -> bool {
+        self.0.checked_shr(place).is_some_and(|bits| bits & 1 == 1)
+    }
+}
+
+impl FromIterator<u32> for Listing {
+    fn from_iter<I: IntoIterator<Item = u32>>(places: I) -> Self {
+        let bits = places
+            .into_iter()
+            .filter_map(|place| 1_u32.checked_shl(place));
+        Self(bits.fold(0, |all, bit| all | bit))
+    }
+}
+
+/// The list of a caller.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Endpoints {
+    listed: Listing,
+    /// Time from which the list is too old.
+    asks_at: Instant,
+    is_asking: bool,
+    /// Number of questions so far.
+    asked: u32,
+}
+
+impl Endpoints {
+    /// A caller that takes all processes for listed until it hears otherwise, and asks at its first call.
+    pub fn new(now: Instant) -> Self {
+        Self {
+            listed: Listing(u32::MAX),
+            asks_at: now,
+            is_asking: false,
+            asked: 0,
+        }
+    }
+
+    /// The processes that it may call.
+    pub fn listed(&self) -> Listing {
+        self.listed
+    }
+
+    /// The number of a question that is due, if one is: it is asked now.
+    pub fn ask(&mut self, now: Instant) -> Option<u32> {
+        if self.is_asking || now < self.asks_at {
+            return None;
+        }
+        self.is_asking = true;
+        self.asked += 1;
+        Some(self.asked)
+    }
+
+    /// The same list after a crash of the caller, which asks again at its next call.
+    #[must_use]
+    pub fn restarted(self, now: Instant) -> Self {
+        Self {
+            asks_at: now,
+            is_asking: false,
+            ..self
+        }
+    }
+
+    /// The question has ended, with a list or without an answer; the next one is due then.
+    ///
+    /// Without an answer the old list holds. So it does after an empty one, which says more about the registry than about the processes.
+    pub fn learn(&mut self, listed: Option<Listing>, asks_at: Instant) {
+        self.is_asking = false;
+        self.asks_at = asks_at;
+        if let Some(listed) = listed.filter(|listed| *listed != Listing::default()) {
+            self.listed = listed;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(seconds: u64) -> Instant {
+        Instant(seconds * 1_000_000_000)
+    }
+
+    #[test]
+    fn a_list_has_whom_it_names() {
+        let listing: Listing = [0, 3, 31, 32, 90].into_iter().collect();
+        let listed: Vec<_> = (0..100).filter(|place| listing.has(*place)).collect();
+        assert_eq!(listed, [0, 3, 31]);
+    }
+
+    #[test]
+    fn a_caller_asks_when_its_list_is_old_and_keeps_it_until_it_has_another() {
+        let mut own = Endpoints::new(at(5));
+        assert_eq!(
+            (own.ask(at(4)), own.ask(at(5)), own.ask(at(6))),
+            (None, Some(1), None)
+        );
+        assert!(own.listed().has(7));
+        own.learn(Some(Listing(0b101)), at(10));
+        assert_eq!((own.ask(at(9)), own.ask(at(10))), (None, Some(2)));
+        for useless in [None, Some(Listing(0))] {
+            own.learn(useless, at(10));
+            assert_eq!(own.listed(), Listing(0b101));
+        }
+        assert_eq!(own.ask(at(10)), Some(3));
+        let mut own = own.restarted(at(11));
+        assert_eq!((own.listed(), own.ask(at(12))), (Listing(0b101), Some(4)));
+    }
+}

@@ -1,0 +1,87 @@
+//! Pace of a process: work takes longer where much is done at once, and while the process is new.
+//!
+//! ```text
+//! factor = (1 + a (n - 1) + b (n - 1)^2) x (cold ... 1 while it warms up)       n requests at work
+//! ```
+//!
+//! Processors, locks and caches are shared, so a process at work on many requests is slower on each: `a` is what they take from each other, `b` what it costs
+//! to keep them apart. A new one has cold caches and code that is not compiled yet. With `a` and `b` the throughput has a peak, and
+//! falls beyond it: the universal scalability law (Gunther 2007, "Guerrilla Capacity Planning", section 4.3).
+
+use netsplit_base::time::Span;
+
+/// How work slows down.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Pace {
+    /// Share that each further request adds (`a`, contention).
+    pub linear: f64,
+    /// Share that each further request adds for each of the others (`b`, coherency).
+    pub quadratic: f64,
+    /// Time that a new process takes to warm up.
+    pub warm_up: Span,
+    /// Factor by which work takes longer at first.
+    pub cold: f64,
+}
+
+impl Pace {
+    /// Factor for a piece of work that begins now, given the number of requests at work and the time that the process has been up.
+    pub fn factor(&self, at_work: u32, up_for: Span) -> f64 {
+        let others = f64::from(at_work.saturating_sub(1));
+        let crowded = 1.0 + self.linear * others + self.quadratic * others * others;
+        let warm = if up_for < self.warm_up {
+            up_for.as_secs() / self.warm_up.as_secs()
+        } else {
+            1.0
+        };
+        crowded * (self.cold + (1.0 - self.cold) * warm)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PACE: Pace = Pace {
+        linear: 0.0,
+        quadratic: 0.0,
+        warm_up: Span::ZERO,
+        cold: 1.0,
+    };
+
+    /// Throughput of n requests at once, each a second of work when alone.
+    fn throughput(pace: &Pace, at_once: u32) -> f64 {
+        f64::from(at_once) / pace.factor(at_once, Span::ZERO)
+    }
+
+    #[test]
+    fn throughput_is_that_of_the_scalability_law() {
+        // SPEC SDM91 on a SPARCcenter 2000: one user does 89.9952 scripts an hour, and 96.5 users do most.
+        let pace = Pace {
+            linear: 0.027_728_5,
+            quadratic: 0.000_104_4,
+            ..PACE
+        };
+        let scripts = |users| {
+            // The law counts pairs in both directions: n (n - 1) of them.
+            let own = f64::from(users);
+            89.995_2 * own / (1.0 + pace.linear * (own - 1.0) + pace.quadratic * own * (own - 1.0))
+        };
+        assert!((scripts(72) - 1850.1).abs() < 1.0, "{}", scripts(72));
+        assert!((throughput(&pace, 72) * 89.995_2 / scripts(72) - 1.0).abs() < 0.01);
+        let best = (1..300).max_by(|a, b| throughput(&pace, *a).total_cmp(&throughput(&pace, *b)));
+        assert!((90..=100).contains(&best.unwrap()), "{best:?}");
+    }
+
+    #[test]
+    fn a_new_process_warms_up() {
+        let pace = Pace {
+            warm_up: Span::from_millis(1000),
+            cold: 5.0,
+            ..PACE
+        };
+        for (millis, expected) in [(0, 5.0), (500, 3.0), (1000, 1.0), (9000, 1.0)] {
+            let factor = pace.factor(1, Span::from_millis(millis));
+            assert!((factor - expected).abs() < 1e-9, "{millis} ms: {factor}");
+        }
+    }
+}

@@ -1,0 +1,256 @@
+//! Placement: which of several shards has which key.
+//!
+//! ```text
+//! modulo   key % n             one more shard: all but 1 in n + 1 keys move
+//! ring     ---a--b-a---c-b--   a key goes to the next point; one more shard takes 1 key in n + 1, and no other key moves
+//! ranges   |  a  |  b  |  c  | neighbours stay together; equal ranges move by half when there is one more
+//! ```
+//!
+//! On a ring each shard has many points (virtual nodes): with V of them the shares of n shards vary by sqrt((n - 1) / (n V + 1)),
+//! so with one point each the largest share is about ln n times the mean. A bound on the load sends a key that meets a full
+//! shard on to the next one that has room.
+//!
+//! Use a ring where shards come and go, ranges where neighbours are asked for together, and modulo where the number never
+//! changes. A ring costs a search and makes every query for a range one to all shards; ranges cost attention, since new keys
+//! often go to one of them.
+//!
+//! Sources: Karger et al. 1997, "Consistent hashing and random trees", section 4; Mirrokni, Thorup and Zadimoghaddam 2018,
+//! "Consistent hashing with bounded loads", section 1; Kleppmann 2017, "Designing Data-Intensive Applications", chapter 6.
+
+use netsplit_base::luck::mixed;
+
+/// How keys are divided among shards.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Placement {
+    /// By the remainder of the key.
+    Modulo,
+    /// By the next point on a ring.
+    Ring {
+        /// Points of each shard.
+        points: u32,
+        /// The most keys of a shard, as a multiple of the mean; no bound if `None`.
+        bound: Option<f64>,
+        /// Another number is another ring.
+        salt: u64,
+    },
+    /// By ranges of keys: the first key of each shard but the first; equal ranges if there is none.
+    Ranges(Vec<u32>),
+}
+
+impl Placement {
+    /// The shard of each key from 0 up, among those with these numbers, at least one.
+    pub fn places(&self, keys: u32, shards: &[u16]) -> Vec<u16> {
+        let count = shards.len() as u64;
+        match self {
+            Self::Modulo => (0..keys)
+                .map(|key| shards[(u64::from(key) % count) as usize])
+                .collect(),
+            Self::Ring {
+                points,
+                bound,
+                salt,
+            } => {
+                let most = bound.map(|bound| most(keys, shards, bound));
+                Ring::new(shards, *points, *salt).places(keys, most)
+            }
+            Self::Ranges(borders) if borders.is_empty() => (0..keys)
+                .map(|key| shards[(u64::from(key) * count / u64::from(keys)) as usize])
+                .collect(),
+            Self::Ranges(borders) => (0..keys)
+                .map(|key| {
+                    let place = borders.partition_point(|first| *first <= key);
+                    shards[place.min(shards.len() - 1)]
+                })
+                .collect(),
+        }
+    }
+}
+
+/// The most keys that a shard may have: the bound times the mean, rounded up, so that all together have room for all.
+fn most(keys: u32, shards: &[u16], bound: f64) -> u32 {
+    let mean = f64::from(keys) / shards.len() as f64;
+    (mean * bound.max(1.0)).ceil() as u32
+}
+
+/// Points of shards in the order of their places on a circle of 2^64.
+struct Ring(Vec<(u64, u16)>);
+
+impl Ring {
+    fn new(shards: &[u16], points: u32, salt: u64) -> Self {
+        let place =
+            |shard: u16, point: u32| mixed(salt ^ (u64::from(shard) << 32 | u64::from(point)));
+        let of_shard = |shard: &u16| {
+            let shard = *shard;
+            (0..points.max(1)).map(move |point| (place(shard, point), shard))
+        };
+        let mut all: Vec<_> = shards.iter().flat_map(of_shard).collect();
+        all.sort_unstable();
+        Self(all)
+    }
+
+    /// The shard of the next point.
+    fn next(&self, place: u64) -> u16 {
+        let next = self.0.partition_point(|(point, _)| *point < place);
+        self.0[next % self.0.len()].1
+    }
+
+    /// The shard of each key. One that is full leaves the ring, so that later keys go to the next with room.
+    fn places(mut self, keys: u32, most: Option<u32>) -> Vec<u16> {
+        let mut counts = vec![
+            0;
+            self.0
+                .iter()
+                .map(|(_, shard)| *shard as usize + 1)
+                .max()
+                .unwrap_or(0)
+        ];
+        let mut places = Vec::with_capacity(keys as usize);
+        for key in 0..keys {
+            let shard = self.next(place_of(key));
+            places.push(shard);
+            let count = &mut counts[shard as usize];
+            *count += 1;
+            if Some(*count) == most && places.len() < keys as usize {
+                self.0.retain(|(_, other)| *other != shard);
+            }
+        }
+        places
+    }
+}
+
+/// The place of a key on the circle. Points have other numbers, so no key falls together with one by construction.
+fn place_of(key: u32) -> u64 {
+    mixed(1 << 63 | u64::from(key))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const KEYS: u32 = 100_000;
+
+    fn shards(count: u16) -> Vec<u16> {
+        (0..count).collect()
+    }
+
+    /// Share of the keys that another number of shards moves.
+    fn moved(placement: &Placement, from: u16, to: u16) -> f64 {
+        let [before, after] = [from, to].map(|count| placement.places(KEYS, &shards(count)));
+        let moved = before
+            .iter()
+            .zip(&after)
+            .filter(|(one, other)| one != other);
+        moved.count() as f64 / f64::from(KEYS)
+    }
+
+    fn ring(points: u32, salt: u64) -> Placement {
+        Placement::Ring {
+            points,
+            bound: None,
+            salt,
+        }
+    }
+
+    /// The keys of the fullest shard, and of the emptiest, by the mean.
+    fn extremes(placement: &Placement, count: u16) -> (f64, f64) {
+        let places = placement.places(KEYS, &shards(count));
+        let mut counts = vec![0_u32; count as usize];
+        for shard in places {
+            counts[shard as usize] += 1;
+        }
+        let mean = f64::from(KEYS) / f64::from(count);
+        let by_mean = |count: Option<&u32>| f64::from(*count.expect("there are shards")) / mean;
+        (by_mean(counts.iter().max()), by_mean(counts.iter().min()))
+    }
+
+    #[test]
+    fn a_key_belongs_to_the_point_at_its_place_or_the_next_one() {
+        let ring = Ring(vec![(10, 0), (20, 1)]);
+        assert_eq!(
+            [9, 10, 11, 20, 21].map(|place| ring.next(place)),
+            [0, 0, 1, 1, 0]
+        );
+    }
+
+    #[test]
+    fn modulo_moves_nearly_all_keys() {
+        for (from, to, share) in [
+            (10, 11, 10.0 / 11.0),
+            (10, 12, 5.0 / 6.0),
+            (4, 5, 0.8),
+            (8, 16, 0.5),
+        ] {
+            let found = moved(&Placement::Modulo, from, to);
+            assert!((found - share).abs() < 0.001, "{from} to {to}: {found}");
+        }
+    }
+
+    #[test]
+    fn a_ring_moves_only_what_the_new_shard_takes() {
+        let ring = ring(100, 7);
+        let [before, after] = [4, 5].map(|count| ring.places(KEYS, &shards(count)));
+        for (old, new) in before.iter().zip(&after) {
+            assert!(old == new || *new == 4, "{old} to {new}");
+        }
+        let found = moved(&ring, 4, 5);
+        assert!((found - 0.2).abs() < 0.05, "{found}");
+    }
+
+    #[test]
+    fn equal_ranges_move_by_half() {
+        for count in [1, 3, 10] {
+            let found = moved(&Placement::Ranges(Vec::new()), count, count + 1);
+            assert!((found - 0.5).abs() < 0.001, "{count}: {found}");
+        }
+    }
+
+    /// With one point each the largest share is the harmonic number on average, here over 400 rings.
+    #[test]
+    fn more_points_make_shares_more_equal() {
+        let mean = |points| {
+            let largest = (0..400).map(|salt| {
+                let places = ring(points, mixed(salt)).places(2_000, &shards(10));
+                let count = |shard| places.iter().filter(|place| **place == shard).count();
+                (0..10).map(count).max().expect("there are shards") as f64 / 200.0
+            });
+            largest.sum::<f64>() / 400.0
+        };
+        let (one, many) = (mean(1), mean(100));
+        assert!((one - 2.929).abs() < 0.15, "{one}");
+        assert!((1.1..1.3).contains(&many), "{many}");
+    }
+
+    #[test]
+    fn no_shard_has_more_than_its_bound() {
+        for bound in [1.0, 1.05, 1.25, 2.0] {
+            let placement = Placement::Ring {
+                points: 3,
+                bound: Some(bound),
+                salt: 5,
+            };
+            let (most, _) = extremes(&placement, 7);
+            assert!(most <= bound + 0.001, "{most} with a bound of {bound}");
+        }
+        assert!(extremes(&ring(3, 5), 7).0 > 1.25, "without one it has more");
+    }
+
+    #[test]
+    fn ranges_begin_where_they_are_said_to() {
+        let placement = Placement::Ranges(vec![10, 25]);
+        let places = placement.places(30, &[4, 5, 6]);
+        let of = |key: usize| places[key];
+        assert_eq!([0, 9, 10, 24, 25, 29].map(of), [4, 4, 5, 5, 6, 6]);
+    }
+
+    #[test]
+    fn one_shard_has_all() {
+        for placement in [
+            Placement::Modulo,
+            ring(1, 0),
+            Placement::Ranges(Vec::new()),
+            Placement::Ranges(vec![3]),
+        ] {
+            assert_eq!(placement.places(5, &[9]), [9; 5]);
+        }
+    }
+}

@@ -1,0 +1,399 @@
+//! Slots and the queue before them: the servers of queueing theory and their waiting room.
+//!
+//! ```text
+//! arrive -> [ queue ] -> [ slot | slot | ... ] -> leave
+//!    |         |  who is next: the first, the newest, the most important
+//!    |         +- waited too long: shed
+//!    +- full: rejected, or somebody less important is shed
+//! ```
+//!
+//! With exponential work and arrivals this is M/M/c, and M/M/c/K with a bounded queue (Kleinrock 1975,
+//! "Queueing Systems", volume 1, chapter 3). The order changes no mean, but who pays: last come, first served lets most requests through
+//! quickly and a few wait for ever, which is what one wants where callers give up anyway (Maurer 2015, "Fail at Scale", ACM Queue,
+//! for the adaptive order).
+
+use std::collections::VecDeque;
+
+use netsplit_base::time::{Instant, Span};
+
+use super::codel::{CoDel, CoDelSettings};
+use super::turns::{TURN, Turns};
+
+/// Order in which requests leave the queue.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub enum Order {
+    /// First come, first served.
+    #[default]
+    Fifo,
+    /// Last come, first served.
+    Lifo,
+    /// First come, first served, but last come while the queue has not been empty for [`STANDING`].
+    Adaptive,
+    /// The most important one; among equals the first. Where the queue is full, the least important one makes room.
+    Priority,
+    /// Each importance in proportion to itself; within one the first. Where the queue is full, whoever has most waiting for its share
+    /// makes room (`McKenney` 1991, "Stochastic Fairness Queueing").
+    Shares,
+}
+
+/// Share of the slots that an importance gets under [`Order::Shares`], beside those of others.
+fn weight(importance: usize) -> u64 {
+    (importance as u64).clamp(1, 10)
+}
+
+/// Time that a queue may stand before the adaptive order turns round.
+pub const STANDING: Span = Span::from_millis(100);
+
+/// Size of a pool, and the order of its queue.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct PoolSettings {
+    /// Slots; `None` is without limit.
+    pub slots: Option<u32>,
+    /// Places in the queue; `None` is without limit.
+    pub queue: Option<u32>,
+    /// Order of the queue.
+    pub order: Order,
+    /// Sheds those that have waited too long.
+    pub codel: Option<CoDelSettings>,
+}
+
+/// A request that waits.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Waiting<T> {
+    request: T,
+    since: Instant,
+}
+
+/// Slots and the queue before them. `T` identifies a request.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Pool<T> {
+    busy: u32,
+    /// Those that wait, by importance; all together unless that decides who is next.
+    lanes: Vec<VecDeque<Waiting<T>>>,
+    queued: u32,
+    /// Turns of the importances where slots are shared out.
+    turns: Turns,
+    /// Time at which the first request began to wait since the queue was empty.
+    stands_since: Instant,
+    codel: CoDel,
+}
+
+/// Result of an arrival.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Admission<T> {
+    /// The request has a slot.
+    Started,
+    /// The request waits in the queue.
+    Queued,
+    /// The request waits, and this less important one had to make room.
+    Displaced(T),
+    /// The queue is full.
+    Rejected,
+}
+
+/// A request that leaves the queue.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Next<T> {
+    /// The request has a slot.
+    Starts(T),
+    /// The request is sent away.
+    Shed(T),
+}
+
+impl<T> Default for Pool<T> {
+    fn default() -> Self {
+        Self {
+            busy: 0,
+            lanes: vec![VecDeque::new()],
+            queued: 0,
+            turns: Turns::default(),
+            stands_since: Instant::ZERO,
+            codel: CoDel::default(),
+        }
+    }
+}
+
+impl<T> Pool<T> {
+    /// Admits a request of that importance if a slot or a place in the queue is free.
+    pub fn arrive(
+        &mut self,
+        request: T,
+        now: Instant,
+        importance: u8,
+        settings: &PoolSettings,
+    ) -> Admission<T> {
+        if settings.slots.is_none_or(|slots| self.busy < slots) {
+            self.busy += 1;
+            return Admission::Started;
+        }
+        let lane = match settings.order {
+            Order::Priority | Order::Shares => usize::from(importance),
+            Order::Fifo | Order::Lifo | Order::Adaptive => 0,
+        };
+        let full = settings.queue.is_some_and(|queue| self.queued >= queue);
+        let displaced = match settings.order {
+            _ if !full => None,
+            Order::Shares => self.displace_from_longest(lane),
+            Order::Fifo | Order::Lifo | Order::Adaptive | Order::Priority => self.displace(lane),
+        };
+        if full && displaced.is_none() {
+            return Admission::Rejected;
+        }
+        self.wait(request, now, lane);
+        displaced.map_or(Admission::Queued, Admission::Displaced)
+    }
+
+    fn wait(&mut self, request: T, now: Instant, lane: usize) {
+        if self.queued == 0 {
+            self.stands_since = now;
+        }
+        if lane >= self.lanes.len() {
+            self.lanes.resize_with(lane + 1, VecDeque::new);
+        }
+        if self.lanes[lane].is_empty() {
+            self.turns.join(lane);
+        }
+        self.queued += 1;
+        let since = now;
+        self.lanes[lane].push_back(Waiting { request, since });
+    }
+
+    /// Takes the newest of those that are less important than this lane.
+    fn displace(&mut self, lane: usize) -> Option<T> {
+        let mut lesser = self.lanes.iter_mut().take(lane);
+        let waiting = lesser.find_map(VecDeque::pop_back)?;
+        self.queued -= 1;
+        Some(waiting.request)
+    }
+
+    /// Takes the newest of those that wait for the lane with most waiting for its share, if that is longer than this one.
+    fn displace_from_longest(&mut self, lane: usize) -> Option<T> {
+        let length = |lane: usize| {
+            let waiting = self.lanes.get(lane).map_or(0, VecDeque::len) as u64;
+            waiting * TURN / weight(lane)
+        };
+        let longest = (0..self.lanes.len()).max_by_key(|lane| length(*lane))?;
+        if length(longest) <= length(lane) {
+            return None;
+        }
+        let waiting = self.lanes[longest].pop_back()?;
+        self.queued -= 1;
+        Some(waiting.request)
+    }
+
+    /// Frees a slot.
+    pub fn leave(&mut self) {
+        debug_assert!(self.busy > 0, "freed a slot that nobody held");
+        self.busy = self.busy.saturating_sub(1);
+    }
+
+    /// Gives a free slot to the next request, or sends one away that has waited too long.
+    pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Next<T>> {
+        if self.queued == 0 || settings.slots.is_some_and(|slots| self.busy >= slots) {
+            return None;
+        }
+        let newest_first = match settings.order {
+            Order::Fifo | Order::Priority | Order::Shares => false,
+            Order::Lifo => true,
+            Order::Adaptive => now - self.stands_since >= STANDING,
+        };
+        let shed = settings.codel.is_some_and(|codel| self.sheds(now, codel));
+        self.queued -= 1;
+        if shed {
+            // The least important one, and of those the one that has waited longest.
+            let next = self.lanes.iter_mut().find_map(VecDeque::pop_front)?;
+            return Some(Next::Shed(next.request));
+        }
+        let lane = self.next_lane(settings.order)?;
+        let lane = &mut self.lanes[lane];
+        let next = if newest_first {
+            lane.pop_back()
+        } else {
+            lane.pop_front()
+        };
+        self.busy += 1;
+        next.map(|next| Next::Starts(next.request))
+    }
+
+    /// The lane whose turn it is, of those where somebody waits.
+    fn next_lane(&mut self, order: Order) -> Option<usize> {
+        let lanes = self.lanes.iter().enumerate().rev();
+        let mut waiting = lanes.filter(|(_, lane)| !lane.is_empty());
+        if order == Order::Shares {
+            let waiting = waiting.map(|(lane, _)| (lane, weight(lane)));
+            return self.turns.take(waiting);
+        }
+        waiting.next().map(|(lane, _)| lane)
+    }
+
+    /// True if one is to be sent away, because others have waited too long.
+    fn sheds(&mut self, now: Instant, settings: CoDelSettings) -> bool {
+        let oldest = self.lanes.iter().filter_map(VecDeque::front);
+        let waited = oldest.map(|oldest| now - oldest.since).max();
+        let last = self.queued == 1;
+        self.codel
+            .drops(now, waited.unwrap_or_default(), last, settings)
+    }
+
+    /// Requests that hold a slot.
+    pub fn busy(&self) -> u32 {
+        self.busy
+    }
+
+    /// Requests that wait.
+    pub fn queued(&self) -> u32 {
+        self.queued
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Admission::{Displaced, Queued, Rejected, Started};
+    use super::*;
+
+    const SETTINGS: PoolSettings = PoolSettings {
+        slots: Some(1),
+        queue: None,
+        order: Order::Fifo,
+        codel: None,
+    };
+
+    fn at(millis: u64) -> Instant {
+        Instant(millis * 1_000_000)
+    }
+
+    /// A pool with one busy slot, and those that wait, one each millisecond.
+    fn waiting(importance: &[u8], settings: &PoolSettings) -> Pool<usize> {
+        let mut pool = Pool::default();
+        pool.arrive(99, at(0), 0, settings);
+        for (request, importance) in importance.iter().enumerate() {
+            pool.arrive(request, at(request as u64), *importance, settings);
+        }
+        pool
+    }
+
+    /// In which order they leave the queue, from a moment on.
+    fn order(mut pool: Pool<usize>, now: u64, settings: &PoolSettings) -> Vec<usize> {
+        let mut order = Vec::new();
+        pool.leave();
+        while let Some(Next::Starts(next)) = pool.next(at(now), settings) {
+            order.push(next);
+            pool.leave();
+        }
+        order
+    }
+
+    #[test]
+    fn slots_then_queue_then_no() {
+        let settings = PoolSettings {
+            slots: Some(2),
+            queue: Some(1),
+            ..SETTINGS
+        };
+        let mut pool = Pool::default();
+        let arrive = |request| pool.arrive(request, at(0), 0, &settings);
+        assert_eq!(
+            [0, 1, 2, 3].map(arrive),
+            [Started, Started, Queued, Rejected]
+        );
+        assert_eq!((pool.busy(), pool.queued()), (2, 1));
+        assert_eq!(pool.next(at(0), &settings), None);
+        pool.leave();
+        assert_eq!(pool.next(at(0), &settings), Some(Next::Starts(2)));
+        assert_eq!((pool.busy(), pool.queued()), (2, 0));
+    }
+
+    #[test]
+    fn without_limit_nothing_waits() {
+        let settings = PoolSettings {
+            slots: None,
+            queue: Some(0),
+            ..SETTINGS
+        };
+        let mut pool = Pool::default();
+        assert!((0..1000).all(|request| pool.arrive(request, at(0), 0, &settings) == Started));
+    }
+
+    #[test]
+    fn more_slots_let_the_waiting_in() {
+        let mut pool = waiting(&[0; 4], &SETTINGS);
+        let more = PoolSettings {
+            slots: Some(3),
+            ..SETTINGS
+        };
+        let started = [0; 3].map(|_| pool.next(at(5), &more));
+        assert_eq!(
+            started,
+            [Some(Next::Starts(0)), Some(Next::Starts(1)), None]
+        );
+    }
+
+    #[test]
+    fn the_order_says_who_is_next() {
+        for (by, now, expected) in [
+            (Order::Fifo, 10, [0, 1, 2, 3]),
+            (Order::Lifo, 10, [3, 2, 1, 0]),
+            // It turns round once the queue has stood too long.
+            (Order::Adaptive, 99, [0, 1, 2, 3]),
+            (Order::Adaptive, 100, [3, 2, 1, 0]),
+            (Order::Priority, 10, [1, 3, 2, 0]),
+            // Five of one for each of the others.
+            (Order::Shares, 10, [1, 2, 0, 3]),
+        ] {
+            let settings = PoolSettings {
+                order: by,
+                ..SETTINGS
+            };
+            let pool = waiting(&[0, 5, 1, 5], &settings);
+            assert_eq!(order(pool, now, &settings), expected, "{by:?} at {now}");
+        }
+    }
+
+    #[test]
+    fn the_least_important_makes_room() {
+        let settings = PoolSettings {
+            queue: Some(2),
+            order: Order::Priority,
+            ..SETTINGS
+        };
+        let mut pool = waiting(&[1, 0], &settings);
+        let mut arrive = |request, importance| pool.arrive(request, at(9), importance, &settings);
+        assert_eq!(arrive(2, 0), Rejected);
+        assert_eq!(arrive(3, 1), Displaced(1));
+        assert_eq!(arrive(4, 1), Rejected);
+        assert_eq!(arrive(5, 2), Displaced(3));
+        assert_eq!(order(pool, 10, &settings), [5, 0]);
+    }
+
+    #[test]
+    fn whoever_takes_more_than_its_share_makes_room() {
+        let settings = PoolSettings {
+            queue: Some(4),
+            order: Order::Shares,
+            ..SETTINGS
+        };
+        let mut pool = waiting(&[1, 1, 1, 1], &settings);
+        let mut arrive = |request, importance| pool.arrive(request, at(9), importance, &settings);
+        assert_eq!(arrive(4, 1), Rejected);
+        assert_eq!(arrive(5, 3), Displaced(3));
+        assert_eq!(arrive(6, 3), Displaced(2));
+        assert_eq!(arrive(7, 3), Displaced(1));
+        assert_eq!(arrive(8, 3), Rejected);
+        assert_eq!(arrive(9, 1), Rejected);
+        assert_eq!(pool.queued(), 4, "one came for one that went");
+    }
+
+    #[test]
+    fn who_has_waited_too_long_is_shed_and_the_next_one_starts() {
+        let settings = PoolSettings {
+            codel: Some(CoDelSettings::default()),
+            ..SETTINGS
+        };
+        let mut pool = waiting(&[0; 5], &settings);
+        pool.leave();
+        assert_eq!(pool.next(at(50), &settings), Some(Next::Starts(0)));
+        pool.leave();
+        assert_eq!(pool.next(at(150), &settings), Some(Next::Shed(1)));
+        assert_eq!(pool.next(at(150), &settings), Some(Next::Starts(2)));
+    }
+}

@@ -1,0 +1,321 @@
+//! A golden dialogue, who waits for whom, and every run of a small group.
+
+mod exhaustive;
+mod specification;
+mod three_phase;
+
+use netsplit_base::machine;
+
+use super::*;
+use crate::transactions::saga::Command;
+use std::sync::Arc;
+
+const fn key(part: u32) -> Key {
+    Key {
+        transaction: 7,
+        life: 0,
+        part,
+    }
+}
+
+/// Hundred dollars from account 0 to account 1, each at the participant of that number.
+fn transfer() -> Arc<[(u32, Command)]> {
+    Arc::new([(0, debit(0, 100)), (1, credit(1, 100))])
+}
+
+fn debit(account: u32, amount: u32) -> Command {
+    Command::Debit { account, amount }
+}
+
+fn credit(account: u32, amount: u32) -> Command {
+    Command::Credit { account, amount }
+}
+
+type Told = CoordinatorOutput<Command, char>;
+
+fn begin(request: char) -> CoordinatorInput<Command, char> {
+    CoordinatorInput::Begin {
+        request,
+        transaction: 7,
+        parts: transfer(),
+        phases: Phases::Two,
+    }
+}
+
+fn coordinator(
+    life: u32,
+    log: &[CoordinatorRecord<Command>],
+) -> (Coordinator<Command, char>, Vec<Told>) {
+    let mut out = Vec::new();
+    let coordinator = Coordinator::recover(Patience::default(), life, log, &mut out);
+    (coordinator, out)
+}
+
+fn tell(
+    coordinator: &mut Coordinator<Command, char>,
+    input: CoordinatorInput<Command, char>,
+) -> Vec<Told> {
+    let mut out = Vec::new();
+    coordinator.step(input, &mut out);
+    out
+}
+
+fn hear(answer: Answer) -> CoordinatorInput<Command, char> {
+    let from = answer.key().part;
+    CoordinatorInput::Received { from, answer }
+}
+
+fn send(message: Order<Command>) -> Told {
+    let to = message.key().part;
+    machine::Output::Send { to, message }
+}
+
+fn timer(attempt: u32) -> Told {
+    let (min, max) = Patience::default().wait(attempt);
+    machine::Output::SetTimer { timer: 7, min, max }
+}
+
+fn reply(request: char, answer: Decision) -> Told {
+    machine::Output::Reply { request, answer }
+}
+
+fn committed() -> CoordinatorRecord<Command> {
+    CoordinatorRecord::Committed {
+        transaction: 7,
+        life: 0,
+        parts: transfer(),
+    }
+}
+
+fn prepare(part: u32) -> Order<Command> {
+    let command = transfer()[part as usize].1;
+    Order::Prepare {
+        key: key(part),
+        command,
+        peers: None,
+    }
+}
+
+#[test]
+fn all_promise_and_all_carry_out() {
+    let (mut coordinator, _) = coordinator(0, &[]);
+    let asked = [send(prepare(0)), send(prepare(1)), timer(1)];
+    assert_eq!(tell(&mut coordinator, begin('a')), asked);
+    assert_eq!(tell(&mut coordinator, hear(Answer::Yes(key(1)))), []);
+    assert_eq!(
+        tell(&mut coordinator, hear(Answer::Yes(key(1)))),
+        [],
+        "twice"
+    );
+    let decided = [
+        machine::Output::Persist(committed()),
+        reply('a', Decision::Committed),
+        send(Order::Commit(key(0))),
+        send(Order::Commit(key(1))),
+        timer(1),
+    ];
+    assert_eq!(tell(&mut coordinator, hear(Answer::Yes(key(0)))), decided);
+    assert_eq!(tell(&mut coordinator, hear(Answer::Done(key(0)))), []);
+    let ended = machine::Output::Persist(CoordinatorRecord::Ended { transaction: 7 });
+    let last = [machine::Output::CancelTimer(7), ended];
+    assert_eq!(tell(&mut coordinator, hear(Answer::Done(key(1)))), last);
+    assert_eq!(
+        tell(&mut coordinator, begin('b')),
+        [reply('b', Decision::Committed)]
+    );
+}
+
+#[test]
+fn one_no_is_enough_and_costs_no_disk() {
+    let (mut coordinator, _) = coordinator(0, &[]);
+    tell(&mut coordinator, begin('a'));
+    tell(&mut coordinator, hear(Answer::Yes(key(0))));
+    let aborted = [
+        machine::Output::CancelTimer(7),
+        send(Order::Abort(key(0))),
+        send(Order::Abort(key(1))),
+        reply('a', Decision::Aborted),
+    ];
+    assert_eq!(tell(&mut coordinator, hear(Answer::No(key(1)))), aborted);
+    let late = tell(&mut coordinator, hear(Answer::Yes(key(0))));
+    assert_eq!(late, [send(Order::Abort(key(0)))]);
+}
+
+#[test]
+fn a_vote_that_never_comes_is_a_no() {
+    let (mut coordinator, _) = coordinator(0, &[]);
+    tell(&mut coordinator, begin('a'));
+    let out = tell(&mut coordinator, CoordinatorInput::TimedOut(7));
+    assert_eq!(out.last(), Some(&reply('a', Decision::Aborted)));
+}
+
+#[test]
+fn what_the_log_does_not_know_was_aborted() {
+    let (mut undecided, out) = coordinator(1, &[]);
+    assert_eq!(out, []);
+    let ask = || hear(Answer::Ask(key(0)));
+    assert_eq!(tell(&mut undecided, ask()), [send(Order::Abort(key(0)))]);
+    let (mut decided, out) = coordinator(1, &[committed()]);
+    let again = [
+        send(Order::Commit(key(0))),
+        send(Order::Commit(key(1))),
+        timer(1),
+    ];
+    assert_eq!(out, again, "it tells them by itself");
+    let told = tell(&mut decided, ask());
+    assert_eq!(told.last(), Some(&send(Order::Commit(key(0)))));
+}
+
+/// A participant with a hundred dollars on account 0.
+fn participant(log: &[BranchRecord]) -> (Participant, Vec<ParticipantOutput>) {
+    let mut out = Vec::new();
+    let participant = Participant::recover(Patience::default(), &[(0, 100)], log, &mut out);
+    (participant, out)
+}
+
+/// The answers of a participant to an order.
+fn order(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
+    let mut out = Vec::new();
+    let input = ParticipantInput::Received {
+        from: 9,
+        order,
+        willing: true,
+    };
+    participant.step(input, &mut out);
+    said(out)
+}
+
+fn said(out: Vec<ParticipantOutput>) -> Vec<Answer> {
+    let sent = out.into_iter().filter_map(|output| match output {
+        machine::Output::Send {
+            message: ParticipantMessage::Answer(answer),
+            ..
+        } => Some(answer),
+        machine::Output::Send { .. }
+        | machine::Output::Persist(_)
+        | machine::Output::SetTimer { .. }
+        | machine::Output::CancelTimer(_)
+        | machine::Output::Reply { .. } => None,
+    });
+    sent.collect()
+}
+
+fn of_transaction(transaction: u64, command: Command) -> (Key, Order<Command>) {
+    let key = Key {
+        transaction,
+        ..key(0)
+    };
+    let peers = None;
+    let prepare = Order::Prepare {
+        key,
+        command,
+        peers,
+    };
+    (key, prepare)
+}
+
+#[test]
+fn who_needs_a_locked_account_waits_for_the_decision() {
+    let (mut participant, _) = participant(&[]);
+    let [(first, one), (second, two), (third, three)] =
+        [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
+    assert_eq!(order(&mut participant, one), [Answer::Yes(first)]);
+    assert_eq!(order(&mut participant, two), []);
+    assert_eq!(order(&mut participant, three), []);
+    // With sixty gone there is no cover for another sixty.
+    let answers = [Answer::Done(first), Answer::No(second), Answer::No(third)];
+    assert_eq!(order(&mut participant, Order::Commit(first)), answers);
+    assert_eq!(participant.balance(0), Some(40));
+    assert_eq!(
+        order(&mut participant, Order::Commit(first)),
+        [Answer::Done(first)]
+    );
+    assert_eq!(participant.total(), 40, "once");
+}
+
+#[test]
+fn an_abort_frees_the_account_and_those_that_wait_for_it() {
+    let (mut participant, _) = participant(&[]);
+    let [(first, one), (second, two), (third, three)] =
+        [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
+    for prepare in [one, two, three] {
+        order(&mut participant, prepare);
+    }
+    assert_eq!(order(&mut participant, Order::Abort(second)), []);
+    assert_eq!(
+        order(&mut participant, Order::Abort(first)),
+        [Answer::Yes(third)]
+    );
+    assert_eq!(participant.total(), 100);
+}
+
+#[test]
+fn both_parts_of_one_transaction_may_need_the_same_account() {
+    let (mut participant, _) = participant(&[]);
+    let (other, before) = of_transaction(1, debit(0, 10));
+    order(&mut participant, before);
+    for part in [0, 1] {
+        let prepare = Order::Prepare {
+            key: key(part),
+            command: debit(0, 45),
+            peers: None,
+        };
+        assert_eq!(order(&mut participant, prepare), []);
+    }
+    let answers = [
+        Answer::Done(other),
+        Answer::Yes(key(0)),
+        Answer::Yes(key(1)),
+    ];
+    assert_eq!(order(&mut participant, Order::Commit(other)), answers);
+    let more = Order::Prepare {
+        key: key(2),
+        command: debit(0, 1),
+        peers: None,
+    };
+    assert_eq!(
+        order(&mut participant, more),
+        [Answer::No(key(2))],
+        "no cover"
+    );
+}
+
+#[test]
+fn a_promise_outlives_a_crash_and_so_does_its_lock() {
+    let (key, prepare) = of_transaction(1, debit(0, 60));
+    let mut out = Vec::new();
+    let (mut before, _) = participant(&[]);
+    let input = ParticipantInput::Received {
+        from: 9,
+        order: prepare,
+        willing: true,
+    };
+    before.step(input, &mut out);
+    let log = out.iter().filter_map(|output| match output {
+        machine::Output::Persist(record) => Some(*record),
+        machine::Output::Send { .. }
+        | machine::Output::SetTimer { .. }
+        | machine::Output::CancelTimer(_)
+        | machine::Output::Reply { .. } => None,
+    });
+    let (mut after, out) = participant(&log.collect::<Vec<_>>());
+    assert_eq!(said(out), [Answer::Ask(key)]);
+    let (_, other) = of_transaction(2, credit(0, 1));
+    assert_eq!(order(&mut after, other), [], "it is locked");
+    assert_eq!(after.in_doubt().collect::<Vec<_>>(), [key]);
+}
+
+#[test]
+fn who_is_not_willing_locks_nothing() {
+    let (mut participant, _) = participant(&[]);
+    let (key, prepare) = of_transaction(1, debit(0, 60));
+    let mut out = Vec::new();
+    let input = ParticipantInput::Received {
+        from: 9,
+        order: prepare,
+        willing: false,
+    };
+    participant.step(input, &mut out);
+    assert_eq!(said(out), [Answer::No(key)]);
+    assert_eq!(order(&mut participant, prepare), [Answer::Yes(key)]);
+}

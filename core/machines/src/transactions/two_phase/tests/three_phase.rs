@@ -1,0 +1,392 @@
+//! Runs of three-phase commit in which processes crash and messages come in time, breadth first; and a run in which they do not.
+//!
+//! In time: a timer runs out only when no message is on its way, and none before a surely shorter one. With a process may go any of
+//! the messages that it has just sent, so that only some hear of them.
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Span;
+
+use super::{credit, debit, key};
+use crate::transactions::saga::Command;
+use crate::transactions::two_phase::*;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+
+const PATIENCE: Patience = Patience {
+    timeout: Span::from_millis(1_000),
+    longest: Span::from_millis(2_000),
+    attempts: 1,
+};
+
+/// The most worlds that are looked at: the shortest runs.
+const LIMIT: usize = 2_000;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Word {
+    Order(Order<Command>),
+    Said(ParticipantMessage),
+}
+
+/// A message on its way, from one process to another.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+struct Sent {
+    from: u32,
+    to: u32,
+    word: Word,
+}
+
+/// A transaction, with a participant for each part. The coordinator has the number after theirs.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct World {
+    /// Nobody, while it is down.
+    coordinator: Option<Coordinator<Command, ()>>,
+    decisions: Vec<CoordinatorRecord<Command>>,
+    participants: Vec<Option<Participant>>,
+    logs: Vec<Vec<BranchRecord>>,
+    /// In the order of their hashes.
+    sent: Vec<Sent>,
+    /// The shortest and the longest time of each process's timer.
+    timers: BTreeMap<u32, (Span, Span)>,
+    told: Option<Decision>,
+    /// Crashes of each process.
+    crashes: Vec<u32>,
+    timeouts: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Bounds {
+    participants: u32,
+    crashes: u32,
+    timeouts: u32,
+    /// True if messages come in time.
+    timely: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Action {
+    Deliver(usize),
+    /// Its sender has crashed, and it with it.
+    Lose(usize),
+    TimeOut(u32),
+    Crash(u32),
+    Restart(u32),
+}
+
+fn hash(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+fn command(part: u32) -> Command {
+    if part == 0 {
+        debit(part, 60)
+    } else {
+        credit(part, 30)
+    }
+}
+
+impl World {
+    fn new(participants: u32) -> Self {
+        let mut world = Self {
+            coordinator: None,
+            decisions: Vec::new(),
+            participants: vec![None; participants as usize],
+            logs: vec![Vec::new(); participants as usize],
+            sent: Vec::new(),
+            timers: BTreeMap::new(),
+            told: None,
+            crashes: vec![0; participants as usize + 1],
+            timeouts: 0,
+        };
+        for process in 0..=participants {
+            world.restart(process);
+        }
+        let begin = CoordinatorInput::Begin {
+            request: (),
+            transaction: 7,
+            parts: (0..participants)
+                .map(|part| (part, command(part)))
+                .collect::<Arc<[_]>>(),
+            phases: Phases::Three,
+        };
+        world.tell(begin);
+        world
+    }
+
+    fn leader(&self) -> u32 {
+        self.participants.len() as u32
+    }
+
+    fn is_up(&self, process: u32) -> bool {
+        let participant = self.participants.get(process as usize);
+        participant.map_or(self.coordinator.is_some(), Option::is_some)
+    }
+
+    fn actions(&self, bounds: Bounds) -> Vec<Action> {
+        let places = 0..self.sent.len();
+        let lost = places
+            .clone()
+            .filter(|place| !self.is_up(self.sent[*place].from));
+        let mut actions: Vec<_> = lost
+            .map(Action::Lose)
+            .chain(places.map(Action::Deliver))
+            .collect();
+        if self.timeouts < bounds.timeouts {
+            let timers = self.timers.keys().copied();
+            let timers = timers.filter(|timer| !bounds.timely || self.may_run_out(*timer));
+            actions.extend(timers.map(Action::TimeOut));
+        }
+        for process in 0..=self.leader() {
+            if !self.is_up(process) {
+                actions.push(Action::Restart(process));
+            } else if self.crashes.iter().sum::<u32>() < bounds.crashes {
+                actions.push(Action::Crash(process));
+            }
+        }
+        actions
+    }
+
+    fn may_run_out(&self, timer: u32) -> bool {
+        let (shortest, _) = self.timers[&timer];
+        self.sent.is_empty()
+            && self
+                .timers
+                .values()
+                .all(|(_, longest)| shortest <= *longest)
+    }
+
+    fn act(&mut self, action: Action) {
+        match action {
+            Action::Deliver(place) => {
+                let sent = self.sent.remove(place);
+                self.deliver(sent);
+            }
+            Action::Lose(place) => {
+                self.sent.remove(place);
+            }
+            Action::TimeOut(process) => {
+                self.timeouts += 1;
+                self.timers.remove(&process);
+                if process == self.leader() {
+                    self.tell(CoordinatorInput::TimedOut(7));
+                } else {
+                    self.step(process, ParticipantInput::TimedOut(key(process)));
+                }
+            }
+            Action::Crash(process) => {
+                self.crashes[process as usize] += 1;
+                self.timers.remove(&process);
+                match self.participants.get_mut(process as usize) {
+                    Some(participant) => *participant = None,
+                    None => self.coordinator = None,
+                }
+            }
+            Action::Restart(process) => self.restart(process),
+        }
+    }
+
+    /// A process that is down hears nothing.
+    fn deliver(&mut self, Sent { from, to, word }: Sent) {
+        if !self.is_up(to) {
+            return;
+        }
+        match word {
+            Word::Order(order) => {
+                let willing = true;
+                self.step(
+                    to,
+                    ParticipantInput::Received {
+                        from,
+                        order,
+                        willing,
+                    },
+                );
+            }
+            Word::Said(ParticipantMessage::Peer(message)) => {
+                self.step(to, ParticipantInput::Heard(message));
+            }
+            Word::Said(ParticipantMessage::Answer(answer)) => {
+                self.tell(CoordinatorInput::Received { from, answer });
+            }
+        }
+    }
+
+    fn restart(&mut self, process: u32) {
+        if let Some(participant) = self.participants.get_mut(process as usize) {
+            let mut out = Vec::new();
+            let log = &self.logs[process as usize];
+            let opened = [(process, 100)];
+            *participant = Some(Participant::recover(PATIENCE, &opened, log, &mut out));
+            self.perform_participant(process, out);
+        } else {
+            let mut out = Vec::new();
+            let life = self.crashes[process as usize];
+            let coordinator = Coordinator::recover(PATIENCE, life, &self.decisions, &mut out);
+            self.coordinator = Some(coordinator);
+            self.perform_coordinator(out);
+        }
+    }
+
+    fn tell(&mut self, input: CoordinatorInput<Command, ()>) {
+        let mut out = Vec::new();
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.step(input, &mut out);
+        }
+        self.perform_coordinator(out);
+    }
+
+    fn step(&mut self, process: u32, input: ParticipantInput) {
+        let mut out = Vec::new();
+        if let Some(participant) = &mut self.participants[process as usize] {
+            participant.step(input, &mut out);
+        }
+        self.perform_participant(process, out);
+    }
+
+    fn perform_coordinator(&mut self, out: Vec<CoordinatorOutput<Command, ()>>) {
+        let from = self.leader();
+        for output in out {
+            match output {
+                Output::Persist(record) => self.decisions.push(record),
+                Output::Send { to, message } => self.send(from, to, Word::Order(message)),
+                Output::SetTimer { min, max, .. } => {
+                    self.timers.insert(from, (min, max));
+                }
+                Output::CancelTimer(_) => {
+                    self.timers.remove(&from);
+                }
+                Output::Reply { answer, .. } => self.told = Some(answer),
+            }
+        }
+    }
+
+    fn perform_participant(&mut self, from: u32, out: Vec<ParticipantOutput>) {
+        for output in out {
+            match output {
+                // A record that repeats the last one says nothing new.
+                Output::Persist(record) => {
+                    let log = &mut self.logs[from as usize];
+                    if log.last() != Some(&record) {
+                        log.push(record);
+                    }
+                }
+                Output::Send { to, message } => self.send(from, to, Word::Said(message)),
+                Output::SetTimer { min, max, .. } => {
+                    self.timers.insert(from, (min, max));
+                }
+                Output::CancelTimer(_) => {
+                    self.timers.remove(&from);
+                }
+                Output::Reply { .. } => {}
+            }
+        }
+    }
+
+    fn send(&mut self, from: u32, to: u32, word: Word) {
+        let sent = Sent { from, to, word };
+        let place = self.sent.partition_point(|other| hash(other) < hash(&sent));
+        self.sent.insert(place, sent);
+    }
+
+    /// All outcomes that are known for good somewhere: more than one if the transaction is torn.
+    fn outcomes(&self) -> BTreeSet<Decision> {
+        let last = self.logs.iter().filter_map(|log| log.last());
+        let settled = last.filter_map(|record| match record.turn {
+            Turn::Committed => Some(Decision::Committed),
+            Turn::Aborted => Some(Decision::Aborted),
+            Turn::Prepared | Turn::PreCommitted => None,
+        });
+        settled.chain(self.told).collect()
+    }
+
+    /// Lets time pass without any further fault. Returns the participants that are up and in doubt in the end.
+    fn wait(mut self) -> Vec<u32> {
+        let mut waited = vec![1_u64; self.crashes.len()];
+        for _ in 0..200 {
+            let timers = self.timers.iter();
+            let next =
+                timers.min_by_key(|(process, (_, longest))| *longest * waited[**process as usize]);
+            match (self.sent.is_empty(), next) {
+                (false, _) => self.act(Action::Deliver(0)),
+                (true, Some((&process, _))) => {
+                    waited[process as usize] += 1;
+                    self.act(Action::TimeOut(process));
+                }
+                (true, None) => break,
+            }
+        }
+        let participants = (0..).zip(&self.participants);
+        let in_doubt = participants.filter(|(_, own)| {
+            own.as_ref()
+                .is_some_and(|own| own.in_doubt().next().is_some())
+        });
+        in_doubt.map(|(process, _)| process).collect()
+    }
+
+    /// Checks that nobody waits for who is down, and that all know the outcome once everybody is back.
+    fn check_ends(&self) {
+        for process in self.clone().wait() {
+            let missed = self.crashes[process as usize] > 0;
+            assert!(missed, "{process} has not crashed, and does not decide");
+        }
+        let mut back = self.clone();
+        for process in 0..=self.leader() {
+            if !back.is_up(process) {
+                back.restart(process);
+            }
+        }
+        assert_eq!(back.wait(), [0; 0], "all are back");
+    }
+}
+
+/// Visits the worlds within the bounds, those with the fewest steps first. Returns how many there are, and the shortest way to one in which the transaction is torn.
+fn search(bounds: Bounds) -> (usize, Option<Vec<Action>>) {
+    let first = World::new(bounds.participants);
+    let mut seen = BTreeSet::from([hash(&first)]);
+    let mut next = VecDeque::from([(first, Vec::new())]);
+    while let Some((world, way)) = next.pop_front() {
+        if world.outcomes().len() > 1 {
+            return (seen.len(), Some(way));
+        }
+        if let (true, Some(Action::Crash(_))) = (bounds.timely, way.last()) {
+            world.check_ends();
+        }
+        for action in world.actions(bounds) {
+            let mut after = world.clone();
+            after.act(action);
+            if seen.len() < LIMIT && seen.insert(hash(&after)) {
+                let way = way.iter().copied().chain([action]).collect();
+                next.push_back((after, way));
+            }
+        }
+    }
+    println!("{bounds:?}: {} worlds", seen.len());
+    (seen.len(), None)
+}
+
+#[test]
+fn no_crash_tears_a_transaction_and_nobody_waits_for_who_is_gone() {
+    for (participants, crashes, timeouts) in [(2, 1, 2), (2, 2, 3), (3, 1, 2)] {
+        let (worlds, torn) = search(Bounds {
+            participants,
+            crashes,
+            timeouts,
+            timely: true,
+        });
+        assert!(worlds > 1_000, "{worlds} worlds");
+        assert!(torn.is_none(), "{torn:?}");
+    }
+}
+
+#[test]
+fn messages_that_come_too_late_tear_it() {
+    let (_, torn) = search(Bounds {
+        participants: 2,
+        crashes: 0,
+        timeouts: 2,
+        timely: false,
+    });
+    assert!(torn.is_some());
+}

@@ -1,0 +1,239 @@
+//! One transaction, as its coordinator sees it: its phase, and who has not answered in it.
+
+use netsplit_base::machine;
+
+use super::coordinator::{CoordinatorOutput, CoordinatorRecord};
+use super::{Decision, Key, Order, Patience, Peers, Phases};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Phase of a transaction.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Phase {
+    /// Votes are missing.
+    Voting,
+    /// It is committed, and not everybody has heard of it.
+    Committing,
+    /// It is over.
+    Ended(Decision),
+    /// All have promised, and not all are ready.
+    PreCommitting,
+    /// It was under way when the coordinator crashed: its participants know what has become of it.
+    Asking,
+}
+
+/// One transaction.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Transaction<C, T> {
+    pub(super) life: u32,
+    parts: Arc<[(u32, C)]>,
+    phases: Phases,
+    pub(super) phase: Phase,
+    /// Parts that have not answered in this phase.
+    missing: BTreeSet<u32>,
+    /// Messages to each of them in this phase.
+    pub(super) attempt: u32,
+    /// Requests that wait for the outcome.
+    pub(super) requests: Vec<T>,
+}
+
+impl<C: Clone, T> Transaction<C, T> {
+    pub(super) fn new(life: u32, parts: Arc<[(u32, C)]>, phases: Phases, phase: Phase) -> Self {
+        Self {
+            life,
+            missing: (0..parts.len() as u32).collect(),
+            parts,
+            phases,
+            phase,
+            attempt: 0,
+            requests: Vec::new(),
+        }
+    }
+
+    fn key(&self, transaction: u64, part: u32) -> Key {
+        Key {
+            transaction,
+            life: self.life,
+            part,
+        }
+    }
+
+    /// Sends what the phase is about to all that have not answered.
+    pub(super) fn tell(
+        &mut self,
+        id: u64,
+        patience: Patience,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
+        self.attempt += 1;
+        for part in &self.missing {
+            let key = self.key(id, *part);
+            let (to, command) = self.parts[*part as usize].clone();
+            let message = match self.phase {
+                Phase::Voting => Order::Prepare {
+                    key,
+                    command,
+                    peers: (self.phases != Phases::Two).then_some(Peers {
+                        parts: self.parts.len() as u32,
+                        decide: self.phases == Phases::Three,
+                    }),
+                },
+                Phase::PreCommitting => Order::PreCommit(key),
+                Phase::Asking => Order::Inquire(key),
+                Phase::Committing | Phase::Ended(Decision::Committed) => Order::Commit(key),
+                Phase::Ended(Decision::Aborted) => Order::Abort(key),
+            };
+            out.push(machine::Output::Send { to, message });
+        }
+        let (min, max) = patience.wait(self.attempt);
+        out.push(machine::Output::SetTimer {
+            timer: id,
+            min,
+            max,
+        });
+    }
+
+    /// Begins a phase in which all parts have to answer.
+    fn enter(
+        &mut self,
+        phase: Phase,
+        id: u64,
+        patience: Patience,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
+        self.phase = phase;
+        self.missing = (0..self.parts.len() as u32).collect();
+        self.attempt = 0;
+        self.tell(id, patience, out);
+    }
+
+    /// A part has answered. Returns true if it is the last one in this phase.
+    fn is_last(&mut self, key: Key) -> bool {
+        self.missing.remove(&key.part);
+        self.missing.is_empty()
+    }
+
+    /// A part is promised. With the last one the transaction is committed, or about to be.
+    pub(super) fn count_vote(
+        &mut self,
+        key: Key,
+        patience: Patience,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
+        if !self.is_last(key) {
+            return;
+        }
+        match self.phases {
+            Phases::Two | Phases::Cooperative => self.commit(key.transaction, patience, out),
+            Phases::Three => self.enter(Phase::PreCommitting, key.transaction, patience, out),
+        }
+    }
+
+    pub(super) fn count_ready(
+        &mut self,
+        key: Key,
+        patience: Patience,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
+        if self.is_last(key) {
+            self.commit(key.transaction, patience, out);
+        }
+    }
+
+    /// A participant has crashed since its promise, and does not know. If nobody does, nothing was done.
+    pub(super) fn count_clueless(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        if self.is_last(key) {
+            self.abort(key.transaction, out);
+        }
+    }
+
+    pub(super) fn commit(
+        &mut self,
+        id: u64,
+        patience: Patience,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
+        out.push(machine::Output::Persist(self.committed(id)));
+        self.answer(Decision::Committed, out);
+        self.enter(Phase::Committing, id, patience, out);
+    }
+
+    /// Tells all parts to forget it. Nothing has to be written down: a part that does not hear of it asks. That it has ended spares the next
+    /// life the questions.
+    pub(super) fn abort(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        self.phase = Phase::Ended(Decision::Aborted);
+        out.push(machine::Output::CancelTimer(id));
+        for (part, (to, _)) in (0..).zip(self.parts.iter()) {
+            let message = Order::Abort(self.key(id, part));
+            out.push(machine::Output::Send { to: *to, message });
+        }
+        self.answer(Decision::Aborted, out);
+        if self.phases == Phases::Three {
+            let record = CoordinatorRecord::Ended { transaction: id };
+            out.push(machine::Output::Persist(record));
+        }
+    }
+
+    /// The log says that it is over.
+    pub(super) fn end(&mut self) {
+        let decision = match self.phase {
+            Phase::Asking => Decision::Aborted,
+            Phase::Voting | Phase::PreCommitting | Phase::Committing | Phase::Ended(_) => {
+                Decision::Committed
+            }
+        };
+        self.phase = Phase::Ended(decision);
+    }
+
+    pub(super) fn count_done(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        if self.is_last(key) {
+            let transaction = key.transaction;
+            self.phase = Phase::Ended(Decision::Committed);
+            out.push(machine::Output::CancelTimer(transaction));
+            let record = CoordinatorRecord::Ended { transaction };
+            out.push(machine::Output::Persist(record));
+        }
+    }
+
+    /// Tells one part again that the transaction is committed, once that is surely on disk.
+    pub(super) fn repeat_commit(&self, to: u32, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        if self.phase == Phase::Committing {
+            out.push(machine::Output::Persist(self.committed(key.transaction)));
+        }
+        let message = Order::Commit(key);
+        out.push(machine::Output::Send { to, message });
+    }
+
+    /// Answers requests that come after the decision.
+    pub(super) fn answer_again(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        match self.phase {
+            Phase::Voting | Phase::PreCommitting | Phase::Asking => {}
+            Phase::Committing => {
+                out.push(machine::Output::Persist(self.committed(id)));
+                self.answer(Decision::Committed, out);
+            }
+            Phase::Ended(decision) => self.answer(decision, out),
+        }
+    }
+
+    fn answer(&mut self, answer: Decision, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        let requests = self.requests.drain(..);
+        out.extend(requests.map(|request| machine::Output::Reply { request, answer }));
+    }
+
+    pub(super) fn committed(&self, transaction: u64) -> CoordinatorRecord<C> {
+        CoordinatorRecord::Committed {
+            transaction,
+            life: self.life,
+            parts: Arc::clone(&self.parts),
+        }
+    }
+
+    pub(super) fn begun(&self, transaction: u64) -> CoordinatorRecord<C> {
+        CoordinatorRecord::Begun {
+            transaction,
+            life: self.life,
+            parts: Arc::clone(&self.parts),
+        }
+    }
+}

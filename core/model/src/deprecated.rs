@@ -1,0 +1,124 @@
+//! Released names of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
+
+use netsplit_base::panel::StateTable;
+use netsplit_base::params::{Issues, Money};
+use netsplit_base::time::Instant;
+use netsplit_base::topology::Auxiliaries;
+use netsplit_engine::deprecated::{DocumentSource, ScenarioSource, StepCompiler};
+use netsplit_engine::plan::{Catalogue, Goal, Notice, Plan, Program};
+
+use crate::node_kinds::contract::Resolver;
+use crate::node_kinds::saga::params::{Moves, SagaStep};
+use crate::replay::Replay;
+use crate::scenario::{Document, Node, Place, Replication, Scenario, Step};
+use crate::{node_kinds, planner, runner, stores};
+
+pub(crate) mod scenario {
+    pub use crate::node_kinds::balancer::params::Balancer;
+    pub use crate::node_kinds::client::params::Client;
+    pub use crate::node_kinds::saga::params::{Orchestrator, Participant, SagaStep};
+    pub use crate::node_kinds::service::params::Service;
+    pub use crate::node_kinds::store::params::Store;
+    pub use crate::policies::breaker::params::{Breaker, FailureRate};
+    pub use crate::stores::quorum::params::Quorum;
+    pub use crate::stores::raft::params::{Raft, Reads};
+    pub use crate::stores::single::params::{Durability, Single};
+}
+
+fn coordinators(auxiliaries: &Auxiliaries) -> u32 {
+    if auxiliaries.role == "coordinator" {
+        auxiliaries.count
+    } else {
+        0
+    }
+}
+
+#[doc(hidden)]
+impl Node {
+    #[deprecated = "use `node_kinds::of(node).hosting().processes()`"]
+    pub fn replicas(&self) -> u32 {
+        node_kinds::of(self).hosting().processes()
+    }
+
+    #[deprecated = "use `node_kinds::of(node).hosting().auxiliaries`"]
+    pub fn coordinators(&self) -> u32 {
+        coordinators(&node_kinds::of(self).hosting().auxiliaries)
+    }
+
+    #[deprecated = "use `node_kinds::of(node).hosting().zones`"]
+    pub fn zones(&self) -> &[String] {
+        node_kinds::of(self).hosting().zones
+    }
+
+    #[deprecated = "use `node_kinds::of(node).hosting().price`"]
+    pub fn price(&self) -> Money {
+        node_kinds::of(self).hosting().price
+    }
+
+    #[deprecated = "use the field `common.label`"]
+    pub fn label(&self) -> Option<&str> {
+        self.common.label.as_deref()
+    }
+
+    #[deprecated = "use the field `common.place`"]
+    pub fn place(&self) -> Option<&Place> {
+        self.common.place.as_ref()
+    }
+}
+
+#[doc(hidden)]
+impl Replication {
+    #[deprecated = "use `stores::of(replication).replicas()`"]
+    pub fn replicas(&self) -> u32 {
+        stores::of(self).replicas()
+    }
+
+    #[deprecated = "use `stores::of(replication).auxiliaries()`"]
+    pub fn coordinators(&self) -> u32 {
+        coordinators(&stores::of(self).auxiliaries())
+    }
+}
+
+#[doc(hidden)]
+impl SagaStep {
+    #[deprecated = "use `moves`"]
+    pub fn is_debit(&self) -> bool {
+        matches!(self.moves(), Moves::Debit)
+    }
+}
+
+#[doc(hidden)]
+impl Replay {
+    #[deprecated = "use `state_tables`"]
+    pub fn strips(&self, at: Instant, node: u32) -> Vec<StateTable> {
+        self.state_tables(at, node)
+    }
+}
+
+impl DocumentSource for Document {
+    fn to_plan(&self) -> Result<Plan, Issues> {
+        runner::plan(self)
+    }
+}
+
+impl ScenarioSource for Scenario {
+    fn to_plan(&self, catalogue: &Catalogue) -> Result<Plan, Issues> {
+        planner::plan(self, catalogue)
+    }
+
+    fn to_goals(
+        &self,
+        catalogue: &Catalogue,
+        notices: &mut Vec<Notice>,
+    ) -> Result<Vec<(String, Goal)>, Issues> {
+        planner::goals::resolve(self, catalogue, notices)
+    }
+}
+
+impl StepCompiler for Resolver<'_> {
+    type Step = Step;
+
+    fn to_program(&self, steps: &[Step], writes: bool) -> Program {
+        node_kinds::compile::compile(self, steps, writes)
+    }
+}

@@ -1,0 +1,182 @@
+//! Effects of faults beyond themselves: writes that are done twice, nodes that drown with another one, and systems that stay down.
+//!
+//! That a system recovers and that faults stay where they are is no promise of any part, so it is judged only where an objective asks for it.
+
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::{Plan, PlannedFault, RoutePlan};
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+
+use super::recovery;
+
+/// Effects of faults beyond themselves.
+pub(super) const EFFECTS: Observer = Observer {
+    metrics: &[
+        MetricDefinition {
+            id: "recovery",
+            name: "Recovery",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: Some(("availability", "availability")),
+            text: "Time from the end of the last fault, or from the start of a permanent one, until availability is back for good: at least 95 % of its level before the first fault, in every later second, allowing for sampling error. No value if the run shows no recovery.",
+            applies: |plan| recovery::faults_end_in_time(plan) || plan.wants("recovery"),
+            measure: recovery::time,
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "duplicates",
+            name: "Writes done twice",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: None,
+            text: "Writes of the whole run that a service or a store carried out although another attempt at the same had done it before. Services that call others are not counted.",
+            applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
+            measure: |facts| Some(duplicates(facts) as f64),
+            note: no_note,
+        },
+    ],
+    verdicts: &[
+        VerdictDefinition {
+            id: "recovers",
+            name: "Well again after the faults",
+            applies: |plan| plan.wants("recovers"),
+            check: recovery::check,
+        },
+        VerdictDefinition {
+            id: "contained",
+            name: "Faults take no other node down",
+            applies: |plan| plan.wants("contained"),
+            check: check_cascade,
+        },
+    ],
+    tells: &[ejected],
+    ..Observer::NONE
+};
+
+/// A caller leaves out a process.
+fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Ejected { callee, lasts } = observation.what else {
+        return None;
+    };
+    let name = facts.plan.process_label(callee);
+    Some((format!("leaves out {name} for {lasts}"), true))
+}
+
+fn may_repeat(plan: &Plan) -> bool {
+    plan.settings.iter().any(|settings| settings.may_repeat())
+}
+
+fn duplicates(facts: &Facts<'_>) -> usize {
+    let all = facts.recording.observations.iter();
+    let repeated = all.filter(|one| matches!(one.what, Observed::Repeated { .. }));
+    repeated.count()
+}
+
+/// Nodes whose processes faults hit, each with the first moment.
+fn hit_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
+    let mut hit: Vec<(u16, Instant)> = Vec::new();
+    let harmful = |fault: &&PlannedFault| fault.effect.is_some() && fault.does_something();
+    for fault in plan.faults.iter().filter(harmful) {
+        for process in &fault.processes {
+            let node = plan.shape.processes[*process as usize].node;
+            match hit.iter_mut().find(|(known, _)| *known == node) {
+                Some((_, from)) => *from = fault.from.min(*from),
+                None => hit.push((node, fault.from)),
+            }
+        }
+    }
+    hit
+}
+
+/// Share of its slots that a node has in use when it has none left, but for those that just change hands.
+const FULL: f64 = 0.99;
+
+/// The first bin from a moment on in which a node has no slot left.
+fn drowned(facts: &Facts<'_>, node: u16, from: Instant) -> Option<usize> {
+    let recording = facts.recording;
+    let shape = &facts.plan.shape.topology.nodes[node as usize];
+    let slots = f64::from(shape.concurrency?) * shape.endpoints().len() as f64;
+    let full = |bin: usize| {
+        let processes = &recording.processes[shape.first as usize..][..shape.endpoints().len()];
+        let busy: u64 = processes.iter().map(|own| own.bins[bin].slot_area).sum();
+        busy as f64 >= FULL * slots * recording.bin.0 as f64
+    };
+    let bin_of = |at: Instant| (at.0 / recording.bin.0.max(1)) as usize;
+    let bins = bin_of(recording.end);
+    // Who had no slot left before cannot lose the last one.
+    let before = (0..bin_of(from).min(bins)).any(full);
+    (bin_of(from)..bins).find(|bin| !before && full(*bin))
+}
+
+/// A node without a fault that has no slot left, and the node that it waits for.
+struct Cascade {
+    node: u16,
+    because_of: u16,
+    at: Instant,
+}
+
+/// Routes that carried calls from a healthy service to a faulty node, each with the start of the fault.
+fn exposed_routes<'a>(facts: &Facts<'a>) -> Vec<(&'a RoutePlan, Instant)> {
+    let shape = &facts.plan.shape;
+    let hit = hit_nodes(facts.plan);
+    let routes = shape.routes.iter().zip(&facts.recording.routes);
+    let exposed = routes.filter_map(|(route, series)| {
+        let from = hit.iter().find(|(node, _)| *node == route.to)?.1;
+        let is_hit = hit.iter().any(|(node, _)| *node == route.from);
+        let was_used = from < facts.recording.end && series.was_used();
+        (was_used && !is_hit && !shape.is_client(route.from)).then_some((route, from))
+    });
+    exposed.collect()
+}
+
+/// The first node that another one has taken down.
+fn cascade(facts: &Facts<'_>, exposed: &[(&RoutePlan, Instant)]) -> Option<Cascade> {
+    let down = exposed.iter().filter_map(|&(route, from)| {
+        let bin = drowned(facts, route.from, from)?;
+        Some(Cascade {
+            node: route.from,
+            because_of: route.to,
+            at: Instant((bin as u64 + 1) * facts.recording.bin.0),
+        })
+    });
+    down.min_by_key(|cascade| cascade.at)
+}
+
+fn check_cascade(facts: &Facts<'_>) -> Judgement {
+    let exposed = exposed_routes(facts);
+    let Some(Cascade {
+        node,
+        because_of,
+        at,
+    }) = cascade(facts, &exposed)
+    else {
+        let says = "No node ran out of slots because of a fault in one that it calls.";
+        let cases = "calls from a healthy service to a faulty node";
+        return Judgement::checked(exposed.len(), cases, says.to_owned(), None);
+    };
+    let nodes = &facts.plan.shape.topology.nodes;
+    let (own, other) = (&nodes[node as usize], &nodes[because_of as usize]);
+    let says = format!(
+        "At {:.3} s every slot of {} is taken by requests that wait: a fault in {} has reached it.",
+        at.as_secs(),
+        own.label,
+        other.label
+    );
+    let evidence = Evidence {
+        at: at.as_secs(),
+        requests: Vec::new(),
+        processes: own
+            .endpoints()
+            .map(|own_number| own.first + own_number)
+            .collect(),
+        says: says.clone(),
+    };
+    Judgement::failed(says, evidence)
+}

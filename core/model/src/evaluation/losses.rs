@@ -1,0 +1,92 @@
+//! Writes that were confirmed and are gone. Where that can happen, the pattern that may lose them says which.
+
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::Outcome;
+
+/// Losses, whoever has them.
+pub(super) const LOSSES: Observer = Observer {
+    metrics: &[MetricDefinition {
+        id: "writes_lost",
+        name: "Writes lost",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Writes of the whole run that were confirmed to whoever asked for them, and that are missing from what there is at its end. Over time, what a failure may lose is called the recovery point objective (RPO).",
+        applies: may_lose,
+        measure: |facts| Some(facts.get::<All>().0.len() as f64),
+        note: no_note,
+    }],
+    verdicts: &[VerdictDefinition {
+        id: "nothing-lost",
+        name: "Nothing confirmed is lost",
+        applies: may_lose,
+        check,
+    }],
+    ..Observer::NONE
+};
+
+/// True if any part of a scenario confirms what it may lose.
+fn may_lose(plan: &Plan) -> bool {
+    let mut losses = super::all().flat_map(|observer| observer.losses);
+    losses.any(|one| (one.applies)(plan))
+}
+
+/// Every loss of a run, in the order in which they happened.
+struct All(Vec<Loss>);
+
+impl Derived for All {
+    fn of(facts: &Facts<'_>) -> Self {
+        let losses = super::all().flat_map(|observer| observer.losses);
+        let there = losses.filter(|one| (one.applies)(facts.plan));
+        let mut all: Vec<_> = there.flat_map(|one| (one.find)(facts)).collect();
+        all.sort_by_key(|loss| (loss.at, loss.value));
+        Self(all)
+    }
+}
+
+/// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
+fn confirmed_writes(facts: &Facts<'_>) -> usize {
+    let calls = facts.recording.store_calls.iter();
+    let calls = calls.map(|call| (call.kind, call.outcome));
+    let requests = facts.recording.operations.iter();
+    let all = calls.chain(requests.map(|request| (request.kind, request.outcome)));
+    all.filter(|(verb, outcome)| verb.mutates() && *outcome == Some(Outcome::Success))
+        .count()
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    let losses = facts.get::<All>();
+    let Some(first) = losses.0.first() else {
+        let says = "No write that was confirmed is missing.";
+        return Judgement::checked(
+            confirmed_writes(facts),
+            "confirmed writes",
+            says.to_owned(),
+            None,
+        );
+    };
+    let name = facts.plan.process_label(first.process);
+    let says = format!(
+        "The write of {} to key {} was confirmed, and is gone from {:.3} s on: {name} does not have it.",
+        first.value,
+        first.key,
+        first.at.as_secs()
+    );
+    let all = match losses.0.len() {
+        1 => says.clone(),
+        count => format!("{count} writes are lost. {says}"),
+    };
+    let evidence = Evidence {
+        at: first.at.as_secs(),
+        requests: losses.0.iter().filter_map(Loss::request).take(20).collect(),
+        processes: vec![first.process],
+        says,
+    };
+    Judgement::failed(all, evidence)
+}

@@ -1,0 +1,140 @@
+//! Every observer of a run: those of every run here, and those that modes of stores, kinds of nodes and gates of calls bring.
+
+mod accounting;
+mod cost;
+mod effects;
+mod losses;
+mod processes;
+mod recovery;
+pub mod requests;
+mod stores;
+#[cfg(test)]
+mod tests;
+mod totals;
+
+#[doc(hidden)]
+pub use stores::{completion, deciding_history};
+pub use totals::{node_summaries, route_summaries};
+
+use netsplit_base::panel::StateTimeline;
+use netsplit_base::summary::{Chart, Curve, Metric, Verdict};
+use netsplit_engine::observer::{
+    Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition,
+};
+use netsplit_engine::recording::Recording;
+
+use crate::node_kinds;
+use crate::policies;
+
+/// Observers of clients' requests, which may be a sample, and of sums.
+const REQUESTS: &[Observer] = &[
+    processes::PROCESSES,
+    requests::REQUESTS,
+    requests::ERROR_BUDGET,
+];
+
+/// Observers of prices.
+const PRICES: &[Observer] = &[cost::COST];
+
+/// Observers that need no more of a run than a sample of its requests.
+const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
+
+/// Every observer, in the order in which what they bring is shown.
+#[doc(hidden)]
+pub const ALL: [&[Observer]; 8] = [
+    REQUESTS,
+    &[stores::STORES],
+    PRICES,
+    &[losses::LOSSES],
+    crate::stores::OBSERVERS,
+    node_kinds::OBSERVERS,
+    policies::OBSERVERS,
+    &[accounting::ACCOUNTING, effects::EFFECTS],
+];
+
+/// Every observer, in the order in which what they bring is shown.
+pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
+    ALL.iter().copied().flatten()
+}
+
+/// The observers of a run: of what is kept of it they can tell.
+fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
+    let all = if recording.sampled == 0 {
+        &ALL[..]
+    } else {
+        &OF_SAMPLES[..]
+    };
+    all.iter().copied().flatten()
+}
+
+/// The metrics of some observers, in the order in which they are shown.
+fn metrics_of(
+    observers: impl Iterator<Item = &'static Observer> + Clone,
+) -> impl Iterator<Item = &'static MetricDefinition> {
+    let shown = move |place| {
+        let metrics = observers.clone().flat_map(|observer| observer.metrics);
+        metrics.filter(move |metric| metric.shown == place)
+    };
+    shown(Shown::First).chain(shown(Shown::Later))
+}
+
+/// Every metric that there is, in the order in which they are shown.
+pub fn metrics() -> impl Iterator<Item = &'static MetricDefinition> {
+    metrics_of(all())
+}
+
+/// Every verdict that there is, in the order in which they are shown.
+pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
+    all().flat_map(|observer| observer.verdicts)
+}
+
+/// The metrics of a run, then those of each type of requests; before all others those that an objective bounds.
+pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
+    let all = metrics_of(of(facts.recording)).filter_map(|metric| metric.of(facts));
+    let all = all.chain(requests::metrics_of_types(facts));
+    let (mut metrics, others): (Vec<_>, Vec<_>) =
+        all.partition(|metric| facts.plan.wants(&metric.id));
+    metrics.extend(others);
+    metrics
+}
+
+/// The verdicts on a run.
+pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
+    let verdicts = of(facts.recording).flat_map(|observer| observer.verdicts);
+    verdicts.filter_map(|verdict| verdict.of(facts)).collect()
+}
+
+/// The charts of a run.
+pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
+    let charts = of(facts.recording).flat_map(|observer| observer.charts);
+    let there = charts.filter(|chart| (chart.applies)(facts.plan));
+    let course = Course::of(facts.recording);
+    let chart = there.map(|chart| Chart {
+        id: chart.id.to_owned(),
+        title: chart.title.to_owned(),
+        unit: chart.unit,
+        bin: facts.recording.bin.as_secs(),
+        window: course.window().as_secs(),
+        lines: (chart.lines)(facts),
+    });
+    chart.collect()
+}
+
+/// The curves of a run.
+pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
+    let curves = of(facts.recording).flat_map(|observer| observer.curves);
+    let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();
+    for model in of(facts.recording).flat_map(|observer| observer.expectations) {
+        for curve in &mut curves {
+            model.add_to(curve, facts);
+        }
+    }
+    curves
+}
+
+/// The state timelines of a run.
+pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let all = of(facts.recording).flat_map(|observer| observer.timelines);
+    let all = all.filter(|timelines| (timelines.applies)(facts.plan));
+    all.flat_map(|timelines| (timelines.find)(facts)).collect()
+}

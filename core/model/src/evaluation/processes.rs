@@ -1,0 +1,65 @@
+//! Processes: what faults make of them, and what their machines report.
+
+use netsplit_base::frame::Row;
+use netsplit_base::panel::{Mark, Tone};
+use netsplit_engine::observer::{Moment, Observer};
+use netsplit_engine::vocabulary::{ReportName, Status};
+
+/// Conditions and reports of processes.
+pub(super) const PROCESSES: Observer = Observer {
+    rows: &[conditions, reports],
+    marks: &[auxiliary],
+    ..Observer::NONE
+};
+
+/// Processes that keep no data stand out.
+fn auxiliary(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+    let own = &moment.plan.shape.processes[process as usize];
+    let node = &moment.plan.shape.topology.nodes[own.node as usize];
+    let is_one = own.replica >= node.members();
+    let monitors = &moment.plan.shape.multi_zone_monitors;
+    let says = if monitors.binary_search(&process).is_ok() {
+        "spans the zones of the replicas, and is lost only with a majority of them"
+    } else {
+        "keeps no data of its own"
+    };
+    (is_one && moment.status(process) == Status::Up).then(|| Mark {
+        letter: node.auxiliaries.letter().to_ascii_uppercase(),
+        says: format!("{}: {says}", node.auxiliaries.role),
+        tone: Tone::Plain,
+    })
+}
+
+fn row(label: &str, value: String) -> Row {
+    Row {
+        label: label.to_owned(),
+        value,
+    }
+}
+
+fn conditions(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+    let condition = moment.condition(process);
+    let mut rows = Vec::new();
+    if condition.slowness != 1.0 {
+        let says = format!("{} times as long", condition.slowness);
+        rows.push(row("work takes", says));
+    }
+    if condition.errors > 0.0 {
+        let says = format!("{} % of requests", condition.errors * 100.0);
+        rows.push(row("errors", says));
+    }
+    if condition.clock_offset != 0 || condition.clock_rate != 1.0 {
+        let offset = condition.clock_offset as f64 / 1e9;
+        let says = format!("{offset:+} s, runs {} times as fast", condition.clock_rate);
+        rows.push(row("clock", says));
+    }
+    rows
+}
+
+fn reports(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+    let names = ReportName::ALL.into_iter();
+    let reported = names.filter_map(|name| Some((name, moment.report(process, name)?)));
+    reported
+        .map(|(name, value)| row(name.word(), name.print(value)))
+        .collect()
+}

@@ -1,0 +1,98 @@
+//! The error budget: how many requests an objective on availability lets fail, and how fast they do (Beyer et al. 2018, "The Site
+//! Reliability Workbook", chapter 5, "Alerting on SLOs").
+//!
+//! ```text
+//! availability >= 99 %   -> one request in 100 may fail
+//! burn rate              =  share that failed / share that may fail     1: the budget is just used up
+//! ```
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, no_note, ratio,
+};
+use netsplit_engine::plan::{Comparison, Goal, Plan};
+
+use super::charts::Ends;
+use super::counts::Counts;
+
+/// The error budget of a scenario that has one.
+pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
+    metrics: &[
+        MetricDefinition {
+            id: "error_budget",
+            name: "Error budget used",
+            unit: Unit::Share,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: Some(("burn_rate", "since the start")),
+            text: "Failed requests of the measured window as a share of those that the objective on availability lets fail. Above 100 % the objective is missed.",
+            applies: has_budget,
+            measure: used,
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "burn_rate",
+            name: "Highest burn rate",
+            unit: Unit::Times,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: Some(("burn_rate", "burn rate")),
+            text: "How many times as fast as the objective on availability allows requests failed in the worst second of the measured window. At 1 the error budget would be used up exactly.",
+            applies: has_budget,
+            measure: |facts| Some((1.0 - super::worst_second(facts)?) / allowed(facts.plan)?),
+            note: no_note,
+        },
+    ],
+    charts: &[ChartDefinition {
+        id: "burn_rate",
+        title: "Burn rate of the error budget",
+        unit: Unit::Times,
+        applies: has_budget,
+        lines,
+    }],
+    ..Observer::NONE
+};
+
+/// Share of the requests that the objective on availability lets fail, if there is one that lets any.
+fn allowed(plan: &Plan) -> Option<f64> {
+    plan.goals.iter().find_map(|(_, goal)| match goal {
+        Goal::Metric {
+            id,
+            comparison: Comparison::AtLeast,
+            bound,
+        } if id == "availability" && *bound < 1.0 => Some(1.0 - bound),
+        Goal::Metric { .. } | Goal::Verdict(_) => None,
+    })
+}
+
+fn has_budget(plan: &Plan) -> bool {
+    allowed(plan).is_some()
+}
+
+fn used(facts: &Facts<'_>) -> Option<f64> {
+    Some(facts.get::<Counts>().failed()? / allowed(facts.plan)?)
+}
+
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let Some(allowed) = allowed(facts.plan) else {
+        return Vec::new();
+    };
+    let ends = facts.get::<Ends>();
+    let course = Course::of(facts.recording);
+    let failed: Vec<u64> = ends.failures().collect();
+    let now = course.shares(&failed, &ends.all);
+    let now = now.into_iter().map(|share| share / allowed).collect();
+    let bins = failed.iter().zip(&ends.all);
+    let sums = bins.scan((0, 0), |sum, (failed, all)| {
+        *sum = (sum.0 + failed, sum.1 + all);
+        Some(*sum)
+    });
+    let since = std::iter::once((0, 0))
+        .chain(sums)
+        .map(|(failed, all)| ratio(failed as f64, all as f64) / allowed);
+    vec![
+        Line::new("burn rate", now),
+        Line::new("since the start", since.collect()),
+    ]
+}

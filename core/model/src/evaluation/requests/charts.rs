@@ -1,0 +1,231 @@
+//! Requests, slots and attempts over time. A request counts when it ends: nothing is known of it before.
+
+use netsplit_base::summary::Line;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Derived, Facts, always, quantiles, ratio,
+};
+use netsplit_engine::plan::{Capacity, Plan};
+use netsplit_engine::recording::{ClientRequest, ProcessBin, Recording};
+
+use super::of_types;
+
+pub(super) const CHARTS: [ChartDefinition; 7] = [
+    ChartDefinition {
+        id: "latency",
+        title: "Latency of all answers",
+        unit: Unit::Seconds,
+        applies: always,
+        lines: |facts| latency(facts.recording),
+    },
+    ChartDefinition {
+        id: "answers",
+        title: "Requests",
+        unit: Unit::PerSecond,
+        applies: always,
+        lines: answers,
+    },
+    ChartDefinition {
+        id: "availability",
+        title: "Availability",
+        unit: Unit::Share,
+        applies: always,
+        lines: |facts| {
+            let all = Line::new("availability", availability(facts));
+            std::iter::once(all).chain(of_types::lines(facts)).collect()
+        },
+    },
+    ChartDefinition {
+        id: "utilisation",
+        title: "Slots in use",
+        unit: Unit::Share,
+        applies: always,
+        lines: utilisation,
+    },
+    ChartDefinition {
+        id: "queue",
+        title: "Waiting",
+        unit: Unit::Count,
+        applies: always,
+        lines: queues,
+    },
+    ChartDefinition {
+        id: "attempts",
+        title: "Attempts",
+        unit: Unit::PerSecond,
+        applies: always,
+        lines: attempts,
+    },
+    ChartDefinition {
+        id: "messages",
+        title: "Messages between machines",
+        unit: Unit::PerSecond,
+        applies: has_peers,
+        lines: messages,
+    },
+];
+
+/// True if machines of a node send each other messages.
+pub(super) fn has_peers(plan: &Plan) -> bool {
+    plan.shape.peer_routes.iter().any(Option::is_some)
+}
+
+/// The requests that have ended.
+fn ended(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
+    let all = recording.operations.iter();
+    all.filter(|request| request.completed != Instant::NEVER)
+}
+
+fn latency(recording: &Recording) -> Vec<Line> {
+    let course = Course::of(recording);
+    let mut bins = vec![Vec::new(); course.bins()];
+    for request in ended(recording) {
+        bins[course.bin_of(request.completed)].push(request.completed - request.arrived);
+    }
+    let (mut median, mut high) = (Vec::new(), Vec::new());
+    for moment in course.moments() {
+        let mut window = bins[course.bins_before(moment)].concat();
+        let found = quantiles(&mut window, [0.5, 0.99]);
+        let [p50, p99] = found.map(|found| found.map_or(f64::NAN, Span::as_secs));
+        median.push(p50);
+        high.push(p99);
+    }
+    vec![Line::new("p50", median), Line::new("p99", high)]
+}
+
+/// Counts by bin of the requests that ended, and of those that succeeded.
+pub(super) struct Ends {
+    pub(super) all: Vec<u64>,
+    successes: Vec<u64>,
+}
+
+impl Ends {
+    /// Counts by bin of those that failed.
+    pub(super) fn failures(&self) -> impl Iterator<Item = u64> {
+        let bins = self.all.iter().zip(&self.successes);
+        bins.map(|(all, successes)| all - successes)
+    }
+}
+
+impl Derived for Ends {
+    fn of(facts: &Facts<'_>) -> Self {
+        let course = Course::of(facts.recording);
+        let times = facts.recording.times();
+        let mut ends = Self {
+            all: vec![0; course.bins()],
+            successes: vec![0; course.bins()],
+        };
+        for request in ended(facts.recording) {
+            let bin = course.bin_of(request.completed);
+            ends.all[bin] += times;
+            ends.successes[bin] += times * u64::from(request.is_success());
+        }
+        ends
+    }
+}
+
+pub(super) fn availability(facts: &Facts<'_>) -> Vec<f64> {
+    let ends = facts.get::<Ends>();
+    Course::of(facts.recording).shares(&ends.successes, &ends.all)
+}
+
+/// Offered when they arrive, successes and failures when they end.
+fn answers(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let operations = facts.recording.operations.iter();
+    let mut offered = course.count(operations.map(|request| request.arrived));
+    for count in &mut offered {
+        *count *= facts.recording.times();
+    }
+    let ends = facts.get::<Ends>();
+    let failures: Vec<_> = ends.failures().collect();
+    vec![
+        Line::new("offered", course.rates(&offered)),
+        Line::new("success", course.rates(&ends.successes)),
+        Line::new("failure", course.rates(&failures)),
+    ]
+}
+
+/// A line for each node with a concurrency limit. `value` gets the sum of an area over the node's processes, for each window.
+fn of_slots(
+    facts: &Facts<'_>,
+    area: fn(&ProcessBin) -> u64,
+    value: impl Fn(&NodeShape, &Capacity, f64, usize) -> f64,
+) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let nodes = facts.plan.shape.topology.nodes.iter().enumerate();
+    let limited = nodes.filter_map(|(index, node)| Some((node, Capacity::of(facts.plan, index)?)));
+    let line = |(node, capacity): (&NodeShape, Capacity)| {
+        let own = node.first as usize..(node.first + node.replicas) as usize;
+        let processes = &facts.recording.processes[own];
+        let at = |moment| {
+            let of_bin = |bin| processes.iter().map(|series| area(&series.bins[bin])).sum();
+            value(node, &capacity, course.sum(moment, of_bin), moment)
+        };
+        Line::new(&*node.label, course.moments().map(at).collect())
+    };
+    limited.map(line).collect()
+}
+
+fn utilisation(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let value = |node: &NodeShape, capacity: &Capacity, area, moment| {
+        let share = capacity.utilisation(area, node.endpoints().len(), course.range_before(moment));
+        share.unwrap_or(f64::NAN)
+    };
+    of_slots(facts, |bin| bin.slot_area, value)
+}
+
+fn queues(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    of_slots(
+        facts,
+        |bin| bin.queue_area,
+        |_, _, area, moment| ratio(area, course.time_before(moment)),
+    )
+}
+
+/// Rates of messages on each route that is between machines, or on each that is not.
+fn routes(facts: &Facts<'_>, between_machines: bool) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let routes = facts.plan.shape.topology.routes.iter();
+    let each = routes.zip(&facts.recording.routes).enumerate();
+    let wanted =
+        each.filter(|(index, _)| is_between_machines(facts.plan, *index) == between_machines);
+    let line = |(_, (route, series)): (
+        usize,
+        (
+            &netsplit_base::topology::RouteShape,
+            &netsplit_engine::recording::RouteSeries,
+        ),
+    )| {
+        let counts: Vec<_> = series
+            .attempts
+            .iter()
+            .map(|count| u64::from(*count))
+            .collect();
+        Line::new(&*route.label, course.rates(&counts))
+    };
+    wanted.map(line).collect()
+}
+
+/// True if a route carries messages between machines, not calls.
+pub(in crate::evaluation) fn is_between_machines(plan: &Plan, route: usize) -> bool {
+    let mut peers = plan.shape.peer_routes.iter().flatten();
+    peers.any(|peers| usize::from(*peers) == route)
+}
+
+fn messages(facts: &Facts<'_>) -> Vec<Line> {
+    routes(facts, true)
+}
+
+fn attempts(facts: &Facts<'_>) -> Vec<Line> {
+    let mut lines = routes(facts, false);
+    let moments = Course::of(facts.recording).moments();
+    let all = |moment| lines.iter().map(|line| line.values[moment]).sum();
+    let all = Line::new("all", moments.map(all).collect());
+    lines.insert(0, all);
+    lines
+}

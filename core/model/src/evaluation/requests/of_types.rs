@@ -1,0 +1,65 @@
+//! Requests of one type: the same numbers as of all.
+
+use netsplit_base::summary::{Line, Metric};
+use netsplit_engine::observer::{Facts, MetricDefinition};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::RequestKind;
+
+use super::METRICS;
+use super::charts::availability;
+
+/// Metrics that are also measured for each type of requests: availability, goodput, and the latencies p50 and p99.
+pub fn measured() -> &'static [MetricDefinition] {
+    &METRICS[..4]
+}
+
+/// The recording as if only requests of that type had been sent. Of what they caused nothing is kept.
+fn only(facts: &Facts<'_>, kind: RequestKind) -> Recording {
+    let recording = facts.recording;
+    let kinds = recording.kinds.iter().zip(&recording.operations);
+    let own = kinds.filter(|(own, _)| **own == kind);
+    Recording {
+        end: recording.end,
+        truncated: recording.truncated,
+        bin: recording.bin,
+        sampled: recording.sampled,
+        operations: own.map(|(_, operation)| *operation).collect(),
+        ..Recording::default()
+    }
+}
+
+/// The scenario's types of requests, each with its name.
+fn types<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (RequestKind, &'a str)> {
+    let names = facts.plan.request_types.iter().map(String::as_str);
+    (1..).map(RequestKind).zip(names)
+}
+
+/// The metrics of each type: `p99 of search`.
+pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
+    let of = |(kind, name)| {
+        let recording = only(facts, kind);
+        let facts = Facts::new(facts.plan, &recording);
+        let metric = |definition: &MetricDefinition| {
+            let metric = definition.of(&facts)?;
+            Some(Metric {
+                id: format!("{} of {name}", metric.id),
+                name: format!("{} of {name}", metric.name.trim_end_matches(", all")),
+                definition: format!("Of requests of the type {name} only. {}", metric.definition),
+                line: None,
+                ..metric
+            })
+        };
+        measured().iter().filter_map(metric).collect::<Vec<_>>()
+    };
+    types(facts).flat_map(of).collect()
+}
+
+/// The availability of each type over time.
+pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let line = |(kind, name)| {
+        let recording = only(facts, kind);
+        let facts = Facts::new(facts.plan, &recording);
+        Line::new(name, availability(&facts))
+    };
+    types(facts).map(line).collect()
+}

@@ -1,0 +1,189 @@
+//! Staleness of the answers that clients get, through all caches and backends.
+//!
+//! A read is compared with the writes to its key that share a backend or a cache with it. A backend without values, such as a
+//! database, always answers fresh; a cache entry from it carries the number of the read that loaded it, and is as old as that read.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_engine::plan::DataPath;
+use netsplit_engine::recording::{ClientRequest, Recording, StoreCall};
+use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange, Verb, written_by};
+
+use super::staleness::{Read, dated_reads, is_read, share};
+
+/// Every successful read of a client, with the type of the request.
+pub(super) struct Answers(Vec<(Read, RequestKind)>);
+
+/// A client, a request type, and true for writes.
+type Source = (u16, RequestKind, bool);
+
+fn kind_of(recording: &Recording, request: u32) -> RequestKind {
+    let kind = recording.kinds.get(request as usize);
+    kind.copied().unwrap_or_default()
+}
+
+fn source(recording: &Recording, request: u32) -> Source {
+    let own = &recording.operations[request as usize];
+    (own.client, kind_of(recording, request), own.kind.mutates())
+}
+
+fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
+    let (shape, settings) = (&facts.plan.shape, &facts.plan.settings[0]);
+    let verb = if writes { Verb::Write } else { Verb::Read };
+    let route = shape.client_routes[client as usize];
+    DataPath::new(shape, settings, route, verb, kind)
+}
+
+/// Runs a check of the values that clients read. It is inconclusive if a backend without values, such as a database, answered reads.
+pub(super) fn if_reads_have_values(
+    facts: &Facts<'_>,
+    check: fn(&Facts<'_>) -> Judgement,
+) -> Judgement {
+    let requests = (0..).zip(&facts.recording.operations);
+    let reads = requests.filter(|(_, own)| own.is_full() && !own.kind.mutates());
+    let sources: BTreeSet<_> = reads
+        .map(|(request, _)| source(facts.recording, request))
+        .collect();
+    if sources
+        .into_iter()
+        .all(|source| path(facts, source).has_values())
+    {
+        return check(facts);
+    }
+    let says = "Some reads reach no store, so they return no value that a session guarantee could be checked on.";
+    Judgement::inconclusive(says.to_owned())
+}
+
+/// The requests of clients as calls to stores: one store for each distinct read path, which gets every write that concerns it.
+fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
+    let recording = facts.recording;
+    let requests = || (0..).zip(&recording.operations);
+    let mut paths = BTreeMap::new();
+    for (request, _) in requests() {
+        let source = source(recording, request);
+        paths.entry(source).or_insert_with(|| path(facts, source));
+    }
+    let mut stores: Vec<&DataPath> = Vec::new();
+    for ((.., writes), path) in &paths {
+        if !writes && !stores.contains(&path) {
+            stores.push(path);
+        }
+    }
+    let mut calls = Vec::new();
+    for (request, own) in requests() {
+        let path = &paths[&source(recording, request)];
+        let concerns = |store: &DataPath| match own.kind {
+            Verb::Read => store == path,
+            Verb::Write | Verb::CompareAndSet | Verb::Event => !path.is_unrelated_to(store),
+        };
+        let stores = (0..).zip(&stores).filter(|(_, store)| concerns(store));
+        calls.extend(stores.map(|(store, _)| store_call(store, request, own, path)));
+    }
+    calls
+}
+
+fn store_call(store: u16, request: u32, own: &ClientRequest, path: &DataPath) -> StoreCall {
+    let is_from_backend = own.value == 0 && !path.has_values();
+    StoreCall {
+        store,
+        attempts: 1,
+        request,
+        kind: own.kind,
+        key: own.key,
+        value: if is_from_backend {
+            written_by(request)
+        } else {
+            own.value
+        },
+        expected: 0,
+        invoked: own.arrived,
+        completed: own.completed,
+        outcome: own.outcome,
+    }
+}
+
+/// For each request whose transaction read a version that was overwritten before the request ended: when the overwriting request
+/// began. That is the race in which a slow load puts an old value into the cache after its invalidation.
+fn overwritten(recording: &Recording) -> BTreeMap<u32, Instant> {
+    let operation = |request: u32| recording.operations.get(request as usize);
+    // By database and item: the last commit; by version as well: the request that overwrote it, and when.
+    let (mut versions, mut successors) = (BTreeMap::new(), BTreeMap::new());
+    let (mut reads, mut written) = (Vec::new(), Vec::new());
+    for seen in &recording.observations {
+        let Observed::Transaction { request, change } = seen.what else {
+            continue;
+        };
+        match change {
+            TransactionChange::Read { item, commit } => {
+                reads.push((request, ((seen.process, item), commit)));
+            }
+            TransactionChange::Wrote { item, .. } => written.push((seen.process, item)),
+            TransactionChange::Committed { commit } => {
+                for item in written.drain(..) {
+                    let before = versions.insert(item, commit).unwrap_or(0);
+                    successors.insert((item, before), (request, seen.at));
+                }
+            }
+            TransactionChange::Aborted(_) => {}
+        }
+    }
+    let mut overwritten = BTreeMap::new();
+    for (request, version) in reads {
+        if let Some(&(writer, at)) = successors.get(&version)
+            && let (Some(read), Some(write)) = (operation(request), operation(writer))
+            && write.kind.mutates()
+            && at < read.completed
+        {
+            let first = overwritten.entry(request).or_insert(write.arrived);
+            *first = write.arrived.min(*first);
+        }
+    }
+    overwritten
+}
+
+impl Derived for Answers {
+    fn of(facts: &Facts<'_>) -> Self {
+        let recording = facts.recording;
+        let (calls, overwritten) = (as_store_calls(facts), overwritten(recording));
+        let loaded = |read: &StoreCall| {
+            let loader = read.value.checked_sub(written_by(0))?;
+            let load = recording.operations.get(loader as usize)?;
+            let began = overwritten.get(&loader);
+            let fresh_until = began.map_or(load.completed, |at| Instant(at.0.saturating_sub(1)));
+            (loader != read.request && load.kind == Verb::Read).then_some(fresh_until)
+        };
+        let reads = calls.iter().filter(|call| is_read(call));
+        let kinds = reads.map(|read| kind_of(recording, read.request));
+        Self(dated_reads(&calls, loaded).into_iter().zip(kinds).collect())
+    }
+}
+
+impl Answers {
+    /// Those that began in the measured window.
+    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, RequestKind)> {
+        let (from, to) = facts.window();
+        let all = self.0.iter();
+        all.filter(move |(read, _)| (from..to).contains(&read.invoked))
+    }
+
+    /// The share that was stale.
+    pub(super) fn stale(&self, facts: &Facts<'_>) -> Option<f64> {
+        let measured: Vec<_> = self.measured(facts).map(|(read, _)| *read).collect();
+        share(&measured)
+    }
+
+    /// Cost of the stale ones, in dollars.
+    pub(super) fn cost(&self, facts: &Facts<'_>) -> f64 {
+        let costs = &facts.plan.stale_costs;
+        let cost = |kind: &RequestKind| {
+            let place = usize::from(kind.0).checked_sub(1);
+            let cost = place.and_then(|place| costs.get(place));
+            cost.copied().unwrap_or_default()
+        };
+        let stale = self.measured(facts).filter(|(read, _)| read.is_stale());
+        // An empty sum of floats is a negative zero.
+        stale.fold(0.0, |all, (_, kind)| all + cost(kind))
+    }
+}

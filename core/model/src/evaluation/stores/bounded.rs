@@ -1,0 +1,90 @@
+//! Bounded staleness: nobody misses a write that was confirmed longer ago than a store promises, nor more versions of a key.
+//!
+//! ```text
+//! write 1   |------|
+//! write 2              |------|
+//! read                             |--- 1 ---|
+//!                             <---> out of date for so long
+//! ```
+//!
+//! Source: Terry 2013, "Replicated data consistency explained through baseball", section 2.
+
+use netsplit_base::summary::Evidence;
+use netsplit_base::time::Span;
+use netsplit_engine::driver::ReadPromise;
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::StoreCall;
+
+use super::promises;
+use super::staleness::{Read, is_read, reads};
+
+/// Judged where a store promises a bound.
+pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
+    id: "bounded-staleness",
+    name: "Reads behind by a bound at most",
+    applies: |plan| bounds(plan).next().is_some() || plan.wants("bounded-staleness"),
+    check,
+};
+
+/// Stores that promise a bound.
+fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
+    promises(plan).filter_map(|(store, promise)| match promise {
+        ReadPromise::Within(bound, versions) => Some((store, bound, versions)),
+        ReadPromise::Unsaid
+        | ReadPromise::OwnWrites
+        | ReadPromise::Session
+        | ReadPromise::Dependencies
+        | ReadPromise::Causal => None,
+    })
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    let mut bounds = bounds(facts.plan).peekable();
+    if bounds.peek().is_none() {
+        return Judgement::inconclusive(
+            "No store promises a bound: a leader with followers does where `reads` are `bounded`."
+                .to_owned(),
+        );
+    }
+    let found =
+        bounds.find_map(|(store, bound, versions)| first_late(facts, store, bound, versions));
+    let says = "No read was further behind than its store's bound.";
+    let says = found.as_ref().map_or(says, |evidence| &evidence.says);
+    let calls = self::bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
+    let reads = calls.filter(|call| is_read(call)).count();
+    Judgement::checked(reads, "successful reads of a store", says.to_owned(), found)
+}
+
+/// The first read of a store that was further behind, and how many were.
+fn first_late(
+    facts: &Facts<'_>,
+    store: usize,
+    bound: Span,
+    versions: Option<u32>,
+) -> Option<Evidence> {
+    let calls: Vec<StoreCall> = facts.calls_of(store).into_iter().copied().collect();
+    let judged = reads(&calls);
+    let asked = calls.iter().filter(|call| is_read(call));
+    let late = |(_, read): &(&StoreCall, &Read)| {
+        read.outdated > bound || versions.is_some_and(|most| read.behind > most)
+    };
+    let late: Vec<_> = asked.zip(&judged).filter(late).collect();
+    let (call, read) = late.first()?;
+    let or = versions.map(|most| format!(" or {most} versions"));
+    let or = or.unwrap_or_default();
+    let says = format!(
+        "{} reads were behind by more than {bound}{or}; the first, at {:.3} s, returned a value of key {} that had been out of date for {:.3} s, and missed {} writes.",
+        late.len(),
+        call.invoked.as_secs(),
+        call.key,
+        read.outdated.as_secs(),
+        read.behind
+    );
+    Some(Evidence {
+        at: call.invoked.as_secs(),
+        requests: vec![call.request],
+        processes: facts.plan.shape.topology.nodes[store].processes().collect(),
+        says,
+    })
+}

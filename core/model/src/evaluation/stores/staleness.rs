@@ -1,0 +1,306 @@
+//! How fresh what stores return is, by real time.
+//!
+//! ```text
+//! write 1   |------|
+//! write 2              |------|
+//! read                             |--- 1 ---|      stale: 2 was confirmed before it began, and began after 1 was
+//! ```
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::{Outcome, Verb};
+
+/// A successful read of a store, and how it compares with what had surely been written before it began.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Read {
+    /// Start time.
+    pub(super) invoked: Instant,
+    /// End time.
+    pub(super) completed: Instant,
+    /// Number of writes newer than the value that it returned, of those that it had to see, one after the other.
+    pub(super) behind: u32,
+    /// Time from the confirmation of the newest write that it had to see until the read; `None` if there was none.
+    pub(super) age: Option<Span>,
+    /// The same of the first write that is newer than the value that it returned: for so long the value had been out of date.
+    pub(super) outdated: Span,
+}
+
+impl Read {
+    /// True if it returned less than had surely been written before it began.
+    pub(super) fn is_stale(&self) -> bool {
+        self.behind > 0
+    }
+}
+
+/// The writes of a key that were confirmed by some moment.
+#[derive(Default)]
+struct Confirmed {
+    /// Times at which they began, in order, and at which they were confirmed.
+    writes: Vec<(Instant, Instant)>,
+    /// Time at which the one that began last was confirmed.
+    newest: Instant,
+}
+
+impl Confirmed {
+    fn add(&mut self, write: &StoreCall) {
+        let place = self.up_to(write.invoked);
+        if place == self.writes.len() {
+            self.newest = write.completed;
+        }
+        let times = (write.invoked, write.completed);
+        self.writes.insert(place, times);
+    }
+
+    /// Number of those that had begun by a moment.
+    fn up_to(&self, moment: Instant) -> usize {
+        self.writes.partition_point(|(began, _)| *began <= moment)
+    }
+
+    /// The first confirmation of those that began last.
+    fn first_of_last(&self, count: usize) -> Option<Instant> {
+        let mut last = self.writes[self.writes.len() - count..].iter();
+        let (_, mut first) = *last.next()?;
+        // One that began later than another was confirmed cannot have been confirmed before it.
+        while let Some((_, confirmed)) = last.next().filter(|(began, _)| *began < first) {
+            first = first.min(*confirmed);
+        }
+        Some(first)
+    }
+
+    /// A read that returned what was confirmed at a moment, or nothing; `None`: what cannot be ordered.
+    fn judge(&self, read: &StoreCall, returned: Option<Instant>) -> Read {
+        let behind = match (read.value, returned) {
+            (0, _) => self.writes.len(),
+            (_, None) => 0,
+            (_, Some(returned)) => self.writes.len() - self.up_to(returned),
+        };
+        let outdated = self.first_of_last(behind);
+        Read {
+            invoked: read.invoked,
+            completed: read.completed,
+            behind: behind as u32,
+            age: (!self.writes.is_empty()).then(|| read.invoked - self.newest),
+            outdated: outdated.map_or(Span::ZERO, |since| read.invoked - since),
+        }
+    }
+}
+
+/// Every successful read of a store, in the order in which they began.
+pub(super) struct Reads(pub(super) Vec<Read>);
+
+impl Derived for Reads {
+    fn of(facts: &Facts<'_>) -> Self {
+        Self(reads(&facts.recording.store_calls))
+    }
+}
+
+impl Reads {
+    /// Those that began in the measured window.
+    pub(super) fn measured(&self, facts: &Facts<'_>) -> &[Read] {
+        let (from, to) = facts.window();
+        between(&self.0, from, to)
+    }
+}
+
+/// Every successful read of a store, in the order in which they began.
+///
+/// Writes count as ordered where one was confirmed before the other began; which of two that overlap is the
+/// newer one cannot be known from outside, so neither makes a read of the other stale.
+pub(super) fn reads(calls: &[StoreCall]) -> Vec<Read> {
+    dated_reads(calls, |_| None)
+}
+
+/// As [`reads`]. `loaded` dates a value that no write has produced: writes that began after that time are newer.
+pub(super) fn dated_reads(
+    calls: &[StoreCall],
+    loaded: impl Fn(&StoreCall) -> Option<Instant>,
+) -> Vec<Read> {
+    let confirmed = confirmations(calls);
+    let mut writes: Vec<&StoreCall> = calls
+        .iter()
+        .filter(|call| writes(call) && succeeds(call))
+        .collect();
+    writes.sort_by_key(|call| call.completed);
+    let mut writes = writes.into_iter().peekable();
+    let mut known: BTreeMap<(u16, u32), Confirmed> = BTreeMap::new();
+    let reads = calls.iter().filter(|call| is_read(call));
+    let judged = reads.map(|read| {
+        while let Some(write) = writes.next_if(|write| write.completed < read.invoked) {
+            let of_key = known.entry((write.store, write.key)).or_default();
+            of_key.add(write);
+        }
+        let returned = confirmed
+            .of(read.store, read.value)
+            .or_else(|| loaded(read));
+        let of_key = known.entry((read.store, read.key)).or_default();
+        of_key.judge(read, returned)
+    });
+    judged.collect()
+}
+
+pub(super) fn is_read(call: &StoreCall) -> bool {
+    call.kind == Verb::Read && succeeds(call)
+}
+
+fn succeeds(call: &StoreCall) -> bool {
+    call.outcome == Some(Outcome::Success)
+}
+
+/// True if it may have written something.
+fn writes(call: &StoreCall) -> bool {
+    match call.kind {
+        Verb::Read => false,
+        Verb::Write | Verb::Event => true,
+        Verb::CompareAndSet => !call.is_conflict(),
+    }
+}
+
+/// Time at which the write of each value was confirmed, by store and value: the last of them, where a request has written it more than once.
+struct Confirmations(Vec<((u16, u32), Instant)>);
+
+impl Confirmations {
+    fn of(&self, store: u16, value: u32) -> Option<Instant> {
+        let found = self.0.binary_search_by_key(&(store, value), |(of, _)| *of);
+        found.ok().map(|place| self.0[place].1)
+    }
+}
+
+fn confirmations(calls: &[StoreCall]) -> Confirmations {
+    let until = |call: &StoreCall| {
+        if succeeds(call) {
+            call.completed
+        } else {
+            Instant::NEVER
+        }
+    };
+    let written = calls.iter().filter(|call| writes(call));
+    let mut confirmed: Vec<_> = written
+        .map(|call| ((call.store, call.value), until(call)))
+        .collect();
+    // The last comes first, and the others go.
+    confirmed.sort_unstable_by_key(|(of, until)| (*of, std::cmp::Reverse(*until)));
+    confirmed.dedup_by_key(|(of, _)| *of);
+    Confirmations(confirmed)
+}
+
+/// The share of reads that were stale; `None` if there are none.
+pub(super) fn share(reads: &[Read]) -> Option<f64> {
+    let stale = reads.iter().filter(|read| read.is_stale()).count();
+    (!reads.is_empty()).then(|| stale as f64 / reads.len() as f64)
+}
+
+/// The longest time for which what a read returned had been out of date; `None` if there are no reads.
+pub(super) fn longest(reads: &[Read]) -> Option<Span> {
+    reads.iter().map(|read| read.outdated).max()
+}
+
+/// The reads that began in a stretch of time, its end not included.
+pub(super) fn between(reads: &[Read], from: Instant, to: Instant) -> &[Read] {
+    let before = |moment| reads.partition_point(|read| read.invoked < moment);
+    &reads[before(from)..before(to).max(before(from))]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn call(kind: Verb, value: u32, times: (u64, u64)) -> StoreCall {
+        StoreCall {
+            store: 0,
+            attempts: 1,
+            request: 0,
+            kind,
+            key: 7,
+            value,
+            expected: 0,
+            invoked: Instant(times.0),
+            completed: Instant(times.1),
+            outcome: Some(Outcome::Success),
+        }
+    }
+
+    fn write(value: u32, from: u64, to: u64) -> StoreCall {
+        call(Verb::Write, value, (from, to))
+    }
+
+    fn read(mut calls: Vec<StoreCall>, value: u32, from: u64) -> Read {
+        calls.push(call(Verb::Read, value, (from, from + 5)));
+        calls.sort_by_key(|call| call.invoked);
+        reads(&calls)[0]
+    }
+
+    fn stale(calls: Vec<StoreCall>, value: u32, from: u64) -> bool {
+        read(calls, value, from).is_stale()
+    }
+
+    #[test]
+    fn a_read_is_stale_if_a_write_after_the_one_that_it_returned_was_confirmed_before_it_began() {
+        let two = || vec![write(1, 10, 20), write(2, 30, 40)];
+        assert!(stale(two(), 1, 41));
+        assert!(!stale(two(), 2, 41));
+        assert!(!stale(two(), 1, 40), "not yet confirmed when it began");
+        assert!(stale(two(), 0, 41), "nothing is older than any write");
+        assert!(!stale(Vec::new(), 0, 41));
+    }
+
+    #[test]
+    fn a_read_is_as_far_behind_as_there_are_newer_writes_that_it_had_to_see() {
+        let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+        let behind = |value, from| read(three(), value, from).behind;
+        assert_eq!([0, 1, 2, 3].map(|value| behind(value, 65)), [3, 2, 1, 0]);
+        assert_eq!([0, 1, 2].map(|value| behind(value, 55)), [2, 1, 0]);
+        assert_eq!(read(three(), 2, 65).age, Some(Span(5)));
+        assert_eq!(
+            read(three(), 2, 60).age,
+            Some(Span(20)),
+            "not yet confirmed"
+        );
+        assert_eq!(read(Vec::new(), 0, 60).age, None);
+        // The one that began last counts, whichever was confirmed last.
+        let overlapping = vec![write(1, 10, 50), write(2, 20, 40)];
+        assert_eq!(read(overlapping, 2, 60).age, Some(Span(20)));
+    }
+
+    #[test]
+    fn a_value_is_out_of_date_from_the_first_newer_write_on() {
+        let outdated = |calls, value, from| read(calls, value, from).outdated;
+        let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+        let of = |value| outdated(three(), value, 65);
+        assert_eq!([0, 1, 2, 3].map(of), [45, 25, 5, 0].map(Span));
+        // The one that began later was confirmed first.
+        let overlapping = vec![write(1, 10, 20), write(2, 30, 60), write(3, 40, 50)];
+        assert_eq!(outdated(overlapping, 1, 65), Span(15));
+    }
+
+    #[test]
+    fn what_cannot_be_ordered_is_not_stale() {
+        assert!(!stale(vec![write(1, 10, 30), write(2, 20, 40)], 1, 50));
+        let unconfirmed = StoreCall {
+            outcome: Some(Outcome::Timeout),
+            ..write(1, 10, 20)
+        };
+        assert!(!stale(vec![unconfirmed, write(2, 30, 40)], 1, 50));
+        let failed = StoreCall {
+            outcome: Some(Outcome::Unavailable),
+            ..write(2, 30, 40)
+        };
+        assert!(!stale(vec![write(1, 10, 20), failed], 1, 50));
+    }
+
+    #[test]
+    fn shares_are_of_what_began_in_the_window() {
+        let read = |invoked, behind| Read {
+            invoked: Instant(invoked),
+            completed: Instant(invoked + 5),
+            behind,
+            age: None,
+            outdated: Span::ZERO,
+        };
+        let reads = [read(1, 1), read(2, 0), read(3, 0)];
+        assert_eq!(share(between(&reads, Instant(1), Instant(3))), Some(0.5));
+        assert_eq!(share(between(&reads, Instant(4), Instant(9))), None);
+    }
+}

@@ -1,0 +1,107 @@
+//! Totals of nodes over the measured window, and of routes over the whole run.
+
+use netsplit_base::summary::{NodeSummary, RouteSummary};
+use netsplit_base::time::Instant;
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::observer::{Facts, share};
+use netsplit_engine::plan::Capacity;
+use netsplit_engine::recording::{NodeTotals, NodeWindow};
+
+use super::requests::is_between_machines;
+
+/// Each node over the measured window.
+pub fn node_summaries(facts: &Facts<'_>) -> Vec<NodeSummary> {
+    let (from, to) = facts.plan.window;
+    let range = (from, to.min(facts.recording.end));
+    let nodes = facts.plan.shape.topology.nodes.iter();
+    let rows = nodes.zip(&facts.recording.windows).enumerate();
+    rows.map(|(index, (node, window))| {
+        node_summary(node, Capacity::of(facts.plan, index), window, range)
+    })
+    .collect()
+}
+
+/// A node over a time range.
+fn node_summary(
+    node: &NodeShape,
+    capacity: Option<Capacity>,
+    window: &NodeWindow,
+    range: (Instant, Instant),
+) -> NodeSummary {
+    let time = range.1.0.saturating_sub(range.0.0) as f64;
+    let over_time = |area: f64| if time > 0.0 { area / time } else { 0.0 };
+    NodeSummary {
+        node: node.name.clone(),
+        utilisation: capacity.and_then(|capacity| {
+            capacity.utilisation(window.slot_area as f64, node.endpoints().len(), range)
+        }),
+        queue_mean: over_time(window.queue_area as f64),
+        queue_max: window.queue_max,
+        throughput: over_time(window.left as f64 * 1e9),
+        time_in_node: window.mean_stay(),
+    }
+}
+
+/// Each route over the whole run.
+pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
+    let routes = facts.plan.shape.topology.routes.iter();
+    let each = routes.zip(&facts.recording.routes).enumerate();
+    each.map(|(index, (route, series))| {
+        let calls = RouteSummary {
+            route: route.name.clone(),
+            messages: None,
+            attempts: series.total(),
+            originals: series.originals,
+            outcomes: series.outcomes.to_vec(),
+        };
+        if is_between_machines(facts.plan, index) {
+            RouteSummary {
+                messages: Some(calls.attempts),
+                attempts: 0,
+                originals: 0,
+                ..calls
+            }
+        } else {
+            calls
+        }
+    })
+    .collect()
+}
+
+/// Attempts for each attempt that was not caused by a retry, on the call where that is highest.
+pub(super) fn amplification(facts: &Facts<'_>) -> Option<f64> {
+    let is_call = |index: &usize| !is_between_machines(facts.plan, *index);
+    let calls = (0..facts.recording.routes.len()).filter(is_call);
+    let windows = calls.map(|index| facts.recording.routes[index].window);
+    windows
+        .filter_map(|window| share(window.attempts, window.originals))
+        .reduce(f64::max)
+}
+
+/// Messages between the processes of one node, in the measured window.
+pub(super) fn messages(facts: &Facts<'_>) -> u64 {
+    let routes = facts.recording.routes.iter().enumerate();
+    let messages = routes.filter(|(index, _)| is_between_machines(facts.plan, *index));
+    messages.map(|(_, series)| series.window.attempts).sum()
+}
+
+/// The most attempts on one call within a bin, a second.
+pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
+    let is_call = |index: &usize| !is_between_machines(facts.plan, *index);
+    let calls = (0..facts.recording.routes.len()).filter(is_call);
+    let sent = calls.flat_map(|index| {
+        let series = &facts.recording.routes[index];
+        let bins = series.attempts.iter().zip(&series.refused);
+        bins.map(|(attempts, refused)| attempts - refused)
+    });
+    let most = f64::from(sent.max()?);
+    Some(most / facts.recording.bin.as_secs())
+}
+
+/// Share of the work for which nobody waited any more when it was done.
+pub(super) fn wasted(facts: &Facts<'_>) -> Option<f64> {
+    let nodes = &facts.recording.nodes;
+    let sum = |part: fn(&NodeTotals) -> u128| nodes.iter().map(part).sum::<u128>();
+    let (worked, wasted) = (sum(|node| node.worked), sum(|node| node.wasted));
+    (worked > 0).then(|| wasted as f64 / worked as f64)
+}

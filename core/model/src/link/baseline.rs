@@ -1,0 +1,111 @@
+//! The run that a link compares with: what it has otherwise than the lab, written as in a link of its own.
+
+use netsplit_base::params::Issues;
+use serde_json::Value;
+
+use super::{DEFAULT_SEED, Link, pack};
+use crate::scenario::Document;
+
+impl Link {
+    /// Adds the run that the link compares with.
+    #[must_use]
+    pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
+        let other = Self {
+            original: self.start().clone(),
+            seed,
+            ..Self::to(document.clone())
+        };
+        let mut query = form_urlencoded::Serializer::new(String::new());
+        match other.settings() {
+            Some(settings) => query.extend_pairs(settings),
+            None => query.append_pair("s1", &pack(document.value())),
+        };
+        if seed != DEFAULT_SEED {
+            query.append_pair("seed", &seed.to_string());
+        }
+        self.view.push(("baseline".to_owned(), query.finish()));
+        self
+    }
+
+    /// Scenario and seed of the run that the link compares with, if it names one.
+    pub fn baseline(&self) -> Option<(Document, u32)> {
+        self.other(self.shown("baseline")?).ok()
+    }
+
+    /// Another run, by what it has otherwise.
+    pub(super) fn other(&self, settings: &str) -> Result<(Document, u32), Issues> {
+        let other = if let Some(whole) = settings.strip_prefix("s1=") {
+            let (whole, seed) = whole.split_once('&').unwrap_or((whole, ""));
+            Self::open(seed, &format!("s1={whole}"))
+        } else {
+            let start = self.start().clone();
+            Self::open_with(&format!("lab=&{settings}"), "", |_| Ok(start))
+        };
+        if other.problems.is_empty() {
+            Ok((other.document, other.seed))
+        } else {
+            Err(Issues(other.problems))
+        }
+    }
+
+    /// The scenario that whoever opens the link starts from.
+    fn start(&self) -> &Document {
+        let names_lab = self.lab.is_some() && self.settings().is_some();
+        if names_lab {
+            &self.original
+        } else {
+            &self.document
+        }
+    }
+
+    /// Differences from the original as pairs of a query, if only controls, parameters and interventions differ.
+    pub(super) fn settings(&self) -> Option<Vec<(String, String)>> {
+        let (mut settings, interventions) = self.changes()?;
+        if !interventions.is_empty() {
+            settings.push(("x".to_owned(), pack(&Value::from(interventions))));
+        }
+        Some(settings)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn reopened(link: &Link) -> Link {
+        Link::follow(&link.address()).expect("it opens")
+    }
+
+    #[test]
+    fn a_link_carries_the_run_that_it_compares_with() {
+        let link = Link::open("lab=start&rate=200/s&seed=3", "");
+        let mut other = link.original.clone();
+        other.set("workload.users.rate", json!("50/s")).unwrap();
+        other.intervene(json!({ "at": "5s", "fault": "crash", "target": "db" }));
+        let opened = reopened(&link.clone().compared_with(&other, 9));
+        assert_eq!(opened.document, link.document);
+        assert_eq!(opened.baseline(), Some((other, 9)));
+    }
+
+    #[test]
+    fn a_whole_scenario_is_compared_with_its_own_past() {
+        let mut document = Link::open("lab=start", "").document;
+        let before = document.clone();
+        document
+            .set("nodes.extra", json!({ "kind": "store" }))
+            .unwrap();
+        let opened = reopened(&Link::to(document).compared_with(&before, 1));
+        assert_eq!(opened.baseline(), Some((before, 1)));
+    }
+
+    #[test]
+    fn a_baseline_that_means_nothing_is_told_and_left_out() {
+        let link = Link::open("lab=start&baseline=colour%3Dred", "");
+        let [problem] = link.problems.as_slice() else {
+            panic!("{:?}", link.problems);
+        };
+        assert!(problem.to_string().contains("colour"), "{problem}");
+        assert_eq!(link.baseline(), None);
+    }
+}

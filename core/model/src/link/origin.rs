@@ -1,0 +1,157 @@
+//! Links from other engines, and the lab revision that a link opens.
+//!
+//! | `e` in the link | opens | reports |
+//! |---|---|---|
+//! | this engine | the current lab | |
+//! | an older engine | the lab's oldest revision of that engine or a later one, else the current lab | a notice |
+//! | none | the current lab; if the link does not apply to it, the newest revision that it applies to | a notice for a revision |
+//! | a newer engine | the current lab | a problem, so [`Link::follow`] refuses it |
+
+use std::cmp::Reverse;
+
+use netsplit_base::params::{Issue, Issues, shorten};
+use netsplit_base::sort;
+use netsplit_engine::ENGINE;
+
+use super::{Link, parameter};
+use crate::presets::{self, Revision};
+use crate::scenario::Document;
+
+const CURRENT_ENGINE: u32 = match u32::from_str_radix(ENGINE, 10) {
+    Ok(number) => number,
+    Err(_) => panic!("ENGINE must be a whole number"),
+};
+
+impl Link {
+    /// The engine that made the link, if it is older than this one.
+    pub fn older_engine(&self) -> Option<u32> {
+        self.original.origin.older_engine
+    }
+
+    /// The engine of the lab revision that was opened in place of the current lab.
+    pub fn revision(&self) -> Option<u32> {
+        self.original.origin.revision
+    }
+
+    /// Sentences to show beside the run of an older link. Unlike problems, they do not stop a run.
+    pub fn notices(&self) -> Vec<String> {
+        let engine = self.older_engine().map(|engine| {
+            format!(
+                "This link was made with engine {engine} and runs on engine {ENGINE}, so its results may have changed."
+            )
+        });
+        let revision = self.revision().map(|engine| {
+            format!(
+                "The lab has changed. This link opens its earlier revision, from engine {engine}."
+            )
+        });
+        engine.into_iter().chain(revision).collect()
+    }
+
+    /// The lab revisions that opening a link may need. A program that fetches its labs fetches these too, and passes them to
+    /// [`Self::open_with_revisions`].
+    pub fn revisions_of(query: &str, fragment: &str) -> Vec<Revision> {
+        let lab = Self::lab_of(query, fragment);
+        let all = presets::revisions().iter().copied();
+        let own = all.filter(|revision| lab.as_deref() == Some(revision.lab));
+        candidates(query, own, |revision| revision.engine)
+    }
+
+    /// Like [`Self::open_with`], for a lab with earlier revisions: each is its last engine and its scenario, in any order.
+    pub fn open_with_revisions(
+        query: &str,
+        fragment: &str,
+        find: impl FnOnce(&str) -> Result<Document, String>,
+        revisions: &[(u32, Document)],
+    ) -> Self {
+        let current = Self::open_with(query, fragment, find);
+        if Self::lab_of(query, fragment).is_none() {
+            return current;
+        }
+        let candidates = candidates(query, revisions.iter(), |(engine, _)| *engine);
+        let mut earlier = candidates.into_iter().map(|(engine, document)| {
+            let mut link = Self::open_with(query, fragment, |_| Ok(document.clone()));
+            link.original.origin.revision = Some(*engine);
+            link
+        });
+        let chosen = if current.older_engine().is_some() {
+            earlier.next()
+        } else if current.problems.is_empty() {
+            None
+        } else {
+            earlier.find(|link| link.problems.is_empty())
+        };
+        chosen.unwrap_or(current)
+    }
+
+    /// Like [`Self::follow_with`], with revisions as for [`Self::open_with_revisions`].
+    ///
+    /// # Errors
+    /// All problems of the link.
+    pub fn follow_with_revisions(
+        text: &str,
+        find: impl FnOnce(&str) -> Result<Document, String>,
+        revisions: &[(u32, Document)],
+    ) -> Result<Self, Issues> {
+        Self::strictly(text, |query, fragment| {
+            Self::open_with_revisions(query, fragment, find, revisions)
+        })
+    }
+
+    /// The revisions that a link may need, from those that are compiled in.
+    pub(super) fn built_in_revisions(query: &str, fragment: &str) -> Vec<(u32, Document)> {
+        let parsed = |revision: Revision| {
+            let document = Document::parse(revision.text?).expect("a test reads every revision");
+            Some((revision.engine, document))
+        };
+        let needed = Self::revisions_of(query, fragment);
+        needed.into_iter().filter_map(parsed).collect()
+    }
+
+    /// Reads the parameter `e`.
+    pub(super) fn read_engine(&mut self, value: &str) {
+        let problem = match value.parse::<u32>() {
+            Ok(engine) if engine <= CURRENT_ENGINE => {
+                self.original.origin.older_engine = (engine < CURRENT_ENGINE).then_some(engine);
+                return;
+            }
+            Ok(engine) => format!(
+                "found engine {engine}, allowed is {ENGINE} or older: this link was made by a newer Netsplit, whose labs and \
+                 results may differ; upgrade Netsplit, or remove e from the link to accept that"
+            ),
+            Err(_) => format!(
+                "found \"{}\", allowed is an engine version such as {ENGINE}",
+                shorten(value)
+            ),
+        };
+        self.problems.push(Issue {
+            path: "e".to_owned(),
+            problem,
+        });
+    }
+}
+
+/// The revisions of one lab that a query may open, in the order in which they are tried.
+fn candidates<T>(
+    query: &str,
+    revisions: impl Iterator<Item = T>,
+    engine_of: impl Fn(&T) -> u32,
+) -> Vec<T> {
+    let mut newest_first: Vec<T> = revisions.collect();
+    sort::by_key(&mut newest_first, |revision| Reverse(engine_of(revision)));
+    match parameter(query, "e").map(|engine| engine.parse::<u32>()) {
+        Some(Ok(engine)) => {
+            newest_first.retain(|revision| engine_of(revision) >= engine);
+            newest_first.pop().into_iter().collect()
+        }
+        None if has_settings(query) => newest_first,
+        None | Some(Err(_)) => Vec::new(),
+    }
+}
+
+/// True if a query has a parameter that may apply to one revision of a lab and not to another.
+fn has_settings(query: &str) -> bool {
+    const FOR_ANY_LAB: [&str; 7] = ["lab", "seed", "t", "embed", "view", "theme", "autoplay"];
+    let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
+    pairs.any(|(name, _)| !FOR_ANY_LAB.contains(&&*name))
+}

@@ -1,0 +1,68 @@
+//! The part of a link that takes reading a scenario to write. Seed, moment and view are added to it without that.
+
+use netsplit_base::time::Span;
+use netsplit_engine::ENGINE;
+use serde::{Deserialize, Serialize};
+
+use super::{DEFAULT_SEED, Link, pack};
+
+/// A link without its seed and its moment.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Stem {
+    /// The lab and the differences from it.
+    settings: Vec<(String, String)>,
+    view: Vec<(String, String)>,
+    /// The whole scenario with its `#`, where differences do not say it.
+    fragment: String,
+    /// Engine of the lab revision that the differences refer to; `None` for the current lab.
+    revision: Option<u32>,
+}
+
+impl Link {
+    /// The link without its seed and its moment.
+    pub fn stem(&self) -> Stem {
+        let named = self
+            .lab
+            .clone()
+            .and_then(|lab| Some((lab, self.settings()?)));
+        let revision = self.revision().filter(|_| named.is_some());
+        let (settings, fragment) = match named {
+            Some((lab, mut settings)) => {
+                settings.insert(0, ("lab".to_owned(), lab));
+                (settings, String::new())
+            }
+            None => (Vec::new(), format!("#s1={}", pack(self.document.value()))),
+        };
+        Stem {
+            settings,
+            view: self.view.clone(),
+            fragment,
+            revision,
+        }
+    }
+}
+
+impl Stem {
+    /// The link as `?...` or `?...#s1=...`, with a seed, a moment in seconds, and further settings of the view.
+    pub fn address(&self, seed: u32, at: Option<f64>, view: &[(String, String)]) -> String {
+        let mut query = form_urlencoded::Serializer::new(String::new());
+        query.extend_pairs(&self.settings);
+        if seed != DEFAULT_SEED {
+            query.append_pair("seed", &seed.to_string());
+        }
+        if let Some(at) = at {
+            query.append_pair("t", &Span::from_secs(at).to_string());
+        }
+        match self.revision {
+            Some(engine) => query.append_pair("e", &engine.to_string()),
+            None => query.append_pair("e", ENGINE),
+        };
+        query.extend_pairs(view.iter().chain(&self.view));
+        // These characters need no escape in a query, and links should be readable.
+        let plain = [("%2F", "/"), ("%3A", ":"), ("%2C", ",")].iter();
+        let query = plain.fold(query.finish(), |query, (escaped, sign)| {
+            query.replace(escaped, sign)
+        });
+        format!("?{query}{}", self.fragment)
+    }
+}

@@ -1,0 +1,229 @@
+//! The part of a link that says how to show a lab. Values without a meaning are reported and dropped.
+
+use netsplit_base::params::{Issue, shorten};
+use netsplit_base::time::Span;
+
+use super::Link;
+use crate::node_kinds;
+use crate::scenario::{Tab, apply};
+
+/// Length in characters of the name of a run that is compared, at most.
+pub const LONGEST_NAME: usize = 40;
+
+/// Names that say how to show a lab rather than what it is. No lab has a control of such a name.
+pub const VIEW_NAMES: [&str; 17] = [
+    "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
+    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
+];
+
+/// The first release reserved only this many of [`VIEW_NAMES`]. Stored scenarios may have controls with the other names.
+const RESERVED_VIEW_NAMES: usize = 9;
+
+/// True for a view setting whose name no control may have.
+pub(super) fn is_reserved(name: &str) -> bool {
+    VIEW_NAMES[..RESERVED_VIEW_NAMES].contains(&name)
+}
+
+impl Link {
+    /// Reads a view setting. A control of the same name takes precedence if it accepts the value.
+    pub(super) fn read_view(&mut self, name: &str, value: &str) {
+        let is_control = !is_reserved(name)
+            && (self.document.scenario())
+                .is_ok_and(|scenario| scenario.controls.iter().any(|one| one.name == name));
+        if !is_control || apply(&mut self.document, name, value).is_err() {
+            self.view.push((name.to_owned(), value.to_owned()));
+        }
+    }
+
+    /// Checks the view settings of the link, once the scenario that it shows is known.
+    pub(super) fn check_view(&mut self) {
+        let mut view = std::mem::take(&mut self.view);
+        view.retain(|(name, value)| {
+            let allowed = self.allowed(name, value);
+            let is_fine = allowed.is_none();
+            self.problems.extend(allowed.map(|allowed| Issue {
+                path: name.clone(),
+                problem: format!("found \"{}\", allowed is {allowed}", shorten(value)),
+            }));
+            is_fine
+        });
+        self.view = view;
+        self.check_window();
+    }
+
+    /// Value of a setting of the view, as written.
+    pub fn shown(&self, name: &str) -> Option<&str> {
+        let found = self.view.iter().find(|(key, _)| key == name);
+        found.map(|(_, value)| value.as_str())
+    }
+
+    /// The stretch of the run that a view shows, in seconds, if the link names one.
+    pub fn stretch(&self) -> Option<(f64, f64)> {
+        self.shown("stretch").and_then(stretch)
+    }
+
+    /// The part of the run that is played, in seconds, if the link names an end of it.
+    pub fn window(&self) -> Option<(f64, f64)> {
+        let [from, to] = ["from", "to"].map(|end| self.moment(end).map(Span::as_secs));
+        from.or(to)?;
+        Some((from.unwrap_or(0.0), to.unwrap_or(f64::INFINITY))).filter(|(from, to)| from < to)
+    }
+
+    fn moment(&self, name: &str) -> Option<Span> {
+        self.shown(name)?.parse().ok()
+    }
+
+    /// Description of the allowed values, if this one is not allowed.
+    fn allowed(&self, name: &str, value: &str) -> Option<String> {
+        let one_of = |words: &[&str]| {
+            let is_one = words.contains(&value);
+            (!is_one).then(|| format!("one of {}", words.join(", ")))
+        };
+        match name {
+            "embed" | "autoplay" => one_of(&["0", "1"]),
+            "view" => one_of(&["both", "diagram", "charts"]),
+            "theme" => one_of(&["auto", "light", "dark"]),
+            "tab" => one_of(Tab::WORDS),
+            "from" | "to" => {
+                let is_time = value.parse::<Span>().is_ok();
+                (!is_time).then(|| "a time such as 12.43s".to_owned())
+            }
+            "stretch" => stretch(value)
+                .is_none()
+                .then(|| "two moments, such as 3.1s-3.4s".to_owned()),
+            "baseline" => {
+                let issues = self.other(value).err()?;
+                Some(format!("other settings of this scenario; {issues}"))
+            }
+            "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
+                .then(|| format!("a name of at most {LONGEST_NAME} characters")),
+            "step" => self.unknown_try(value),
+            "controls" => self.unknown_control(value),
+            "select" => self.unknown_part(value),
+            _ => None,
+        }
+    }
+
+    fn unknown_control(&self, names: &str) -> Option<String> {
+        let scenario = self.document.scenario().ok()?;
+        let known: Vec<_> = scenario
+            .controls
+            .iter()
+            .map(|control| control.name.as_str())
+            .collect();
+        let mut wanted = names.split(',').filter(|name| !name.is_empty());
+        let are_known = wanted.all(|name| known.contains(&name));
+        (!are_known).then(|| format!("a list of {}, or nothing", known.join(", ")))
+    }
+
+    /// Tries of the story are numbered from 1, as the page shows them.
+    fn unknown_try(&self, number: &str) -> Option<String> {
+        let tries = self.document.scenario().ok()?.story.tries.0.len();
+        let is_known = number
+            .parse()
+            .is_ok_and(|number| (1..=tries).contains(&number));
+        (!is_known).then(|| format!("a number from 1 to {tries}: one of the things to try"))
+    }
+
+    fn unknown_part(&self, name: &str) -> Option<String> {
+        let scenario = self.document.scenario().ok()?;
+        let is_known = match (name.split_once("->"), name.split_once('/')) {
+            (Some((caller, callee)), _) => [caller, callee]
+                .iter()
+                .all(|node| scenario.nodes.contains_key(*node)),
+            (None, Some((node, process))) => {
+                let number = process.strip_prefix('c').unwrap_or(process).parse();
+                let node = scenario.nodes.get(node);
+                node.is_some_and(|node| {
+                    number.is_ok_and(|k| {
+                        (1..=node_kinds::of(node).hosting().processes()).contains(&k)
+                    })
+                })
+            }
+            (None, None) => scenario.nodes.contains_key(name),
+        };
+        (!is_known).then(|| {
+            let nodes = netsplit_base::params::listed(scenario.nodes.keys().map(String::as_str));
+            format!("a node ({nodes}), one of its processes, or a call")
+        })
+    }
+
+    /// Checks that the part of the run that is played ends after it begins.
+    fn check_window(&mut self) {
+        if let (Some(from), Some(to)) = (self.moment("from"), self.moment("to"))
+            && from >= to
+        {
+            let problem = format!("found {to}, allowed is a time after from, {from}");
+            self.view.retain(|(name, _)| name != "to");
+            self.problems.push(Issue {
+                path: "to".to_owned(),
+                problem,
+            });
+        }
+    }
+}
+
+fn stretch(value: &str) -> Option<(f64, f64)> {
+    let (from, to) = value.split_once('-')?;
+    let [from, to] = [from.parse::<Span>().ok()?, to.parse().ok()?];
+    (from < to).then(|| (from.as_secs(), to.as_secs()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn views_that_mean_nothing_are_told_and_left_out() {
+        for (part, words) in [
+            ("view=map", "one of both, diagram, charts"),
+            ("embed=yes", "one of 0, 1"),
+            ("autoplay=2", "one of 0, 1"),
+            ("theme=blue", "one of auto, light, dark"),
+            ("tab=chart", "one of charts, latencies"),
+            ("select=moon", "a node (app, db, lb, users)"),
+            ("select=app/9", "one of its processes"),
+            ("select=app->moon", "or a call"),
+            ("controls=rate,colour", "a list of rate"),
+            ("from=soon", "a time such as"),
+            ("to=-1s", "a time such as"),
+            ("from=5s&to=5s", "a time after from, 5s"),
+            ("stretch=5s", "two moments, such as 3.1s-3.4s"),
+            ("stretch=5s-4s", "two moments"),
+            ("step=9", "one of the things to try"),
+            (
+                &format!("name-a={}", "a".repeat(41)),
+                "at most 40 characters",
+            ),
+        ] {
+            let link = Link::open(&format!("lab=start&{part}"), "");
+            let [problem] = link.problems.as_slice() else {
+                panic!("{part}: {:?}", link.problems);
+            };
+            assert!(problem.problem.contains(words), "{part}: {problem}");
+            let (name, value) = part
+                .rsplit_once('&')
+                .unwrap_or(("", part))
+                .1
+                .split_once('=')
+                .unwrap();
+            assert!(!link.view.contains(&(name.to_owned(), value.to_owned())));
+        }
+    }
+
+    #[test]
+    fn views_that_mean_something_are_kept() {
+        for part in [
+            "embed=1&view=diagram&theme=dark&autoplay=1&controls=rate,latency",
+            "from=1s&to=2.5s&tab=space-time&select=app/2",
+            "select=lb->app&controls=",
+            "tab=operations&stretch=3.1s-3400ms&proof=linearizable",
+            "replicas=5&select=app/5",
+            "name-a=No+retries&name-b=A+budget",
+            "embed=1&tiles=p99,availability&step=1",
+        ] {
+            let link = Link::open(&format!("lab=start&{part}"), "");
+            assert_eq!(link.problems, [], "{part}");
+        }
+    }
+}

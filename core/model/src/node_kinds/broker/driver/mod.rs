@@ -1,0 +1,341 @@
+//! The process of a broker: events in, deliveries out, and a disk that remembers both.
+
+mod deliveries;
+mod recovery;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use netsplit_base::time::Instant;
+use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{CallId, Packet, Request};
+use netsplit_engine::vocabulary::{EventId, Observed, Outcome, ReportName, RequestKind, Verb};
+use netsplit_machines::detection::Wake;
+use netsplit_machines::events::{End, EventChange, Input, Subscription};
+
+use super::ages::Ages;
+use super::log::{self, Log, Published};
+use super::members::{Members, Sign};
+use super::plan::{Settings, SubscriptionPlan};
+
+/// The subscriptions of a broker, and the events that some of them still need.
+pub(super) struct BrokerDriver {
+    settings: Settings,
+    subscriptions: Vec<Subscription>,
+    /// The members of each subscription whose subscriber shares out the partitions.
+    groups: BTreeMap<usize, Members>,
+    /// Places of the subscriptions to each topic.
+    topics: BTreeMap<RequestKind, Range<usize>>,
+    /// Events by number, as long as any subscription needs them.
+    events: BTreeMap<u32, Kept>,
+    /// Events that will be too old.
+    ages: Ages,
+    log: Log,
+    /// Calls that have published an event, if a repetition is to be known. A replicated log has its own.
+    known: BTreeSet<CallId>,
+    /// The purpose of each timer of its own, by its setting.
+    alarms: BTreeMap<u32, Alarm>,
+    timers: u32,
+    /// Events so far, of all lives: a number names one event, whatever was lost.
+    numbered: u32,
+    /// Events that subscriptions need, each counted for every one that does.
+    backlog: u64,
+}
+
+/// Number of its own timers, beyond those of a replicated log.
+const OWN_TIMER: u32 = 3;
+
+/// The purpose of a timer. Subscriptions are known by their places.
+#[derive(Clone, Copy)]
+enum Alarm {
+    /// The pause of an event is over.
+    Waited(usize, u32),
+    /// Somebody of a group may be silent for too long.
+    Silent(usize, Wake),
+    /// Events of a topic are too old.
+    Old(RequestKind),
+}
+
+/// An event that some subscriptions need.
+#[derive(Clone, Copy)]
+struct Kept {
+    request: Request,
+    /// Number of these subscriptions.
+    needed: u32,
+    /// Time from which it is in memory.
+    since: Instant,
+}
+
+impl BrokerDriver {
+    /// The process of that number.
+    pub(super) fn new(settings: Settings, number: u32) -> Self {
+        let mut topics: BTreeMap<_, Range<usize>> = BTreeMap::new();
+        for (place, own) in settings.subscriptions.iter().enumerate() {
+            topics.entry(own.topic).or_insert(place..place).end = place + 1;
+        }
+        Self {
+            subscriptions: subscriptions(&settings.subscriptions),
+            groups: groups(&settings.subscriptions),
+            ages: Ages::new(&settings.subscriptions),
+            log: Log::new(&settings, number),
+            settings,
+            topics,
+            events: BTreeMap::new(),
+            known: BTreeSet::new(),
+            alarms: BTreeMap::new(),
+            timers: 0,
+            numbered: 0,
+            backlog: 0,
+        }
+    }
+
+    /// A publisher has an event for the only process of the broker.
+    fn take(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        if self.settings.idempotent && !self.known.insert(request.call) {
+            return self.confirm(task, run);
+        }
+        self.numbered += 1;
+        let topic = EventId(request.value).topic();
+        let event = log::event(request, topic, self.numbered);
+        if let Log::Disk(log) = &mut self.log {
+            let published = Published {
+                event,
+                call: request.call,
+                since: run.local_now(),
+            };
+            log.publish(task, published);
+            self.log.begin_sync(run);
+        } else {
+            run.reply(task, Outcome::Success, 0);
+            self.announce(&event, run);
+        }
+    }
+
+    /// A publisher asks again for what there is: it hears so as soon as that is durable.
+    fn confirm(&mut self, task: TaskId, run: &mut dyn Runtime) {
+        let is_kept = match &mut self.log {
+            Log::Disk(log) => log.disk.wait((task, None)).is_some(),
+            Log::Memory | Log::Replicated(_) => true,
+        };
+        if is_kept {
+            run.reply(task, Outcome::Success, 0);
+        }
+    }
+
+    /// The disk has more events: their publishers hear so, and subscribers get them.
+    fn end_sync(&mut self, run: &mut dyn Runtime) {
+        let Log::Disk(log) = &mut self.log else {
+            return;
+        };
+        log.disk.end_sync();
+        let ready: Vec<_> = std::iter::from_fn(|| log.disk.next_ready()).collect();
+        for (task, event) in ready {
+            run.reply(task, Outcome::Success, 0);
+            if let Some(event) = event {
+                self.announce(&event, run);
+            }
+        }
+        self.log.begin_sync(run);
+        if let Log::Disk(log) = &mut self.log
+            && !self.settings.idempotent
+        {
+            log.clean_up(|event| self.events.contains_key(&event));
+        }
+    }
+
+    fn subscribed(&self, topic: RequestKind) -> Range<usize> {
+        self.topics.get(&topic).cloned().unwrap_or_default()
+    }
+
+    /// Notes what a timer is for. Returns its setting.
+    fn note_alarm(&mut self, alarm: Alarm) -> u32 {
+        self.timers += 1;
+        self.alarms.insert(self.timers, alarm);
+        self.timers
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.note_load();
+        run.report(&[(ReportName::Backlog, self.backlog)]);
+    }
+}
+
+/// The setting of a timer that is none of the log's.
+fn own_timer(setting: u32) -> TimerKey {
+    TimerKey {
+        timer: OWN_TIMER,
+        setting,
+    }
+}
+
+fn observe_published(event: &Request, run: &mut dyn Runtime) {
+    let request = event.request;
+    observe(event, EventChange::Published { request }, run);
+}
+
+fn subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
+    let settings = plans.iter().map(|plan| plan.settings);
+    settings.map(Subscription::new).collect()
+}
+
+/// The groups of those subscriptions that have one.
+fn groups(plans: &[SubscriptionPlan]) -> BTreeMap<usize, Members> {
+    let all = plans.iter().enumerate();
+    let groups = all.filter_map(|(place, plan)| {
+        let members = Members::new(plan.group?, plan.settings.parallel);
+        Some((place, members))
+    });
+    groups.collect()
+}
+
+fn observe(event: &Request, change: EventChange, run: &mut dyn Runtime) {
+    let event = EventId(event.value);
+    run.observe(Observed::Event { event, change });
+}
+
+impl Driver for BrokerDriver {
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        match &mut self.log {
+            Log::Memory => self.go_on(&[], life == 0, run),
+            Log::Disk(log) => {
+                let records = log.disk.durable().to_vec();
+                self.go_on(&records, life == 0, run);
+            }
+            Log::Replicated(log) => {
+                log.replica.recover(life, run);
+                self.follow_log(run);
+            }
+        }
+    }
+
+    /// An event is published; anything else is the heartbeat of the process that is its key.
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        if request.verb != Verb::Event {
+            return self.take_heartbeat(task, request.key, run);
+        }
+        if let Log::Replicated(log) = &mut self.log {
+            log.replica.act(task, request, run);
+            return self.follow_log(run);
+        }
+        self.take(task, request, run);
+    }
+
+    /// A delivery has ended.
+    fn finished(
+        &mut self,
+        program: u16,
+        event: &Request,
+        outcome: Outcome,
+        enclosed: u32,
+        run: &mut dyn Runtime,
+    ) {
+        let place = program as usize;
+        let end = match outcome {
+            _ if outcome.is_success() => End::Acknowledged,
+            // Its owner is gone, and nobody else may have it before the group knows.
+            Outcome::Refused if self.groups.contains_key(&place) => End::Unreached,
+            _ => End::Failed,
+        };
+        let (number, delivery) = (EventId(event.value).number(), event.attempt.into());
+        // Of a delivery that was given up nothing counts.
+        if end == End::Acknowledged && self.subscriptions[place].awaits(number, delivery) {
+            self.take_enclosed(place, event, enclosed, run);
+        }
+        let input = Input::Ended {
+            event: number,
+            delivery,
+            end,
+        };
+        self.step(place, input, run);
+        self.follow_log(run);
+    }
+
+    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        if let Log::Replicated(log) = &mut self.log {
+            log.replica.receive(from, packet, letter, run);
+            self.follow_log(run);
+        }
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if key.timer != OWN_TIMER {
+            if let Log::Replicated(log) = &mut self.log {
+                log.replica.timer(key, run);
+            }
+            return self.follow_log(run);
+        }
+        match self.alarms.remove(&key.setting) {
+            Some(Alarm::Waited(place, event)) => self.step(place, Input::Waited(event), run),
+            Some(Alarm::Silent(place, wake)) => self.hear(place, Sign::Woken(wake), run),
+            Some(Alarm::Old(topic)) => self.drop_old(topic, run),
+            None => {}
+        }
+    }
+
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        match &mut self.log {
+            Log::Memory => {}
+            Log::Disk(_) => self.end_sync(run),
+            Log::Replicated(log) => {
+                log.replica.synced(run);
+                self.follow_log(run);
+            }
+        }
+    }
+
+    /// Memory is gone: what is not on disk is lost.
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        match &mut self.log {
+            Log::Memory => {}
+            Log::Disk(log) => log.disk.crash(),
+            Log::Replicated(log) => log.crash(run),
+        }
+        self.drop_forgotten(run);
+        self.clear(run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.log.lose_disk();
+    }
+
+    fn records(&self) -> u64 {
+        self.log.records() + self.events.len() as u64
+    }
+
+    fn callee(&self, route: u16, key: u32, value: u32) -> Option<u32> {
+        let mut places = self.subscribed(EventId(value).topic());
+        let place = places.find(|place| self.settings.subscriptions[*place].route == route)?;
+        let partition = self.subscriptions[place].lane(key);
+        self.groups.get(&place)?.owner(partition)
+    }
+
+    fn leads(&self) -> Option<u64> {
+        match &self.log {
+            Log::Memory | Log::Disk(_) => Some(0),
+            Log::Replicated(log) => log.replica.leads(),
+        }
+    }
+
+    fn under_way(&self) -> Vec<Instant> {
+        let events = self.events.values();
+        let needs = events.map(|kept| std::iter::repeat_n(kept.since, kept.needed as usize));
+        needs.flatten().collect()
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.settings = settings.clone();
+            if let Log::Replicated(log) = &mut self.log {
+                log.replica.configure(settings);
+            }
+            let plans = settings.subscriptions.iter();
+            for (place, (own, plan)) in self.subscriptions.iter_mut().zip(plans).enumerate() {
+                own.configure(plan.settings);
+                if let (Some(group), Some(plan)) = (self.groups.get_mut(&place), plan.group) {
+                    group.configure(plan);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Topics that can be run and are not what was meant: nobody publishes their events, these lead back to themselves or are dropped too soon, or
+//! there are too few partitions for all who share them out.
+
+use netsplit_base::params::Path;
+use netsplit_engine::plan::{Notice, STATUSES, lasts};
+
+use super::params::{Acknowledge, Broker, Topic};
+use crate::node_kinds::contract::Site;
+use crate::scenario::Step;
+
+/// Events to which one leads at least, if they never end. Shares are floats, so there is a little room.
+const ENDLESS: f64 = 0.999_999;
+
+impl Broker {
+    pub(super) fn look_at_topics(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+        let path = path.child("topics");
+        let topics = self.topics.iter();
+        let notices = topics.flat_map(|(name, topic)| {
+            let path = path.child(name);
+            let circle = self.circle(site, name).map(|(ways, events)| {
+                let problem = format!("{}, without an end: {}", leads(events), ways.join(" -> "));
+                Notice::new(&path, problem, "let one of the handlers publish nothing")
+            });
+            let found = [
+                silent(site, name, &path),
+                circle,
+                idle(site, topic, &path),
+                hasty(topic, &path),
+            ];
+            found.into_iter().flatten()
+        });
+        notices.collect()
+    }
+
+    /// The topics by which events of one lead to others of the same at least as often as not, if they do, and to how many each leads.
+    fn circle(&self, site: Site<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
+        let mut ways = vec![(vec![topic.to_owned()], 1.0)];
+        let mut seen = Vec::new();
+        while let Some((way, events)) = ways.pop() {
+            let last = &way[way.len() - 1];
+            let own = self.topics.get(last);
+            for (next, more) in own.into_iter().flat_map(|own| follow(site, own, last)) {
+                let (longer, events) = ([&way[..], &[next.to_owned()]].concat(), events * more);
+                if next == topic && events >= ENDLESS {
+                    return Some((longer, events));
+                }
+                if next != topic && !seen.contains(&next) {
+                    seen.push(next);
+                    ways.push((longer, events));
+                }
+            }
+        }
+        None
+    }
+}
+
+/// Says to how many others an event leads.
+fn leads(events: f64) -> String {
+    if events < 1.05 {
+        return "every event leads to another one".to_owned();
+    }
+    format!("every event leads to {events:.1} others")
+}
+
+/// Topics of the events that follow from an event of a topic, with their number on average.
+fn follow<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> {
+    let subscribers = topic.to.iter();
+    let subscribers = subscribers.filter_map(|to| site.kind_of(to)?.handlers());
+    let mut all: Vec<(&str, f64)> = Vec::new();
+    for steps in subscribers.filter_map(|handlers| handlers.get(name)) {
+        let mut reached = Reached::default();
+        for step in steps {
+            reached.pass(step);
+            let events = step.events().into_iter();
+            for event in events.filter(|event| event.to == site.name) {
+                let (next, share) = (event.publish.as_str(), reached.share(topic));
+                match all.iter_mut().find(|(known, _)| *known == next) {
+                    Some((_, events)) => *events += share,
+                    None => all.push((next, share)),
+                }
+            }
+        }
+    }
+    all
+}
+
+/// Shares of the events that get as far as a step of their handler.
+struct Reached {
+    /// Of those that no delivery fails for good.
+    ever: f64,
+    /// Of the deliveries of these.
+    each: f64,
+}
+
+impl Default for Reached {
+    fn default() -> Self {
+        Self {
+            ever: 1.0,
+            each: 1.0,
+        }
+    }
+}
+
+impl Reached {
+    fn pass(&mut self, step: &Step) {
+        let Step::Fail(shares) = step else {
+            return;
+        };
+        for (status, share) in shares {
+            let known = STATUSES.iter().find(|(known, _)| known == status);
+            let passes = if known.is_some_and(|(_, outcome)| lasts(*outcome)) {
+                &mut self.ever
+            } else {
+                &mut self.each
+            };
+            *passes *= 1.0 - share.0;
+        }
+    }
+
+    /// Share of the events that get there in one of their deliveries.
+    fn share(&self, topic: &Topic) -> f64 {
+        let deliveries = match topic.acknowledge {
+            Acknowledge::Before => Some(1),
+            Acknowledge::After => topic.deliveries,
+        };
+        let never = deliveries.map_or(0.0, |most| libm::pow(1.0 - self.each, f64::from(most)));
+        self.ever * (1.0 - never)
+    }
+}
+
+/// A topic without events.
+fn silent(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
+    let is_silent = !site.is_published(name);
+    is_silent.then(|| {
+        let problem = "nobody publishes events of this topic, so its subscribers never get any";
+        let advice = format!("let a handler publish {name}, or leave it out");
+        Notice::new(path, problem.to_owned(), advice)
+    })
+}
+
+/// Subscribers some of whose processes get no partition.
+fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
+    topic.group.as_ref()?;
+    let partitions = topic.parallel;
+    let mut subscribers = topic.to.iter();
+    subscribers.find_map(|name| {
+        let processes = site.kind_of(name)?.hosting().processes();
+        (processes > partitions).then(|| {
+            let problem = format!(
+                "{name} has {processes} processes for {partitions} partitions: {} of them get no events",
+                processes - partitions
+            );
+            Notice::new(&path.child("parallel"), problem, "let there be more partitions")
+        })
+    })
+}
+
+/// Events that are dropped before a subscriber who fails can get them again.
+fn hasty(topic: &Topic, path: &Path) -> Option<Notice> {
+    let retention = topic.retention?;
+    let comes_again = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);
+    let pause = comes_again.then_some((topic.pause, "one that fails comes again"));
+    let session = topic.group.as_ref().map(|group| group.session);
+    let session = session.map(|session| (session, "a partition whose owner crashes gets another"));
+    let mut lags = session.into_iter().chain(pause);
+    let (lag, what) = lags.find(|(lag, _)| *lag >= retention)?;
+    let problem = format!(
+        "events are kept for {retention}, and {what} only after {lag}: by then they are gone"
+    );
+    Some(Notice::new(
+        &path.child("retention"),
+        problem,
+        "keep them for longer",
+    ))
+}

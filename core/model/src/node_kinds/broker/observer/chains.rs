@@ -1,0 +1,140 @@
+//! All events that follow from a request: how long they take together, and whether there are more of them than there should be.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::summary::Better;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Facts, MetricDefinition, Shown, mean, no_note, quantiles};
+use netsplit_engine::plan::{Op, Plan, Program};
+use netsplit_engine::vocabulary::{RequestKind, Verb};
+
+use super::journeys::{Fate, Journey, Journeys};
+use super::transforms::{published, transforms};
+use crate::node_kinds::broker::plan::Settings;
+
+pub(super) const METRICS: [MetricDefinition; 3] = [
+    MetricDefinition {
+        id: "chain_p99",
+        name: "All events p99",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "For 99 in 100 requests of the measured window all events were handled at most this long after the first was published, those included that followed from others. Where one still waits at the end, the time until then counts; where one was lost, the request does not.",
+        applies: has_several,
+        measure: |facts| {
+            let [p99] = quantiles(&mut chains(facts), [0.99]);
+            p99.map(Span::as_secs)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "chain_mean",
+        name: "All events mean",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Mean time from the first event of a request until all its events were handled, of the same requests as the p99.",
+        applies: has_several,
+        measure: |facts| mean(&chains(facts)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "published_twice",
+        name: "Published twice",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Requests of the measured window of which a broker took more events than their handlers publish: somebody had asked again, because an answer was lost or came too late.",
+        applies: |plan| plan.nodes_with::<Settings>().next().is_some(),
+        measure: |facts| Some(published_twice(facts) as f64),
+        note: no_note,
+    },
+];
+
+/// True if a request may lead to several deliveries.
+fn has_several(plan: &Plan) -> bool {
+    let brokers = plan.nodes_with::<Settings>();
+    let subscriptions = brokers.map(|(_, settings)| settings.subscriptions.len());
+    subscriptions.sum::<usize>() > 1
+}
+
+/// Time from the first event of each request of the measured window until all of its events were handled.
+fn chains(facts: &Facts<'_>) -> Vec<Span> {
+    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let over = |own: &Journey| match own.fate() {
+        Fate::Handled => own.handled[0],
+        Fate::Waits => Some(end),
+        Fate::Dead | Fate::Lost(_) => None,
+    };
+    // By request: the first event, and the end of the last; none if one never comes to a good end.
+    let mut chains: BTreeMap<u32, (Instant, Option<Instant>)> = BTreeMap::new();
+    for own in &facts.get::<Journeys>().0 {
+        let (_, last) = chains
+            .entry(own.request)
+            .or_insert((own.published, Some(own.published)));
+        *last = last.zip(over(own)).map(|(last, over)| last.max(over));
+    }
+    let measured = chains.values();
+    let measured = measured.filter(|(first, _)| (from..to).contains(first));
+    let spans = measured.filter_map(|(first, last)| Some((*last)? - *first));
+    spans.collect()
+}
+
+/// Requests with more events of a topic than their handlers publish. Topics whose events follow from others are left to the verdict on these.
+fn published_twice(facts: &Facts<'_>) -> usize {
+    let (plan, journeys) = (facts.plan, facts.get::<Journeys>());
+    let ((from, to), operations) = (facts.window(), &facts.recording.operations);
+    let mut repeated: Vec<u32> = Vec::new();
+    for topic in plain_topics(plan) {
+        let mut due: BTreeMap<(Verb, RequestKind), usize> = BTreeMap::new();
+        for (request, events) in published(&journeys, topic) {
+            let operation = &operations[request as usize];
+            let kinds = &facts.recording.kinds;
+            let kind = kinds.get(request as usize).copied().unwrap_or_default();
+            let due = due
+                .entry((operation.kind, kind))
+                .or_insert_with(|| due_events(plan, topic, operation.kind, kind));
+            if events > *due && (from..to).contains(&operation.arrived) {
+                repeated.push(request);
+            }
+        }
+    }
+    repeated.sort_unstable();
+    repeated.dedup();
+    repeated.len()
+}
+
+/// Topics whose events follow from requests alone.
+fn plain_topics(plan: &Plan) -> Vec<RequestKind> {
+    let nodes = &plan.settings[0].nodes;
+    let led = transforms(plan).into_iter().map(|way| way.to);
+    let programs = nodes.iter().flat_map(|node| &node.handlers.background);
+    let told = programs.flat_map(topics_of);
+    let led: Vec<_> = led.chain(told).collect();
+    let brokers = plan.nodes_with::<Settings>();
+    let all = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    let mut topics: Vec<_> = all.map(|own| own.topic).collect();
+    topics.dedup();
+    topics.retain(|topic| !led.contains(topic));
+    topics
+}
+
+/// Topics of the events that a program publishes, each as often as it does.
+fn topics_of(program: &Program) -> impl Iterator<Item = RequestKind> {
+    program.ops().iter().filter_map(|op| match op {
+        Op::Publish { topic, .. } => Some(*topic),
+        _ => None,
+    })
+}
+
+/// Events of a topic that all handlers together publish for such a request.
+fn due_events(plan: &Plan, topic: RequestKind, verb: Verb, kind: RequestKind) -> usize {
+    let nodes = plan.settings[0].nodes.iter();
+    let programs = nodes.map(|node| node.handlers.of(verb, kind));
+    let topics = programs.flat_map(topics_of);
+    topics.filter(|published| *published == topic).count()
+}

@@ -1,0 +1,314 @@
+//! Groups: who has which partition, for how long nobody has one, and what waits in it.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Derived, Facts, MetricDefinition, Shown, TimelineDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, RequestKind};
+use netsplit_machines::detection::Opinion;
+use netsplit_machines::events::GroupChange;
+
+use super::journeys::{Journey, Journeys};
+use super::{longest_backlog, waiting};
+use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
+
+/// The most partitions of one subscriber that are drawn.
+const DRAWN: u32 = 12;
+
+pub(super) const METRICS: [MetricDefinition; 3] = [
+    MetricDefinition {
+        id: "rebalances",
+        name: "Rebalances",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Times in the whole run that the processes of a subscriber were to share out their partitions anew, because one of them was silent for too long or came back.",
+        applies: has_groups,
+        measure: |facts| Some(f64::from(facts.get::<Owners>().rebalances)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "ownerless",
+        name: "Without an owner",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "The longest time of the whole run that a partition had no owner, or one that was down.",
+        applies: has_groups,
+        measure: |facts| {
+            let owners = facts.get::<Owners>();
+            let gaps = owners.partitions.values().map(Partition::longest_gap);
+            Some(gaps.max().unwrap_or(Span::ZERO).as_secs())
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "partition_lag",
+        name: "Lag of a partition",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "The most events of one partition that were published and neither handled nor given up at one moment of the run (consumer lag).",
+        applies: has_groups,
+        measure: |facts| {
+            let lags = by_partition(facts);
+            let lags = lags.values().map(|own| longest_backlog(own));
+            Some(lags.max().unwrap_or(0) as f64)
+        },
+        note: no_note,
+    },
+];
+
+pub(super) const CHART: ChartDefinition = ChartDefinition {
+    id: "partition-lag",
+    title: "Events waiting by partition",
+    unit: Unit::Count,
+    applies: |plan| has_groups(plan) && groups(plan).all(|own| own.settings.parallel <= DRAWN),
+    lines: |facts| {
+        let all = by_partition(facts);
+        let lines = all.iter();
+        let lines =
+            lines.map(|(place, own)| Line::new(name(facts.plan, *place), waiting(facts, own)));
+        lines.collect()
+    },
+};
+
+pub(super) const TIMELINE: TimelineDefinition = TimelineDefinition {
+    applies: has_groups,
+    find: timelines,
+};
+
+fn groups(plan: &Plan) -> impl Iterator<Item = &SubscriptionPlan> {
+    let brokers = plan.nodes_with::<Settings>();
+    let all = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    all.filter(|own| own.group.is_some())
+}
+
+pub(super) fn has_groups(plan: &Plan) -> bool {
+    groups(plan).next().is_some()
+}
+
+/// A partition of a topic for one subscriber, by the route to it.
+type Place = (RequestKind, u16, u16);
+
+/// A partition as people name it: `orders 3`, from 1.
+fn name(plan: &Plan, (topic, _, partition): Place) -> String {
+    format!("{} {}", plan.shape.topic_name(topic), partition + 1)
+}
+
+/// The journeys of each partition that has owners.
+fn by_partition(facts: &Facts<'_>) -> BTreeMap<Place, Vec<Journey>> {
+    let parallel = groups(facts.plan).map(|own| ((own.topic, own.route), own.settings.parallel));
+    let parallel: BTreeMap<_, _> = parallel.collect();
+    let mut all: BTreeMap<_, Vec<Journey>> = BTreeMap::new();
+    for own in &facts.get::<Journeys>().0 {
+        if let Some(parallel) = parallel.get(&(own.event.topic(), own.to)) {
+            let place = (own.event.topic(), own.to, (own.key % parallel) as u16);
+            all.entry(place).or_default().push(*own);
+        }
+    }
+    all
+}
+
+/// The owners of each partition over the run.
+#[derive(Default)]
+struct Owners {
+    rebalances: u32,
+    partitions: BTreeMap<Place, Partition>,
+}
+
+#[derive(Default)]
+struct Partition {
+    state: State,
+    since: Instant,
+    spans: Vec<Owned>,
+}
+
+/// The owner of a partition, if it has one, as an index of its process.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+struct State {
+    owner: Option<u32>,
+    is_down: bool,
+}
+
+impl State {
+    /// The owner, if it is up.
+    fn serves(self) -> Option<u32> {
+        self.owner.filter(|_| !self.is_down)
+    }
+}
+
+struct Owned {
+    from: Instant,
+    to: Instant,
+    state: State,
+}
+
+impl Partition {
+    /// The longest time without an owner that was up, whatever else changed meanwhile.
+    fn longest_gap(&self) -> Span {
+        let (mut since, mut longest) = (None, Span::ZERO);
+        for span in &self.spans {
+            if span.state.serves().is_some() {
+                since = None;
+            } else {
+                let from = *since.get_or_insert(span.from);
+                longest = longest.max(span.to - from);
+            }
+        }
+        longest
+    }
+
+    fn change(&mut self, at: Instant, state: State) {
+        if state != self.state && self.since < at {
+            self.spans.push(Owned {
+                from: self.since,
+                to: at,
+                state: self.state,
+            });
+            self.since = at;
+        }
+        self.state = state;
+    }
+}
+
+impl Derived for Owners {
+    fn of(facts: &Facts<'_>) -> Self {
+        let mut all = Self::default();
+        let mut down = BTreeMap::new();
+        for seen in &facts.recording.observations {
+            all.observe(facts.plan, seen, &mut down);
+        }
+        let end = facts.recording.end;
+        for own in all.partitions.values_mut() {
+            let (from, state) = (own.since, own.state);
+            own.spans.push(Owned {
+                from,
+                to: end,
+                state,
+            });
+        }
+        all
+    }
+}
+
+impl Owners {
+    fn observe(&mut self, plan: &Plan, seen: &Observation, down: &mut BTreeMap<u32, bool>) {
+        match seen.what {
+            // What a process says of itself is true.
+            Observed::Thinks { of, opinion } if of == seen.process => {
+                let is_down = opinion == Opinion::Failed;
+                down.insert(of, is_down);
+                let owned = self.partitions.values_mut();
+                for own in owned.filter(|own| own.state.owner == Some(of)) {
+                    let owner = Some(of);
+                    own.change(seen.at, State { owner, is_down });
+                }
+            }
+            Observed::Group {
+                topic,
+                route,
+                change,
+            } => {
+                let (partition, by) = match change {
+                    GroupChange::Rebalances => return self.rebalances += 1,
+                    GroupChange::Owned { partition, by } => (partition, Some(by)),
+                    GroupChange::GivenUp { partition } | GroupChange::Orphaned { partition } => {
+                        (partition, None)
+                    }
+                };
+                let node = plan.shape.routes[route as usize].to;
+                let first = plan.shape.topology.nodes[node as usize].first;
+                let owner = by.map(|by| first + u32::from(by));
+                let is_down = owner.is_some_and(|own| down.get(&own) == Some(&true));
+                let own = self
+                    .partitions
+                    .entry((topic, route, partition))
+                    .or_default();
+                own.change(seen.at, State { owner, is_down });
+            }
+            _ => {}
+        }
+    }
+}
+
+/// State timelines of the partitions of each group: their owners.
+fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let owners = facts.get::<Owners>();
+    let plan = facts.plan;
+    let of = |group: &SubscriptionPlan| {
+        let node = plan.shape.routes[group.route as usize].to;
+        let node = &plan.shape.topology.nodes[node as usize];
+        let partitions = 0..group.settings.parallel.min(DRAWN) as u16;
+        let row = |partition| StateTimelineRow {
+            label: name(plan, (group.topic, group.route, partition)),
+            spans: owners
+                .partitions
+                .get(&(group.topic, group.route, partition))
+                .into_iter()
+                .flat_map(|own| &own.spans)
+                .map(|span| shown(plan, span))
+                .collect(),
+        };
+        StateTimeline {
+            id: format!(
+                "owners-{}-{}",
+                plan.shape.topic_name(group.topic),
+                node.name
+            ),
+            title: format!("Owners of {}", plan.shape.topic_name(group.topic)),
+            definition: format!(
+                "The process of {} that each partition belongs to. Nobody gets its events while it has none, or one that is down.",
+                node.label
+            ),
+            rows: partitions.map(row).collect(),
+        }
+    };
+    groups(plan).map(of).collect()
+}
+
+fn shown(plan: &Plan, span: &Owned) -> StateTimelineSpan {
+    let name = |process: u32| plan.process_label(process).to_owned();
+    let (says, tone) = match (span.state.owner, span.state.is_down) {
+        (None, _) => ("no owner".to_owned(), Tone::Bad),
+        (Some(owner), true) => (format!("{}, which is down", name(owner)), Tone::Bad),
+        (Some(owner), false) => (name(owner), Tone::Good),
+    };
+    StateTimelineSpan {
+        from: span.from.as_secs(),
+        to: span.to.as_secs(),
+        says,
+        tone,
+    }
+}
+
+/// Tells the log of rebalances.
+pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Group {
+        topic,
+        route,
+        change,
+    } = seen.what
+    else {
+        return None;
+    };
+    let of = |partition: u16| name(facts.plan, (topic, route, partition));
+    match change {
+        GroupChange::Rebalances => Some(("has partitions shared out anew".to_owned(), true)),
+        GroupChange::Orphaned { partition } => Some((
+            format!("takes {} from its owner, which is silent", of(partition)),
+            true,
+        )),
+        GroupChange::Owned { .. } | GroupChange::GivenUp { .. } => None,
+    }
+}

@@ -1,0 +1,230 @@
+//! Journeys of events to their subscribers, folded from the actions of the broker and of the subscribers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
+use netsplit_engine::plan::{Plan, Shape};
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{EventId, Observed, RequestKind};
+use netsplit_machines::events::EventChange;
+
+use crate::node_kinds::broker::plan::Settings;
+
+/// The way of an event to one subscriber.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Journey {
+    pub(super) event: EventId,
+    /// The client's request that brought it about.
+    pub(super) request: u32,
+    /// Its key.
+    pub(super) key: u32,
+    /// The route to the subscriber.
+    pub(super) to: u16,
+    pub(super) published: Instant,
+    /// Time of the first delivery.
+    pub(super) delivered: Option<Instant>,
+    pub(super) deliveries: u32,
+    /// Times at which the subscriber had carried out its handler to the end, for the first and for the second time.
+    pub(super) handled: [Option<Instant>; 2],
+    /// How the broker was done with it, and when.
+    pub(super) end: Option<(EventChange, Instant)>,
+}
+
+/// Fate of an event at one subscriber.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Fate {
+    /// It was carried out, once or more often.
+    Handled,
+    /// It was put aside after too many deliveries.
+    Dead,
+    /// It is nowhere any more, from this moment on.
+    Lost(Instant),
+    /// It is still to come.
+    Waits,
+}
+
+impl Journey {
+    pub(super) fn fate(&self) -> Fate {
+        match (self.handled[0], self.end) {
+            (Some(_), _) => Fate::Handled,
+            (None, Some((EventChange::Dead { .. }, _))) => Fate::Dead,
+            (None, Some((_, at))) => Fate::Lost(at),
+            (None, None) => Fate::Waits,
+        }
+    }
+
+    /// True if the broker moved it to the dead-letter queue. The subscriber may still have handled it, too late for the
+    /// acknowledgement to count.
+    pub(super) fn is_dead_letter(&self) -> bool {
+        matches!(self.end, Some((EventChange::Dead { .. }, _)))
+    }
+
+    /// Time at which it stopped waiting: it was handled, or given up.
+    pub(super) fn over(&self) -> Option<Instant> {
+        self.handled[0].or(self.end.map(|(_, at)| at))
+    }
+}
+
+/// Every event on its way to every subscriber, in the order in which they were published.
+pub(super) struct Journeys(pub(super) Vec<Journey>);
+
+impl Derived for Journeys {
+    fn of(facts: &Facts<'_>) -> Self {
+        let routes = routes(facts.plan);
+        let mut fold = Fold {
+            subscribers: subscribers(&facts.plan.shape, &routes),
+            shape: &facts.plan.shape,
+            routes,
+            places: BTreeMap::new(),
+            journeys: Vec::new(),
+        };
+        for seen in &facts.recording.observations {
+            if let Observed::Event { event, change } = seen.what {
+                let key = |request: u32| facts.recording.operations[request as usize].key;
+                fold.take(seen, event, change, key);
+            }
+        }
+        for own in &mut fold.journeys {
+            own.end = own.end.filter(|_| !is_being_delivered(facts, own));
+        }
+        Self(fold.journeys)
+    }
+}
+
+/// True if the broker has let go of an event (at-most-once) that is in transit or queued at the subscriber when the run ends.
+fn is_being_delivered(facts: &Facts<'_>, own: &Journey) -> bool {
+    let (Fate::Lost(at), recording) = (own.fate(), facts.recording) else {
+        return false;
+    };
+    let route = &facts.plan.shape.routes[own.to as usize];
+    let has_work = |node| recording.unfinished.has_at(own.request, node);
+    has_work(route.to) || has_work(route.from) && recording.end - at < IN_TRANSIT
+}
+
+/// Returns a test for client requests that have unfinished work or undelivered events when the run ends.
+pub(in crate::node_kinds) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
+    let journeys = facts.get::<Journeys>();
+    let waiting = journeys.0.iter().filter(|own| own.fate() == Fate::Waits);
+    let waiting: BTreeSet<u32> = waiting.map(|own| own.request).collect();
+    let unfinished = &facts.recording.unfinished;
+    move |request| waiting.contains(&request) || unfinished.has(request)
+}
+
+/// The routes to the subscribers of each topic.
+fn routes(plan: &Plan) -> BTreeMap<RequestKind, Vec<u16>> {
+    let mut routes: BTreeMap<_, Vec<u16>> = BTreeMap::new();
+    let all = plan.nodes_with::<Settings>();
+    for own in all.flat_map(|(_, settings)| &settings.subscriptions) {
+        routes.entry(own.topic).or_default().push(own.route);
+    }
+    routes
+}
+
+/// The place of each subscriber among those of its topic, by its node.
+fn subscribers(
+    shape: &Shape,
+    routes: &BTreeMap<RequestKind, Vec<u16>>,
+) -> BTreeMap<(RequestKind, u16), usize> {
+    let all = routes.iter().flat_map(|(topic, routes)| {
+        let places = routes.iter().enumerate();
+        places.map(|(place, route)| ((*topic, shape.routes[*route as usize].to), place))
+    });
+    all.collect()
+}
+
+struct Fold<'a> {
+    subscribers: BTreeMap<(RequestKind, u16), usize>,
+    shape: &'a Shape,
+    routes: BTreeMap<RequestKind, Vec<u16>>,
+    /// Index of the first journey of each event.
+    places: BTreeMap<EventId, usize>,
+    journeys: Vec<Journey>,
+}
+
+impl Fold<'_> {
+    fn take(
+        &mut self,
+        seen: &Observation,
+        event: EventId,
+        change: EventChange,
+        key: impl Fn(u32) -> u32,
+    ) {
+        let at = seen.at;
+        match change {
+            EventChange::Published { request } => self.publish(at, event, request, key(request)),
+            EventChange::Delivered { to } => {
+                if let Some(own) = self.find(event, self.callee(to)) {
+                    own.delivered.get_or_insert(at);
+                    own.deliveries += 1;
+                }
+            }
+            EventChange::Handled => {
+                let node = self.shape.processes[seen.process as usize].node;
+                if let Some(own) = self.find(event, node)
+                    && let Some(time) = own.handled.iter_mut().find(|time| time.is_none())
+                {
+                    *time = Some(at);
+                }
+            }
+            EventChange::Acknowledged { to }
+            | EventChange::Dead { to }
+            | EventChange::Dropped { to }
+            | EventChange::Expired { to } => {
+                if let Some(own) = self.find(event, self.callee(to)) {
+                    own.end = Some((change, at));
+                }
+            }
+            EventChange::Led => self.lose_after(seen, event),
+        }
+    }
+
+    /// Another process of a broker leads, and its last event is this one: later ones of the broker are nowhere any more. Numbers of events
+    /// rise along a log, so they are the last that were published.
+    fn lose_after(&mut self, seen: &Observation, last: EventId) {
+        let node = self.shape.processes[seen.process as usize].node;
+        for own in self.journeys.iter_mut().rev() {
+            if self.shape.routes[own.to as usize].from != node {
+                continue;
+            }
+            if own.event.number() <= last.number() {
+                return;
+            }
+            let to = own.to;
+            own.end
+                .get_or_insert((EventChange::Dropped { to }, seen.at));
+        }
+    }
+
+    /// Notes a publication. The next leader repeats those that may never have been told.
+    fn publish(&mut self, published: Instant, event: EventId, request: u32, key: u32) {
+        if self.places.contains_key(&event) {
+            return;
+        }
+        self.places.insert(event, self.journeys.len());
+        let routes = self.routes.get(&event.topic()).into_iter().flatten();
+        self.journeys.extend(routes.map(|to| Journey {
+            event,
+            request,
+            key,
+            to: *to,
+            published,
+            delivered: None,
+            deliveries: 0,
+            handled: [None; 2],
+            end: None,
+        }));
+    }
+
+    /// The node that a route leads to.
+    fn callee(&self, route: u16) -> u16 {
+        self.shape.routes[route as usize].to
+    }
+
+    /// The journey of an event to a subscriber.
+    fn find(&mut self, event: EventId, subscriber: u16) -> Option<&mut Journey> {
+        let place = self.subscribers.get(&(event.topic(), subscriber))?;
+        let first = self.places.get(&event)?;
+        self.journeys.get_mut(first + place)
+    }
+}

@@ -1,0 +1,314 @@
+//! Events: how long they wait, what is lost, and what comes twice.
+
+mod chains;
+mod groups;
+mod journeys;
+mod promises;
+mod replicas;
+mod transforms;
+
+use std::collections::BTreeMap;
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, levels, mean, no_note,
+    quantiles,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::EventChange;
+
+use super::plan::Settings;
+pub(in crate::node_kinds) use journeys::is_pending;
+use journeys::{Fate, Journey, Journeys};
+
+/// Events.
+pub(in crate::node_kinds) const EVENTS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &promises::VERDICTS,
+    charts: &[ChartDefinition {
+        id: "backlog",
+        title: "Events waiting",
+        unit: Unit::Count,
+        applies: has_brokers,
+        lines,
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+/// Groups of processes that share out the partitions of a topic.
+pub(in crate::node_kinds) const GROUPS: Observer = Observer {
+    metrics: &groups::METRICS,
+    charts: &[groups::CHART],
+    timelines: &[groups::TIMELINE],
+    tells: &[groups::tell],
+    ..Observer::NONE
+};
+
+/// Events that lead to others.
+pub(in crate::node_kinds) const TRANSFORMS: Observer = Observer {
+    metrics: &chains::METRICS,
+    verdicts: &[transforms::VERDICT],
+    ..Observer::NONE
+};
+
+/// Copies of a broker's log.
+pub(in crate::node_kinds) const REPLICAS: Observer = Observer {
+    metrics: &replicas::METRICS,
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 8] = [
+    MetricDefinition {
+        id: "event_p99",
+        name: "Event p99",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "99 in 100 events of the measured window were handled at most this long after they were published, each counted for every subscriber. One that still waits at the end counts with the time until then; one that was lost does not count.",
+        applies: has_brokers,
+        measure: |facts| {
+            let mut spans = waits(facts);
+            let [p99] = quantiles(&mut spans, [0.99]);
+            p99.map(Span::as_secs)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "event_mean",
+        name: "Event mean",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Mean time from the moment that an event was published until it was handled, of the same events as the p99.",
+        applies: has_brokers,
+        measure: |facts| mean(&waits(facts)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "backlog",
+        name: "Longest backlog",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("backlog", "all")),
+        text: "The most events that were published and neither handled nor given up at one moment of the run, each counted for every subscriber that needed it (consumer lag).",
+        applies: has_brokers,
+        measure: |facts| Some(longest_backlog(&facts.get::<Journeys>().0) as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "drained",
+        name: "Backlog gone after",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: Some(("backlog", "all")),
+        text: "Time from the end of the last fault until, for the first time, every event that was published had been delivered to all its subscribers, if only once. Nothing if that never came.",
+        applies: |plan| has_brokers(plan) && last_fault(plan).is_some(),
+        measure: drained,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "events_lost",
+        name: "Events lost",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Events of the whole run that a broker had confirmed and that a subscriber never handled nor ever will: they are nowhere any more. Each counts for every subscriber that misses it.",
+        applies: has_brokers,
+        measure: |facts| Some(count(facts, |own| matches!(own.fate(), Fate::Lost(_)))),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "dead_letters",
+        name: "Dead letters",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Events of the whole run that a broker put aside after as many deliveries to a subscriber as their topic allows, none of them acknowledged in time. The subscriber may have handled them all the same.",
+        applies: has_brokers,
+        measure: |facts| Some(count(facts, Journey::is_dead_letter)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "redelivered",
+        name: "Delivered again",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Deliveries of the whole run beyond the first of an event to a subscriber.",
+        applies: has_brokers,
+        measure: |facts| {
+            let again = |own: &Journey| u64::from(own.deliveries.saturating_sub(1));
+            let all = facts.get::<Journeys>();
+            Some(all.0.iter().map(again).sum::<u64>() as f64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "events_twice",
+        name: "Handled twice",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Events of the whole run that a subscriber carried out to the end more than once, because its acknowledgement was lost or came too late.",
+        applies: has_brokers,
+        measure: |facts| Some(count(facts, |own| own.handled[1].is_some())),
+        note: no_note,
+    },
+];
+
+fn has_brokers(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+fn count(facts: &Facts<'_>, which: impl Fn(&Journey) -> bool) -> f64 {
+    let all = facts.get::<Journeys>();
+    all.0.iter().filter(|own| which(own)).count() as f64
+}
+
+/// Time until each event of the measured window was handled, or until the end of the run for those that still wait.
+fn waits(facts: &Facts<'_>) -> Vec<Span> {
+    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let all = facts.get::<Journeys>();
+    let measured = all
+        .0
+        .iter()
+        .filter(|own| (from..to).contains(&own.published));
+    let wait = |own: &Journey| match own.fate() {
+        Fate::Handled => own.handled[0].map(|at| at - own.published),
+        Fate::Waits => Some(end - own.published),
+        Fate::Dead | Fate::Lost(_) => None,
+    };
+    measured.filter_map(wait).collect()
+}
+
+/// Moments of events, in order.
+fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
+    let mut moments: Vec<Instant> = moments.collect();
+    moments.sort_unstable();
+    moments
+}
+
+/// The most events that waited at once.
+fn longest_backlog(journeys: &[Journey]) -> u64 {
+    let ends = sorted(journeys.iter().filter_map(Journey::over));
+    let (mut gone, mut most) = (0, 0);
+    for (published, own) in journeys.iter().enumerate() {
+        while ends.get(gone).is_some_and(|at| *at <= own.published) {
+            gone += 1;
+        }
+        most = most.max(published + 1 - gone);
+    }
+    most as u64
+}
+
+/// End of the last fault that does something.
+fn last_fault(plan: &Plan) -> Option<Instant> {
+    let faults = plan.faults.iter();
+    let faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
+    let ends = faults.map(|fault| fault.to);
+    ends.max()
+}
+
+/// Time from the end of the last fault until no event was waiting to be delivered.
+fn drained(facts: &Facts<'_>) -> Option<f64> {
+    let last = last_fault(facts.plan)?;
+    let journeys = facts.get::<Journeys>();
+    let published = |at: Instant| journeys.0.partition_point(|own| own.published <= at);
+    let left = |own: &Journey| own.delivered.or(own.over());
+    let ends = sorted(journeys.0.iter().filter_map(left));
+    let before = ends.partition_point(|end| *end <= last);
+    if published(last) == before {
+        return Some(0.0);
+    }
+    let after = ends.iter().enumerate().skip(before);
+    let empty = after.filter(|(gone, end)| published(**end) == gone + 1);
+    let first = empty.map(|(_, end)| *end - last).next();
+    first.map(Span::as_secs)
+}
+
+/// Events of these that wait at each moment.
+fn waiting(facts: &Facts<'_>, journeys: &[Journey]) -> Vec<f64> {
+    let course = Course::of(facts.recording);
+    let mut changes = vec![0; course.bins()];
+    for own in journeys {
+        changes[course.bin_of(own.published)] += 1;
+        if let Some(over) = own.over() {
+            changes[course.bin_of(over)] -= 1;
+        }
+    }
+    levels(0, &changes)
+}
+
+/// Events that wait at each moment: all, and those of each subscriber if there are several.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let (course, all) = (Course::of(facts.recording), facts.get::<Journeys>());
+    let brokers = facts.plan.nodes_with::<Settings>();
+    let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    // By route: how many more events came than went, bin by bin.
+    let none = || vec![0_i64; course.bins()];
+    let mut changes: BTreeMap<u16, Vec<i64>> =
+        subscriptions.map(|own| (own.route, none())).collect();
+    let mut sum = none();
+    for own in &all.0 {
+        let Some(change) = changes.get_mut(&own.to) else {
+            continue;
+        };
+        let moments = [(Some(own.published), 1), (own.over(), -1)];
+        for (at, by) in moments.into_iter().filter_map(|(at, by)| Some((at?, by))) {
+            change[course.bin_of(at)] += by;
+            sum[course.bin_of(at)] += by;
+        }
+    }
+    let shape = &facts.plan.shape;
+    let label = |route: u16| {
+        let node = shape.routes[route as usize].to;
+        &shape.topology.nodes[node as usize].label
+    };
+    let is_one = changes.len() == 1;
+    let each = changes.iter().filter(|_| !is_one);
+    let each = each.map(|(route, changes)| Line::new(label(*route), levels(0, changes)));
+    let all = Line::new("all", levels(0, &sum));
+    std::iter::once(all).chain(each).collect()
+}
+
+/// Tells the log of events that go wrong.
+fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Event { event, change } = seen.what else {
+        return None;
+    };
+    let shape = &facts.plan.shape;
+    let what = format!("{} {}", shape.topic_name(event.topic()), event.number());
+    let name = |route: u16| {
+        let node = shape.routes[route as usize].to;
+        &shape.topology.nodes[node as usize].label
+    };
+    let says = match change {
+        EventChange::Dead { to } => format!("puts {what} aside: {} has failed too often", name(to)),
+        EventChange::Dropped { to } => format!("has {what} for {} no more", name(to)),
+        EventChange::Expired { to } => {
+            format!(
+                "keeps {what} no longer, and {} has not handled it",
+                name(to)
+            )
+        }
+        EventChange::Published { .. }
+        | EventChange::Delivered { .. }
+        | EventChange::Handled
+        | EventChange::Acknowledged { .. }
+        | EventChange::Led => return None,
+    };
+    Some((says, true))
+}

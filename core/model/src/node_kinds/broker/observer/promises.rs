@@ -1,0 +1,172 @@
+//! Promises of delivery: nothing is lost, nothing comes twice, and the events of a key come in order.
+//!
+//! Exactly once is the first two together. They are judged by what subscribers carried out to the end, never by what a broker
+//! believes of them.
+
+use netsplit_base::summary::Evidence;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::Shape;
+
+use super::groups::has_groups;
+use super::has_brokers;
+use super::journeys::{Fate, Journey, Journeys};
+
+pub(super) const VERDICTS: [VerdictDefinition; 3] = [
+    VerdictDefinition {
+        id: "no-event-lost",
+        name: "No event is lost",
+        applies: has_brokers,
+        check: check_losses,
+    },
+    // A topic that delivers at least once never promised this, so it is judged where somebody asks for it.
+    VerdictDefinition {
+        id: "no-event-twice",
+        name: "No event is handled twice",
+        applies: |plan| plan.wants("no-event-twice"),
+        check: check_repetitions,
+    },
+    VerdictDefinition {
+        id: "events-in-order",
+        name: "Events of a key come in order",
+        applies: |plan| plan.wants("events-in-order") || has_groups(plan),
+        check: check_order,
+    },
+];
+
+/// Every event has a fate; those that are lost are shown.
+fn check_losses(facts: &Facts<'_>) -> Judgement {
+    let all = facts.get::<Journeys>();
+    let count = |fate: Fate| all.0.iter().filter(|own| own.fate() == fate).count();
+    let dead = all.0.iter().filter(|own| own.is_dead_letter()).count();
+    // A dead letter may have been handled too late; it counts once.
+    let handled = count(Fate::Handled) + count(Fate::Dead) - dead;
+    let wait = count(Fate::Waits);
+    let lost = all.0.iter().filter_map(|own| match own.fate() {
+        Fate::Lost(at) => Some((own, at)),
+        Fate::Handled | Fate::Dead | Fate::Waits => None,
+    });
+    let lost: Vec<_> = lost.collect();
+    let says = format!(
+        "Of {} deliveries that were due, {handled} were handled, {dead} are among the dead letters, {wait} are still to come, and {} are lost.",
+        all.0.len(),
+        lost.len()
+    );
+    let requests = lost.iter().take(20).map(|(own, _)| own.request).collect();
+    let evidence = lost.first().map(|(own, at)| {
+        let shape = &facts.plan.shape;
+        let says = format!(
+            "{}, published at {:.3} s, never got through to {}, and nobody has it from {:.3} s on.",
+            name(shape, own),
+            own.published.as_secs(),
+            subscriber(shape, own),
+            at.as_secs()
+        );
+        evidence(shape, own, *at, requests, says)
+    });
+    Judgement::checked(
+        handled + dead,
+        "finished deliveries of an event",
+        says,
+        evidence,
+    )
+}
+
+fn check_repetitions(facts: &Facts<'_>) -> Judgement {
+    let all = facts.get::<Journeys>();
+    let twice = all.0.iter().filter_map(|own| match own.handled {
+        [Some(first), Some(second)] => Some((own, first, second)),
+        _ => None,
+    });
+    let twice: Vec<_> = twice.collect();
+    let says = match twice.len() {
+        0 => "No subscriber handled an event more than once.".to_owned(),
+        count => format!("{count} events were handled more than once by one subscriber."),
+    };
+    let requests = twice.iter().take(20).map(|(own, ..)| own.request).collect();
+    let evidence = twice.first().map(|(own, first, second)| {
+        let shape = &facts.plan.shape;
+        let says = format!(
+            "{} handled {} at {:.3} s, and again at {:.3} s.",
+            subscriber(shape, own),
+            name(shape, own),
+            first.as_secs(),
+            second.as_secs()
+        );
+        evidence(shape, own, *second, requests, says)
+    });
+    let handled = all.0.iter().filter(|own| own.fate() == Fate::Handled);
+    Judgement::checked(handled.count(), "handled events", says, evidence)
+}
+
+/// Each event must be handled after those of its topic and key that were published before it, as far as those ever were.
+fn check_order(facts: &Facts<'_>) -> Judgement {
+    let all = facts.get::<Journeys>();
+    let handled = all.0.iter().filter_map(|own| Some((own, own.handled[0]?)));
+    let mut handled: Vec<_> = handled.collect();
+    handled.sort_by_key(|(own, _)| (own.to, own.event.topic(), own.key, own.event));
+    let of_one = |own: &Journey| (own.to, own.event.topic(), own.key);
+    let neighbours = handled.windows(2).filter_map(|pair| {
+        let [(before, first), (after, second)] = *pair else {
+            return None;
+        };
+        (of_one(before) == of_one(after) && second < first)
+            .then_some((before, first, after, second))
+    });
+    let crossed: Vec<_> = neighbours.collect();
+    let says = match crossed.len() {
+        0 => "Every subscriber handled the events of each key in the order in which they were published.".to_owned(),
+        count => format!("{count} events were handled before the one that was published before them for the same key."),
+    };
+    let earliest = crossed.iter().min_by_key(|(.., second)| *second);
+    let evidence = earliest.map(|(before, first, after, second)| {
+        let shape = &facts.plan.shape;
+        let says = format!(
+            "{} handled {} at {:.3} s and {} of the same key only at {:.3} s.",
+            subscriber(shape, after),
+            name(shape, after),
+            second.as_secs(),
+            name(shape, before),
+            first.as_secs()
+        );
+        let requests = vec![before.request, after.request];
+        evidence(shape, after, *second, requests, says)
+    });
+    let pairs = handled
+        .windows(2)
+        .filter(|pair| of_one(pair[0].0) == of_one(pair[1].0));
+    Judgement::checked(
+        pairs.count(),
+        "handled events that share a key",
+        says,
+        evidence,
+    )
+}
+
+/// The event as people name it: `order-created 17`.
+pub(super) fn name(shape: &Shape, own: &Journey) -> String {
+    let topic = shape.topic_name(own.event.topic());
+    format!("{topic} {}", own.event.number())
+}
+
+pub(super) fn subscriber<'a>(shape: &'a Shape, own: &Journey) -> &'a str {
+    let node = shape.routes[own.to as usize].to;
+    &shape.topology.nodes[node as usize].label
+}
+
+pub(super) fn evidence(
+    shape: &Shape,
+    own: &Journey,
+    at: Instant,
+    requests: Vec<u32>,
+    says: String,
+) -> Evidence {
+    let route = &shape.routes[own.to as usize];
+    let first = |node: u16| shape.topology.nodes[node as usize].first;
+    Evidence {
+        at: at.as_secs(),
+        requests,
+        processes: vec![first(route.from), first(route.to)],
+        says,
+    }
+}

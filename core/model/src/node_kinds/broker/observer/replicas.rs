@@ -1,0 +1,72 @@
+//! Copies of the log: how many are in sync, and how long one that fails holds up the others.
+
+use netsplit_base::summary::Better;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Facts, MetricDefinition, Shown, no_note};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+
+use crate::node_kinds::broker::plan::Settings;
+
+pub(super) const METRICS: [MetricDefinition; 2] = [
+    MetricDefinition {
+        id: "in_sync",
+        name: "Fewest in sync",
+        unit: Unit::Count,
+        better: Better::Higher,
+        shown: Shown::First,
+        line: None,
+        text: "The fewest replicas of a broker's log, its leader included, that were in sync at any moment of the run.",
+        applies: has_replicas,
+        measure: |facts| {
+            let fewest = sizes(facts).map(|(_, replicas)| f64::from(replicas));
+            fewest.reduce(f64::min)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "out_of_sync",
+        name: "Until out of sync",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Time from the beginning of the first fault until a leader took a replica out of those that are in sync for the first time. Until then nothing was committed if that replica was silent. Nothing if it never came to that.",
+        applies: has_replicas,
+        measure: out_of_sync,
+        note: no_note,
+    },
+];
+
+fn has_replicas(plan: &Plan) -> bool {
+    let mut brokers = plan.nodes_with::<Settings>();
+    brokers.any(|(_, settings)| settings.replicated.is_some())
+}
+
+/// Every number of replicas in sync that a leader noted.
+fn sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
+    let all = facts.recording.observations.iter();
+    all.filter_map(|seen| match seen.what {
+        Observed::InSync { replicas } => Some((seen, replicas)),
+        _ => None,
+    })
+}
+
+fn out_of_sync(facts: &Facts<'_>) -> Option<f64> {
+    let faults = facts
+        .plan
+        .faults
+        .iter()
+        .filter(|fault| fault.effect.is_some());
+    let first: Instant = faults.map(|fault| fault.from).min()?;
+    let mut before = None;
+    let fell = sizes(facts).find(|(seen, replicas)| {
+        let known = before.replace((seen.process, *replicas));
+        let is_fewer =
+            known.is_some_and(|(leader, most)| leader == seen.process && *replicas < most);
+        is_fewer && seen.at >= first
+    });
+    fell.map(|(seen, _)| (seen.at - first).as_secs())
+}

@@ -1,0 +1,173 @@
+//! Promise of a chain of events from read to write: what a subscriber handles leads to what it publishes, once, whatever crashes.
+//!
+//! Judged by what is in the log for good, beside what each handler should have published: a subscriber that handles an event twice may still
+//! have told of it once.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::summary::Evidence;
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::{Op, Plan};
+use netsplit_engine::vocabulary::{RequestKind, Verb};
+
+use super::journeys::{Fate, Journey, Journeys, is_pending};
+use super::promises;
+use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
+
+pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
+    id: "exactly-once",
+    name: "From read to write exactly once",
+    applies: |plan| plan.wants("exactly-once"),
+    check,
+};
+
+/// The events that the handler of a topic publishes.
+pub(super) struct Transform {
+    from: RequestKind,
+    /// The route to the subscriber.
+    by: u16,
+    pub(super) to: RequestKind,
+    /// Number of times for each event.
+    times: usize,
+}
+
+/// The events that each handler publishes, as its steps say.
+pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
+    let all = plan.nodes_with::<Settings>();
+    let all = all.flat_map(|(_, settings)| &settings.subscriptions);
+    let of_handler = |own: &SubscriptionPlan| {
+        let node = plan.shape.routes[own.route as usize].to;
+        let handlers = &plan.settings[0].nodes[node as usize].handlers;
+        let mut topics: BTreeMap<RequestKind, usize> = BTreeMap::new();
+        for op in handlers.of(Verb::Event, own.topic).ops() {
+            if let Op::Publish { topic, .. } | Op::Enclose(topic) = op {
+                *topics.entry(*topic).or_default() += 1;
+            }
+        }
+        let made = topics.into_iter().map(|(to, times)| Transform {
+            from: own.topic,
+            by: own.route,
+            to,
+            times,
+        });
+        made.collect::<Vec<_>>()
+    };
+    all.flat_map(of_handler).collect()
+}
+
+/// Events of a topic for each request, each counted once however many subscribe.
+pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> BTreeMap<u32, usize> {
+    let mut events: Vec<_> = journeys
+        .0
+        .iter()
+        .map(|own| (own.event, own.request))
+        .collect();
+    events.retain(|(event, _)| event.topic() == topic);
+    events.dedup();
+    let mut all = BTreeMap::new();
+    for (_, request) in events {
+        *all.entry(request).or_default() += 1;
+    }
+    all
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    let (journeys, transforms) = (facts.get::<Journeys>(), transforms(facts.plan));
+    let is_in_chain = |own: &Journey| {
+        let topic = own.event.topic();
+        let mut ways = transforms.iter();
+        ways.any(|way| way.to == topic || way.from == topic && way.by == own.to)
+    };
+    // A subscriber that publishes nothing has no output but its handling of the event.
+    let sinks = journeys.0.iter().filter(|own| !is_in_chain(own));
+    let sinks = check_sinks(facts, sinks);
+    if transforms.is_empty() || sinks.evidence.is_some() {
+        return sinks;
+    }
+    check_transforms(facts, &journeys, &transforms)
+}
+
+/// Each event must be handled once: neither lost nor repeated.
+fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + Clone) -> Judgement {
+    let repeated = all
+        .clone()
+        .filter_map(|own| Some((own, own.handled[1]?, "was handled again")));
+    let lost = all.clone().filter_map(|own| match own.fate() {
+        Fate::Lost(at) => Some((own, at, "was lost")),
+        Fate::Handled | Fate::Dead | Fate::Waits => None,
+    });
+    let handled = all.filter(|own| own.fate() == Fate::Handled).count();
+    let (twice, never) = (repeated.clone().count(), lost.clone().count());
+    let says = format!(
+        "Events handled once: {}; more than once: {twice}; lost: {never}.",
+        handled - twice
+    );
+    let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);
+    let violation = first.map(|(own, at, what)| {
+        let shape = &facts.plan.shape;
+        let (event, to) = (promises::name(shape, own), promises::subscriber(shape, own));
+        let says = format!("At {to}, {event} {what} at {:.3} s.", at.as_secs());
+        promises::evidence(shape, own, at, vec![own.request], says)
+    });
+    Judgement::checked(handled, "handled events", says, violation)
+}
+
+/// Each input event must lead to the events that its handler publishes, once.
+fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transform]) -> Judgement {
+    let (from, to) = facts.window();
+    let is_pending = is_pending(facts);
+    let (mut right, mut never, mut often, mut pending) = (0, 0, 0, 0);
+    let mut first: Option<(&Journey, RequestKind, usize)> = None;
+    for way in transforms {
+        let made = published(journeys, way.to);
+        let causes = published(journeys, way.from);
+        let handled = journeys.0.iter().filter(|own| {
+            own.event.topic() == way.from
+                && own.to == way.by
+                && (from..to).contains(&own.published)
+                // What waits, and what was put aside, has led to nothing yet.
+                && matches!(own.fate(), Fate::Handled | Fate::Lost(_))
+        });
+        for own in handled {
+            let count = |all: &BTreeMap<u32, usize>| all.get(&own.request).copied().unwrap_or(0);
+            let (found, due) = (count(&made), count(&causes) * way.times);
+            match found.cmp(&due) {
+                std::cmp::Ordering::Equal => right += 1,
+                std::cmp::Ordering::Less if is_pending(own.request) => {
+                    pending += 1;
+                    continue;
+                }
+                std::cmp::Ordering::Less => never += 1,
+                std::cmp::Ordering::Greater => often += 1,
+            }
+            if found != due {
+                first.get_or_insert((own, way.to, found));
+            }
+        }
+    }
+    let says = format!(
+        "Of {} events that lead to others, {right} did so once, {often} more often, and {never} not at all.",
+        right + never + often
+    );
+    let violation = first.map(|(own, to, found)| evidence(facts, own, to, found));
+    Judgement::checked(right, "handled events", says, violation)
+        .unless_unfinished(pending, "events")
+}
+
+fn evidence(facts: &Facts<'_>, own: &Journey, to: RequestKind, found: usize) -> Evidence {
+    let shape = &facts.plan.shape;
+    let route = &shape.routes[own.to as usize];
+    let node = |node: u16| &shape.topology.nodes[node as usize];
+    let (cause, made) = (shape.topic_name(own.event.topic()), shape.topic_name(to));
+    let at = own.over().unwrap_or(own.published).as_secs();
+    Evidence {
+        at,
+        requests: vec![own.request],
+        processes: vec![node(route.from).first, node(route.to).first],
+        says: format!(
+            "{} was done with {cause} {} at {at:.3} s, and there are {found} events {made} of it.",
+            node(route.to).label,
+            own.event.number()
+        ),
+    }
+}

@@ -1,0 +1,408 @@
+//! A broker in a plan.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, is_name, listed, shorten};
+use netsplit_base::time::Span;
+use netsplit_base::topology::Auxiliaries;
+use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::vocabulary::{MessageKind, RequestKind};
+use netsplit_machines::events::{Order, Rebalance, SubscriptionSettings};
+use netsplit_machines::replication::in_sync::{self, InSyncSettings};
+use serde_json::json;
+
+use super::driver::BrokerDriver;
+use super::params::{
+    Acknowledge, Broker, Copies, Delivery, Group, Keeps, Replicated, Sends, Stops, Topic,
+};
+use crate::node_kinds::contract::{Hosting, NodeKind, Promise, Resolver, Site, Weakness, pool};
+use crate::scenario::Call;
+
+/// The most topics and types of requests of a scenario together: a message tells them apart by a byte.
+const TOPICS: usize = 200;
+
+/// The live values of a broker.
+#[derive(Clone, Debug)]
+pub(super) struct Settings {
+    /// True if an event is confirmed only when the disk has it.
+    pub(super) durable: bool,
+    /// True if what is published again is taken once.
+    pub(super) idempotent: bool,
+    /// Replication of the log, if several processes keep it.
+    pub(super) replicated: Option<InSyncSettings>,
+    /// The subscriptions, topic by topic; the place of each is the number of its background program.
+    pub(super) subscriptions: Vec<SubscriptionPlan>,
+}
+
+/// A topic on its way to one subscriber.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct SubscriptionPlan {
+    pub(super) topic: RequestKind,
+    /// The route to the subscriber.
+    pub(super) route: u16,
+    pub(super) settings: SubscriptionSettings,
+    /// Time for which events are kept, if not for ever.
+    pub(super) retention: Option<Span>,
+    /// The group in which the processes of the subscriber share out the partitions, if they do.
+    pub(super) group: Option<GroupPlan>,
+}
+
+/// The processes of a subscriber that share out the partitions of a topic.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct GroupPlan {
+    /// Index of the first of them.
+    pub(super) first: u32,
+    /// Number of them.
+    pub(super) members: u16,
+    /// Time for which one may be silent.
+    pub(super) session: Span,
+    pub(super) rebalance: Rebalance,
+    /// True if they get events only when they ask.
+    pub(super) asks: bool,
+}
+
+impl Group {
+    fn plan(&self, route: u16, resolver: &Resolver<'_>) -> GroupPlan {
+        let node = resolver.shape.routes[route as usize].to;
+        let node = &resolver.shape.topology.nodes[node as usize];
+        GroupPlan {
+            first: node.first,
+            members: node.replicas as u16,
+            session: self.session,
+            rebalance: match self.rebalance {
+                Stops::All => Rebalance::Eager,
+                Stops::Moved => Rebalance::Cooperative,
+            },
+            asks: self.sends == Sends::Asked,
+        }
+    }
+}
+
+impl Replicated {
+    fn settings(&self) -> InSyncSettings {
+        InSyncSettings {
+            replicas: self.replicas,
+            acknowledge: match self.acknowledge {
+                Copies::None => in_sync::Acknowledge::None,
+                Copies::Leader => in_sync::Acknowledge::Leader,
+                Copies::All => in_sync::Acknowledge::All,
+            },
+            minimum: self.minimum,
+            unclean: self.unclean,
+            lag: self.lag,
+            heartbeat: self.heartbeat,
+            timeout: self.timeout,
+        }
+    }
+
+    fn check(&self, keeps: Keeps, path: &Path, issues: &mut Issues) {
+        if keeps == Keeps::Memory {
+            issues.add(
+                path,
+                "found copies of a log that is not kept, allowed is keeps: disk",
+            );
+        }
+        let (replicas, minimum) = (self.replicas, self.minimum);
+        if minimum > replicas {
+            let problem = format!("found {minimum}, allowed are up to {replicas}, the replicas");
+            issues.add(&path.child("minimum"), problem);
+        }
+        let (timeout, heartbeat) = (self.timeout, self.heartbeat);
+        if timeout < heartbeat + heartbeat {
+            let problem =
+                format!("found {timeout}, allowed is twice the heartbeat of {heartbeat} or more");
+            issues.add(&path.child("timeout"), problem);
+        }
+    }
+
+    fn weakness(&self) -> Option<Weakness> {
+        let is_weak = self.acknowledge != Copies::All || self.unclean;
+        is_weak.then(|| {
+            let why = "a leader that crashes may take events with it that were confirmed, because who leads next need not have them";
+            let fix = [
+                ("replicated.acknowledge", json!("all")),
+                ("replicated.unclean", json!(false)),
+            ];
+            Weakness::new(Promise::Kept, why, &fix)
+        })
+    }
+}
+
+impl Topic {
+    fn subscription(&self) -> SubscriptionSettings {
+        SubscriptionSettings {
+            order: match self.delivery {
+                Delivery::Log => Order::ByKey,
+                Delivery::Queue => Order::Free,
+            },
+            parallel: self.parallel,
+            commits_first: self.acknowledge == Acknowledge::Before,
+            deliveries: self.deliveries,
+            pause: self.pause,
+        }
+    }
+}
+
+impl Broker {
+    fn subscriptions(&self, resolver: &Resolver<'_>) -> Vec<SubscriptionPlan> {
+        let shape = resolver.shape;
+        let of_topic = |(name, topic): (&String, &Topic)| {
+            let routes = topic.to.iter();
+            let routes = routes.filter_map(|to| shape.route(resolver.node, to));
+            let plan = |route| SubscriptionPlan {
+                topic: shape.topic(name),
+                route,
+                settings: topic.subscription(),
+                retention: topic.retention,
+                group: topic.group.as_ref().map(|own| own.plan(route, resolver)),
+            };
+            routes.map(plan).collect::<Vec<_>>()
+        };
+        self.topics.iter().flat_map(of_topic).collect()
+    }
+}
+
+impl NodeKind for Broker {
+    fn traits(&self) -> Traits {
+        Traits {
+            keeps_writes: true,
+            calls_later: true,
+            is_led: self.replicated.is_some(),
+            has_groups: self.topics.values().any(|topic| topic.group.is_some()),
+            refuses_calls: Some("it takes events, which the step publish sends"),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        let Some(own) = &self.replicated else {
+            return Hosting::one(&self.zone, self.price);
+        };
+        Hosting {
+            replicas: own.replicas,
+            auxiliaries: Auxiliaries {
+                role: "controller".to_owned(),
+                count: 1,
+                take_calls: false,
+            },
+            zones: if own.zones.is_empty() {
+                std::slice::from_ref(&self.zone)
+            } else {
+                &own.zones
+            },
+            price: self.price,
+        }
+    }
+
+    fn has_failover_monitor(&self) -> bool {
+        self.replicated.is_some()
+    }
+
+    fn detail(&self, processes: &str) -> String {
+        match self.topics.len() {
+            1 => format!("{processes}broker, 1 topic"),
+            topics => format!("{processes}broker, {topics} topics"),
+        }
+    }
+
+    fn peer_messages(&self) -> &'static [MessageKind] {
+        match self.replicated {
+            None => &[],
+            Some(_) => &[
+                MessageKind::Heartbeat,
+                MessageKind::Acknowledge,
+                MessageKind::Digest,
+                MessageKind::Entries,
+                MessageKind::Mismatch,
+            ],
+        }
+    }
+
+    fn topics(&self) -> Vec<&str> {
+        self.topics.keys().map(String::as_str).collect()
+    }
+
+    fn subscribers(&self, topic: &str) -> &[String] {
+        let topic = self.topics.get(topic);
+        topic.map_or(&[], |topic| &topic.to)
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        let topics = self.topics.values();
+        topics.flat_map(|topic| topic.to.iter().cloned()).collect()
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Event,
+            MessageKind::Success,
+            MessageKind::Failure,
+        ]
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        if let Some(own) = &self.replicated {
+            own.check(self.keeps, &path.child("replicated"), issues);
+        }
+        let path = path.child("topics");
+        let (all, types) = (site.topics(), &site.scenario.requests);
+        if self.topics.is_empty() || all.len() + types.len() > TOPICS {
+            let found = all.len();
+            let problem = format!(
+                "found {found} topics, allowed are 1 to {TOPICS}, less one for each type of requests"
+            );
+            issues.add(&path, problem);
+        }
+        for (name, topic) in &self.topics {
+            let path = path.child(name);
+            check_name(name, &all, &path, issues);
+            if types.contains_key(name) {
+                issues.add(&path, "this is a type of requests, allowed is another name");
+            }
+            check_subscribers(site, &topic.to, &path.child("to"), issues);
+            if topic.group.is_some() {
+                check_group(site, topic, &path.child("group"), issues);
+            }
+        }
+    }
+
+    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+        self.look_at_topics(site, path)
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        let forgets = (self.keeps == Keeps::Memory).then(|| {
+            let why = "events wait in memory, and a crash loses all of them";
+            Weakness::new(Promise::Kept, why, &[("keeps", json!("disk"))])
+        });
+        let topics = self.topics.iter();
+        let hasty = topics.filter(|(_, topic)| topic.acknowledge == Acknowledge::Before);
+        let hasty = hasty.map(|(name, _)| {
+            let why = format!("events of {name} count as done before anything is: a subscriber that crashes loses them");
+            let path = format!("topics.{name}.acknowledge");
+            Weakness::new(Promise::Kept, why, &[(&path, json!("after"))])
+        });
+        let copies = self.replicated.as_ref().and_then(Replicated::weakness);
+        forgets.into_iter().chain(hasty).chain(copies).collect()
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
+        let subscriptions = self.subscriptions(resolver);
+        let deliver = |own: &SubscriptionPlan| Program::of(vec![Op::HandOn(own.route)]);
+        let mut handlers = NodeSettings::handled_by(&program);
+        handlers.background = subscriptions.iter().map(deliver).collect();
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            handlers,
+            machine: Some(Arc::new(Settings {
+                durable: self.keeps == Keeps::Disk,
+                idempotent: self.idempotent,
+                replicated: self.replicated.as_ref().map(Replicated::settings),
+                subscriptions,
+            })),
+            fsync: Some(self.fsync.sampler()),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+/// Names that handlers of services have for other things.
+const TAKEN: [&str; 3] = ["read", "write", "any"];
+
+fn check_name(name: &str, all: &[&str], path: &Path, issues: &mut Issues) {
+    if !is_name(name) || TAKEN.contains(&name) {
+        issues.add(
+            path,
+            "this is no name of a topic; allowed are 1 to 40 of a-z, 0-9, - and _, but not read, write and any",
+        );
+    }
+    if all.iter().filter(|other| **other == name).count() > 1 {
+        issues.add(
+            path,
+            "another broker has this topic too, allowed is another name",
+        );
+    }
+}
+
+fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+    let nodes = &site.scenario.nodes;
+    let takes = |name: &str| site.traits_of(name).is_some_and(|own| own.takes_events);
+    let known = || listed(nodes.keys().map(String::as_str).filter(|name| takes(name)));
+    if names.is_empty() {
+        let problem = format!(
+            "found no subscriber, allowed is at least one of {}",
+            known()
+        );
+        issues.add(path, problem);
+    }
+    for (index, name) in names.iter().enumerate() {
+        let path = path.child(&index.to_string());
+        if !takes(name) {
+            let found = shorten(name);
+            let problem = format!("found \"{found}\", allowed is a service: {}", known());
+            issues.add(&path, problem);
+        }
+        if names[..index].contains(name) {
+            let problem = format!("found {name} again, allowed is each subscriber once");
+            issues.add(&path, problem);
+        }
+    }
+}
+
+/// A group needs partitions, members that say that they are up, and calls that leave the choice of the process to it.
+fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) {
+    if topic.delivery != Delivery::Log {
+        issues.add(
+            path,
+            "found a group for a queue, which has no partitions to share out; allowed is the delivery log",
+        );
+    }
+    for name in &topic.to {
+        if !site.registers(name, site.name) {
+            let broker = site.name;
+            let problem = format!(
+                "found a group, but {name} does not say who is up; allowed is a subscriber with \"registers\": {{\"at\": \"{broker}\"}}"
+            );
+            issues.add(path, problem);
+        }
+        let route = format!("{}->{name}", site.name);
+        if site.scenario.calls.get(&route).is_some_and(chooses) {
+            let path = Path::root().child("calls").child(&route);
+            let problem = "found connections, hedge, eject, discovery or retry, but each event goes to the owner of its partition, again and again; allowed is none of them";
+            issues.add(&path, problem);
+        }
+    }
+}
+
+/// True if the policies of a call choose the process, or send more than one attempt.
+fn chooses(call: &Call) -> bool {
+    call.connections.is_some()
+        || call.hedge.is_some()
+        || call.eject.is_some()
+        || call.discovery.is_some()
+        || call.retry.attempts > 1
+}
+
+impl MachineSettings for Settings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(BrokerDriver::new(self.clone(), number))
+    }
+
+    /// For each subscriber a delivery there and back, and its work; two syncs, and as many for each further copy, with its messages.
+    fn expected_events(&self) -> f64 {
+        let others = self.replicated.map_or(0, |own| own.replicas - 1);
+        2.0 + 6.0 * f64::from(others)
+    }
+
+    fn repeats(&self) -> bool {
+        let mut all = self.subscriptions.iter();
+        all.any(|own| !own.settings.commits_first)
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,418 @@
+//! The log of a broker on several processes, see [`netsplit_machines::replication::in_sync`]: what a process hears of it as a broker.
+//!
+//! ```text
+//! leads --> told, told, ... --> gathered --> kept, kept, ... --> deposed
+//!           publishers know      what was there before is committed: it delivers
+//! ```
+
+use std::collections::BTreeSet;
+
+use netsplit_base::time::Instant;
+use netsplit_engine::driver::{
+    Driver, Effect, MachineSettings, Protocol, Replica, Runtime, TaskId, TimerKey, Timers,
+};
+use netsplit_engine::packet::{CallId, Request};
+use netsplit_engine::vocabulary::{
+    EventId, MessageKind, Observed, Outcome, ReplicaRole, ReportName,
+};
+use netsplit_machines::replication::in_sync::{
+    self as machine, InSync, InSyncSettings, Input, Message, Reply, Timer,
+};
+
+use super::log::{Enclosed, Published, Record, event};
+use super::plan::Settings;
+
+/// A copy of the log, and how far its broker has followed it.
+pub(super) struct ReplicatedLog {
+    pub(super) replica: Replica<LogProcess>,
+    /// The term in which it leads, as far as the broker knows.
+    term: Option<u64>,
+    /// The last index that publishers know to be kept, as far as was observed.
+    told: u64,
+    /// The last index that was handed to subscriptions; `None` until all that was there before is committed.
+    delivered: Option<u64>,
+}
+
+/// Something that concerns the broker.
+pub(super) enum News {
+    /// The process leads no more: what it delivers is for another one to deliver.
+    Deposed,
+    /// It leads.
+    Leads {
+        /// The last event that it has: there are no later ones any more.
+        last: EventId,
+        /// Events that may not have come to an end.
+        open: Vec<Request>,
+    },
+    /// The publisher of an event has been told that it is kept.
+    Told(Request),
+    /// All that was there before is committed.
+    Gathered(Vec<Record>),
+    /// An event is committed.
+    Kept(Request),
+}
+
+impl ReplicatedLog {
+    /// The log of the process of that number; `remembers`: it takes what is published again once.
+    pub(super) fn new(settings: InSyncSettings, remembers: bool, number: u32) -> Self {
+        Self {
+            replica: Replica::new(number, LogProcess::new(number, settings, remembers)),
+            term: None,
+            told: 0,
+            delivered: None,
+        }
+    }
+
+    /// The process that leads, as far as this one knows, by its number from 1; 0 if it knows none.
+    pub(super) fn hint(&self) -> u32 {
+        match &self.replica.protocol.machine {
+            InSync::Replica(own) if own.election().term > 0 => own.election().leader + 1,
+            InSync::Replica(_) | InSync::Controller(_) => 0,
+        }
+    }
+
+    /// True if it leads, and all that was there before is committed.
+    pub(super) fn delivers(&self) -> bool {
+        self.delivered.is_some()
+    }
+
+    /// The process is gone, and leads no more.
+    pub(super) fn crash(&mut self, run: &mut dyn Runtime) {
+        self.replica.crash(run);
+        (self.term, self.delivered) = (None, None);
+    }
+
+    /// Appends what nobody waits for.
+    pub(super) fn append(&mut self, what: Record, run: &mut dyn Runtime) {
+        let request = None;
+        self.replica.step(Input::Append { request, what }, run);
+    }
+
+    /// News since the last question.
+    pub(super) fn news(&mut self) -> Vec<News> {
+        let InSync::Replica(log) = &self.replica.protocol.machine else {
+            return Vec::new();
+        };
+        let term = log.leads().then(|| log.election().term);
+        let mut news = Vec::new();
+        if term != self.term {
+            if self.term.is_some() {
+                news.push(News::Deposed);
+            }
+            (self.term, self.delivered) = (term, None);
+            if term.is_some() {
+                self.told = log.length();
+                let entries = log.entries(0, self.told).iter();
+                let all: Vec<_> = entries.map(|entry| entry.what).collect();
+                let (last, open) = (last_event(&all), unfinished(&all));
+                news.push(News::Leads { last, open });
+            }
+        }
+        let confirmed = log.confirmed().unwrap_or(0);
+        if self.told < confirmed {
+            let entries = log.entries(self.told, confirmed).iter();
+            let published = entries.flat_map(|entry| entry.what.published());
+            news.extend(published.map(News::Told));
+            self.told = confirmed;
+        }
+        let Some(committed) = log.committed() else {
+            return news;
+        };
+        match self.delivered.replace(committed) {
+            None => {
+                let entries = log.entries(0, committed).iter();
+                news.push(News::Gathered(entries.map(|entry| entry.what).collect()));
+            }
+            Some(delivered) => {
+                let entries = log.entries(delivered, committed).iter();
+                let published = entries.flat_map(|entry| entry.what.published());
+                news.extend(published.map(News::Kept));
+            }
+        }
+        news
+    }
+}
+
+/// The last event of a log; its number is 0 if there is none.
+fn last_event(records: &[Record]) -> EventId {
+    let mut events = records.iter().rev();
+    let last = events.find_map(|record| record.published().last());
+    last.map_or(EventId(0), |event| EventId(event.value))
+}
+
+/// Events that no subscription is done with: perhaps nobody was told yet that they are kept.
+fn unfinished(records: &[Record]) -> Vec<Request> {
+    let done = records.iter().filter_map(Record::committed);
+    let done: BTreeSet<_> = done.map(|(_, event)| event).collect();
+    let events = records.iter().flat_map(Record::published);
+    let open = events.filter(|event| !done.contains(&EventId(event.value).number()));
+    open.collect()
+}
+
+/// A replica of the log or its controller, and its timers.
+pub(super) struct LogProcess {
+    machine: InSync<TaskId, Record>,
+    number: u32,
+    settings: InSyncSettings,
+    timers: Timers<3>,
+    /// Events that it has numbered, of all lives.
+    numbered: u32,
+    /// The calls that have published what its log has, if it remembers them.
+    known: Option<Known>,
+    /// Its role and term, and how many replicas are in sync, as they were observed last.
+    noted: Option<(ReplicaRole, u32, u32)>,
+}
+
+/// Calls that have published an event, as a leader knows them.
+#[derive(Default)]
+struct Known {
+    /// The term in which it has gathered them from its log.
+    term: u64,
+    calls: BTreeSet<CallId>,
+}
+
+impl LogProcess {
+    fn new(number: u32, settings: InSyncSettings, remembers: bool) -> Self {
+        Self {
+            machine: InSync::recover(settings, number, &[], &mut Vec::new()),
+            number,
+            settings,
+            timers: Timers::default(),
+            numbered: 0,
+            known: remembers.then(Known::default),
+            noted: None,
+        }
+    }
+
+    /// The next number of an event: greater than those of all events before it in the log, and one that no other process gives.
+    fn next_number(&self) -> u32 {
+        let last = match &self.machine {
+            InSync::Replica(log) => {
+                let mut entries = log.entries(0, log.length()).iter().rev();
+                entries.find_map(|entry| entry.what.published().last())
+            }
+            InSync::Controller(_) => None,
+        };
+        let last = last.map_or(0, |event| EventId(event.value).number());
+        let replicas = self.settings.replicas;
+        (last.max(self.numbered) / replicas + 1) * replicas + self.number
+    }
+
+    /// Gives new events their numbers.
+    fn number(&mut self, record: Record, since: Instant) -> Record {
+        match record {
+            Record::Published(own) => {
+                self.numbered = self.next_number();
+                let topic = EventId(own.event.value).topic();
+                Record::Published(Published {
+                    event: event(&own.event, topic, self.numbered),
+                    since,
+                    ..own
+                })
+            }
+            Record::Handled {
+                subscription,
+                enclosed,
+                ..
+            } => {
+                let numbers = (self.next_number(), self.settings.replicas);
+                let enclosed = Enclosed {
+                    numbers,
+                    ..enclosed
+                };
+                let last = enclosed.events().last();
+                self.numbered = last.map_or(self.numbered, |event| EventId(event.value).number());
+                Record::Handled {
+                    subscription,
+                    enclosed,
+                    since,
+                }
+            }
+            Record::Committed { .. } => record,
+        }
+    }
+
+    /// True if the log has an event of the same call.
+    fn has_taken(&mut self, call: CallId) -> bool {
+        let (Some(known), InSync::Replica(log)) = (&mut self.known, &self.machine) else {
+            return false;
+        };
+        if !log.leads() {
+            return false;
+        }
+        let term = log.election().term;
+        if known.term != term {
+            let entries = log.entries(0, log.length()).iter();
+            let calls = entries.filter_map(|entry| entry.what.call()).collect();
+            *known = Known { term, calls };
+        }
+        known.calls.contains(&call)
+    }
+
+    fn length(&self) -> u64 {
+        match &self.machine {
+            InSync::Replica(log) => log.length(),
+            InSync::Controller(_) => 0,
+        }
+    }
+
+    /// Appends an event for a publisher who waits, unless it is there already.
+    fn publish(
+        &mut self,
+        now: Instant,
+        task: TaskId,
+        published: Published,
+        doing: &mut Vec<Effect<Self>>,
+    ) {
+        let call = published.call;
+        if self.has_taken(call) {
+            return self
+                .machine
+                .step(now, Input::Confirm { request: task }, doing);
+        }
+        let before = self.length();
+        let input = Input::Append {
+            request: Some(task),
+            what: self.number(Record::Published(published), now),
+        };
+        self.machine.step(now, input, doing);
+        // It may have been refused.
+        let is_there = self.length() > before;
+        if let Some(known) = self.known.as_mut().filter(|_| is_there) {
+            known.calls.insert(call);
+        }
+    }
+}
+
+impl Protocol for LogProcess {
+    type Message = Message<Record>;
+    type Record = machine::Record<Record>;
+    type Timer = Timer;
+    type Reply = Reply;
+    type Input = Input<TaskId, Record>;
+
+    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
+        self.machine = InSync::recover(self.settings, self.number, log, doing);
+    }
+
+    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+        match input {
+            Input::Append {
+                request: Some(task),
+                what: Record::Published(published),
+            } => self.publish(now, task, published, doing),
+            Input::Append { request, what } => {
+                let what = self.number(what, now);
+                self.machine
+                    .step(now, Input::Append { request, what }, doing);
+            }
+            input => self.machine.step(now, input, doing),
+        }
+    }
+
+    fn stop(&mut self, log: &[Self::Record], _: &mut dyn Runtime) {
+        self.timers.stop();
+        self.noted = None;
+        if let Some(known) = &mut self.known {
+            *known = Known::default();
+        }
+        self.machine = InSync::recover(self.settings, self.number, log, &mut Vec::new());
+    }
+
+    fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
+        Ok(Input::Append {
+            request: Some(task),
+            // The time and the number follow when it is appended.
+            what: Record::Published(Published {
+                event: *request,
+                call: request.call,
+                since: Instant::ZERO,
+            }),
+        })
+    }
+
+    fn received(from: u32, message: Self::Message) -> Self::Input {
+        Input::Received { from, message }
+    }
+
+    fn synced(&mut self, records: u64, _: u64) -> Self::Input {
+        Input::Synced { records }
+    }
+
+    fn setting(&mut self, timer: Timer) -> TimerKey {
+        self.timers.set(timer as usize)
+    }
+
+    fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
+        let timer = self.timers.expired(key)?;
+        Some(Input::Timer(
+            [Timer::Ask, Timer::Repeat, Timer::Check][timer],
+        ))
+    }
+
+    fn kind(message: &Self::Message) -> MessageKind {
+        match message {
+            Message::Ping(_) => MessageKind::Heartbeat,
+            Message::Pong | Message::Stored { .. } => MessageKind::Acknowledge,
+            Message::Alter(_) => MessageKind::Digest,
+            Message::Entries { .. } => MessageKind::Entries,
+            Message::Differs { .. } => MessageKind::Mismatch,
+        }
+    }
+
+    /// For `NotLeader` the value is the number of the leader from 1, or 0.
+    fn outcome(reply: &Reply) -> (Outcome, u32) {
+        match reply {
+            Reply::Kept => (Outcome::Success, 0),
+            Reply::TooFew => (Outcome::Unavailable, 0),
+            Reply::NotLeader { hint } => (Outcome::NotLeader, hint.map_or(0, |leader| leader + 1)),
+            Reply::Deposed => (Outcome::Deposed, 0),
+        }
+    }
+
+    fn leads(&self) -> Option<u64> {
+        match &self.machine {
+            InSync::Replica(log) => log.leads().then(|| log.election().term),
+            InSync::Controller(_) => None,
+        }
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        let settings = settings.as_any().downcast_ref::<Settings>();
+        if let Some(settings) = settings.and_then(|own| own.replicated) {
+            self.settings = settings;
+            self.machine.configure(settings);
+        }
+    }
+
+    /// Notes its role, and of a leader how many are in sync.
+    fn observe_step(&mut self, run: &mut dyn Runtime) {
+        let InSync::Replica(log) = &self.machine else {
+            return;
+        };
+        let election = log.election();
+        let (role, in_sync) = if log.leads() {
+            (ReplicaRole::Leader, election.in_sync.count_ones())
+        } else {
+            (ReplicaRole::Follower, 0)
+        };
+        let (term, before) = (election.term as u32, self.noted);
+        self.noted = Some((role, term, in_sync));
+        if before.map(|(role, term, _)| (role, term)) != Some((role, term)) {
+            run.observe(Observed::Became { role, term });
+        }
+        if log.leads() && before != self.noted {
+            run.observe(Observed::InSync { replicas: in_sync });
+        }
+    }
+
+    fn report(&mut self, run: &mut dyn Runtime) {
+        if let (InSync::Replica(log), Some((role, term, _))) = (&self.machine, self.noted) {
+            run.report(&[
+                (ReportName::Role, role as u64),
+                (ReportName::Term, term.into()),
+                (ReportName::LogLength, log.length()),
+            ]);
+        }
+    }
+}

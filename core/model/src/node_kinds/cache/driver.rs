@@ -1,0 +1,244 @@
+//! The process of a cache: what is asked of it, and what it writes behind.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Deed, Driver, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{DROP, LOADED, Observed, Outcome, ReportName, Verb, written_by};
+use netsplit_machines::traffic::{Cache, Lookup};
+
+use super::plan::Settings;
+
+/// A cache, and the writes that the store behind it does not have yet.
+pub(super) struct CacheDriver {
+    settings: Settings,
+    cache: Cache<TaskId>,
+    /// By key: the last write.
+    unsaved: BTreeMap<u32, Unsaved>,
+    /// Purpose of each timer that runs, by its setting.
+    timers: BTreeMap<u32, Alarm>,
+    /// Timers and draws so far.
+    settings_so_far: u32,
+    draws: u64,
+}
+
+/// A write that the store does not have yet.
+#[derive(Clone, Copy)]
+struct Unsaved {
+    request: Request,
+    /// True if it is on its way.
+    sent: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Alarm {
+    /// Others have waited long enough for that load of a key.
+    Lease { key: u32, load: u32 },
+    /// The last write of a key goes to the store.
+    Save(u32),
+}
+
+impl CacheDriver {
+    pub(super) fn new(settings: Settings) -> Self {
+        Self {
+            settings,
+            cache: Cache::new(settings.cache),
+            unsaved: BTreeMap::new(),
+            timers: BTreeMap::new(),
+            settings_so_far: 0,
+            draws: 0,
+        }
+    }
+
+    /// A uniform number of its own.
+    fn luck(&mut self, run: &dyn Runtime) -> f64 {
+        self.draws += 1;
+        let key = DrawKey::ordinal(self.draws);
+        run.draw(Purpose::Timer, key).uniform()
+    }
+
+    fn wake_after(&mut self, span: Span, alarm: Alarm, run: &mut dyn Runtime) {
+        self.settings_so_far += 1;
+        let setting = self.settings_so_far;
+        self.timers.insert(setting, alarm);
+        run.wake_after(span, TimerKey { timer: 0, setting });
+    }
+
+    /// Answers with the value of a key, or says that it has none; who may wait for somebody else's load is answered later.
+    fn recall(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
+        let luck = self.luck(run);
+        let unsaved = self.unsaved.get(&key).map(|own| own.request.written());
+        let found = match unsaved {
+            Some(value) => Lookup::Hit(value),
+            None => self.cache.look_up(run.local_now(), key, luck, task),
+        };
+        let hit = matches!(found, Lookup::Hit(_));
+        run.observe(Observed::Lookup { hit });
+        match found {
+            Lookup::Hit(value) => run.reply(task, Outcome::Success, value),
+            Lookup::Load => {
+                if let (true, Some(load)) = (self.settings.cache.coalesce, self.cache.load(key)) {
+                    self.wake_after(self.settings.cache.lease, Alarm::Lease { key, load }, run);
+                }
+                run.reply(task, Outcome::Miss, 0);
+            }
+            Lookup::Wait => run.park(task),
+        }
+    }
+
+    /// Those that waited in vain look the key up again.
+    fn recall_all(&mut self, key: u32, waiting: Vec<TaskId>, run: &mut dyn Runtime) {
+        for task in waiting {
+            self.recall(task, key, run);
+        }
+    }
+
+    fn drop(&mut self, key: u32, run: &mut dyn Runtime) {
+        let waiting = self.cache.drop(key);
+        self.recall_all(key, waiting, run);
+    }
+
+    /// Keeps a value: one that its request has just written replaces what there is, another one was loaded.
+    fn keep(&mut self, request: &Request, run: &mut dyn Runtime) {
+        let (now, luck) = (run.local_now(), self.luck(run));
+        let (key, value) = (request.key, request.value & !LOADED);
+        let waiting = if request.value == written_by(request.request) {
+            self.cache.replace(now, key, value, luck)
+        } else {
+            self.cache.keep(now, key, value, luck)
+        };
+        for task in waiting {
+            run.reply(task, Outcome::Success, value);
+        }
+    }
+
+    /// Keeps a write that the store gets later.
+    fn write_behind(&mut self, request: &Request, delay: Span, run: &mut dyn Runtime) {
+        self.keep(request, run);
+        let unsaved = Unsaved {
+            request: *request,
+            sent: false,
+        };
+        let before = self.unsaved.insert(request.key, unsaved);
+        // One that waits already takes the new value along.
+        if before.is_none_or(|before| before.sent) {
+            self.wake_after(delay, Alarm::Save(request.key), run);
+        }
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.report(&[(ReportName::Keys, self.cache.len() as u64)]);
+        if self.settings.delay.is_some() {
+            run.report(&[(ReportName::Unsynced, self.unsaved.len() as u64)]);
+        }
+    }
+}
+
+impl Driver for CacheDriver {
+    fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        self.report(run);
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        match (request.verb, self.settings.delay) {
+            (Verb::Read, _) => self.recall(task, request.key, run),
+            (Verb::Write | Verb::CompareAndSet | Verb::Event, delay) => {
+                match delay {
+                    Some(delay) => self.write_behind(request, delay, run),
+                    None if request.value == DROP => self.drop(request.key, run),
+                    None => self.keep(request, run),
+                }
+                run.reply(task, Outcome::Success, 0);
+            }
+        }
+        self.report(run);
+    }
+
+    fn consult(&mut self, task: TaskId, deed: Deed, request: &Request, run: &mut dyn Runtime) {
+        match deed {
+            Deed::Recall => return self.recall(task, request.key, run),
+            Deed::Keep => self.keep(request, run),
+            Deed::Drop => self.drop(request.key, run),
+        }
+        run.reply(task, Outcome::Success, 0);
+        self.report(run);
+    }
+
+    /// The store has a write, or will be asked again.
+    fn finished(
+        &mut self,
+        _: u16,
+        request: &Request,
+        outcome: Outcome,
+        _: u32,
+        run: &mut dyn Runtime,
+    ) {
+        let key = request.key;
+        let Some(unsaved) = self.unsaved.get_mut(&key) else {
+            return;
+        };
+        if unsaved.request.request != request.request {
+            return;
+        }
+        if outcome.is_success() {
+            self.unsaved.remove(&key);
+        } else if let Some(delay) = self.settings.delay {
+            unsaved.sent = false;
+            self.wake_after(delay, Alarm::Save(key), run);
+        }
+        self.report(run);
+    }
+
+    fn flush(&mut self) {
+        self.cache.flush();
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        match self.timers.remove(&key.setting) {
+            Some(Alarm::Lease { key, load }) if self.cache.load(key) == Some(load) => {
+                let waiting = self.cache.give_up_load(key);
+                self.recall_all(key, waiting, run);
+            }
+            Some(Alarm::Save(key)) => {
+                if let Some(unsaved) = self.unsaved.get_mut(&key) {
+                    unsaved.sent = true;
+                    run.start(0, &unsaved.request);
+                }
+            }
+            Some(Alarm::Lease { .. }) | None => {}
+        }
+    }
+
+    fn synced(&mut self, _: &mut dyn Runtime) {}
+
+    /// Memory is gone, and with it all writes that had not left for the store.
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        for (key, unsaved) in std::mem::take(&mut self.unsaved) {
+            if !unsaved.sent {
+                let value = unsaved.request.written();
+                run.observe(Observed::Lost { key, value });
+            }
+        }
+        self.cache = Cache::new(self.settings.cache);
+        self.timers.clear();
+        self.report(run);
+    }
+
+    fn lose_disk(&mut self) {}
+
+    fn records(&self) -> u64 {
+        0
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.settings = *settings;
+            self.cache.configure(settings.cache);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! A cache in a plan.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Deed, Driver, MachineSettings};
+use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
+use netsplit_engine::vocabulary::{MessageKind, Verb};
+use netsplit_machines::traffic::CacheSettings;
+
+use super::driver::CacheDriver;
+use super::params::{Cache, WriteMode};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, pool};
+
+/// The live values of a cache.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct Settings {
+    pub(super) cache: CacheSettings,
+    /// Time that writes wait for the store, if they are written behind.
+    pub(super) delay: Option<Span>,
+}
+
+impl Cache {
+    fn writes_behind(&self) -> bool {
+        self.store.is_some() && self.write == WriteMode::Behind
+    }
+
+    fn machine(&self) -> Settings {
+        Settings {
+            cache: CacheSettings {
+                capacity: self.capacity,
+                ttl: self.ttl,
+                jitter: self.jitter.0,
+                coalesce: self.coalesce,
+                lease: self.lease,
+                eagerness: self.eagerness,
+            },
+            delay: self.writes_behind().then_some(self.delay),
+        }
+    }
+
+    /// The programs for reads and for writes, given the route to the store behind it.
+    fn programs(&self, store: Option<u16>) -> (Program, Program) {
+        let work = || Op::Work(self.work.sampler());
+        let Some(store) = store else {
+            let act = Program::of(vec![work(), Op::Act]);
+            return (act.clone(), act);
+        };
+        let load = || Op::Calls(vec![store]);
+        let (recall, keep) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
+        // A miss goes on at the load.
+        let read = Program::of(vec![work(), recall, Op::Jump(5), load(), keep.clone()]);
+        let write = match self.write {
+            WriteMode::Through => vec![work(), load(), keep],
+            WriteMode::Around => vec![work(), load(), Op::Consult(Deed::Drop)],
+            WriteMode::Behind => vec![work(), Op::Act],
+        };
+        (read.with_alternative(1, 3), Program::of(write))
+    }
+}
+
+impl NodeKind for Cache {
+    fn traits(&self) -> Traits {
+        Traits {
+            is_cache: true,
+            is_aside: self.store.is_none(),
+            keeps_writes: self.store.is_some(),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::one(&self.zone, self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, _: &str) -> String {
+        let how = match (&self.store, self.write) {
+            (None, _) => "aside".to_owned(),
+            (Some(_), write) => format!("write-{}", write.word()),
+        };
+        format!("cache, {how}")
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Read,
+            MessageKind::Write,
+            MessageKind::Drop,
+            MessageKind::Success,
+            MessageKind::Failure,
+        ]
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        self.store.iter().cloned().collect()
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        let Some(store) = &self.store else {
+            return;
+        };
+        let path = path.child("store");
+        site.check_calls(&[store], &path, issues);
+        if let Some(node) = site.scenario.nodes.get(store)
+            && !site.traits_of(store).is_some_and(|traits| traits.is_store)
+        {
+            let (found, kind) = (shorten(store), node.kind.word());
+            let problem = format!("found {found}, a node of kind {kind}, allowed is a store");
+            issues.add(&path, problem);
+        }
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let store = self.store.as_deref();
+        let store = store.and_then(|store| resolver.shape.route(resolver.node, store));
+        let (read, write) = self.programs(store);
+        let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read };
+        let mut handlers = Handlers::each(|verb| by_verb(verb).clone());
+        if self.writes_behind() {
+            handlers.background = vec![Program::of(vec![Op::Calls(store.into_iter().collect())])];
+        }
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            handlers,
+            machine: Some(Arc::new(self.machine())),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl MachineSettings for Settings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(CacheDriver::new(*self))
+    }
+
+    /// It answers at once.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

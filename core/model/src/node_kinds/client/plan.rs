@@ -1,0 +1,175 @@
+//! A client in a plan.
+
+use netsplit_base::params::{Issue, Issues, Money, Path, Rate, listed, shorten};
+use netsplit_engine::plan::{
+    Load, MixSettings, NodeSettings, Traits, TypeSettings, WorkloadSettings,
+};
+use netsplit_engine::vocabulary::Verb;
+use netsplit_machines::traffic::RateCurve;
+
+use super::params::Client;
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::scenario::{Arrivals, Deed, Mix, Open, Workload};
+
+/// The most operations of a journey.
+const JOURNEY: usize = 1000;
+
+impl NodeKind for Client {
+    fn traits(&self) -> Traits {
+        Traits {
+            sends: true,
+            refuses_calls: Some("clients only call"),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::one(&self.zone, Money(0.0))
+    }
+
+    fn detail(&self, _: &str) -> String {
+        "client".to_owned()
+    }
+
+    fn callees(&self, site: Site<'_>) -> Vec<String> {
+        let workload = site.scenario.workload.get(site.name);
+        workload
+            .map(|workload| workload.target().to_owned())
+            .into_iter()
+            .collect()
+    }
+
+    fn check(&self, site: Site<'_>, _: &Path, issues: &mut Issues) {
+        let path = Path::root().child("workload").child(site.name);
+        let Some(workload) = site.scenario.workload.get(site.name) else {
+            return issues.add(&path, "found nothing, but this client needs a workload");
+        };
+        site.check_calls(&[workload.target()], &path.child("to"), issues);
+        check_shape_of_rate(workload, &path, issues);
+        check_types(&workload.mix().requests, site, &path, issues);
+        if let Workload::Closed(closed) = workload
+            && closed.journey.len() > JOURNEY
+        {
+            let found = closed.journey.len();
+            let problem = format!("found {found} operations, allowed are {JOURNEY}");
+            issues.add(&path.child("journey"), problem);
+        }
+    }
+
+    fn writes_to(&self, site: Site<'_>, _: &str) -> bool {
+        let workload = site.scenario.workload.get(site.name);
+        workload.is_some_and(|workload| workload.writes(&site.scenario.requests))
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let workload = &resolver.scenario.workload[resolver.name];
+        let mix = mix(workload.mix(), resolver).map_err(|problem| Issue {
+            path: format!("workload.{}.mix", resolver.name),
+            problem,
+        })?;
+        Ok(NodeSettings {
+            workload: Some(WorkloadSettings {
+                load: load(workload),
+                mix,
+                first: workload.mix().first,
+            }),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+/// Reports types that are not there, and types none of which is ever sent.
+fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues) {
+    let path = path.child("mix").child("requests");
+    let types = &site.scenario.requests;
+    let known = listed(types.keys().map(String::as_str));
+    for name in sent.iter().filter(|name| !types.contains_key(*name)) {
+        let name = shorten(name);
+        let problem = format!("found \"{name}\", allowed are the names in `requests`: {known}");
+        issues.add(&path, problem);
+    }
+    let shares = sent.iter().filter_map(|name| types.get(name));
+    if !sent.is_empty() && shares.map(|one| one.share).sum::<f64>() == 0.0 {
+        issues.add(
+            &path,
+            "found shares of 0 only, allowed is at least one above",
+        );
+    }
+}
+
+/// Resolves the mix of a client's requests.
+fn mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
+    if mix.requests.is_empty() {
+        return Ok(MixSettings::Plain {
+            reads: mix.reads.0,
+            keys: resolver.keys(mix.keys, mix.skew)?,
+        });
+    }
+    let types = &resolver.scenario.requests;
+    let sent = || types.iter().filter(|(name, _)| mix.requests.contains(name));
+    let all: f64 = sent().map(|(_, one)| one.share).sum();
+    let mut up_to = 0.0;
+    let mut settings = Vec::new();
+    for (name, one) in sent() {
+        up_to += one.share / all;
+        settings.push(TypeSettings {
+            kind: resolver.kind_of(name),
+            up_to,
+            verb: verb(one.does),
+            keys: resolver.keys(one.keys, one.skew)?,
+        });
+    }
+    Ok(MixSettings::Types(settings))
+}
+
+fn check_shape_of_rate(workload: &Workload, path: &Path, issues: &mut Issues) {
+    let Workload::Open(open) = workload else {
+        return;
+    };
+    if let (Some(ramp), Some(spike)) = (&open.ramp, &open.spike)
+        && spike.at < ramp.at + ramp.over
+        && ramp.at < spike.at + spike.lasts
+    {
+        issues.add(
+            &path.child("spike"),
+            "found a spike during the ramp, allowed is before or after it",
+        );
+    }
+}
+
+fn load(workload: &Workload) -> Load {
+    match workload {
+        Workload::Open(open) => Load::Open {
+            curve: rate_curve(open),
+            poisson: open.arrivals == Arrivals::Poisson,
+            users: open.users.unwrap_or_default(),
+        },
+        Workload::Closed(closed) => Load::Closed {
+            users: closed.users,
+            think: closed.think.sampler(),
+            think_mean: closed.think.mean().unwrap_or(1.0),
+            requests: closed.requests,
+            journey: closed.journey.iter().copied().map(verb).collect(),
+            tokens: closed.tokens,
+        },
+    }
+}
+
+fn verb(deed: Deed) -> Verb {
+    match deed {
+        Deed::Read => Verb::Read,
+        Deed::Write => Verb::Write,
+    }
+}
+
+fn rate_curve(open: &Open) -> RateCurve {
+    let Rate(rate) = open.rate;
+    let mut curve = RateCurve::steady(rate);
+    if let Some(ramp) = &open.ramp {
+        curve = curve.ramped(ramp.to.0, ramp.at, ramp.over);
+    }
+    if let Some(spike) = &open.spike {
+        curve = curve.spiked(spike.rate.0, spike.at, spike.lasts);
+    }
+    curve
+}

@@ -1,0 +1,182 @@
+//! A process of a cluster: its detector, and whom it takes for the leader.
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{MessageKind, Observed, Outcome, ReportName};
+use netsplit_machines::detection::{
+    Detector, Heartbeat, Input, Opinion, Output, ProbeMessage, SwimMessage, Wake,
+};
+
+use super::plan::Settings;
+
+/// A detector that takes other settings in the middle of a run.
+pub(super) trait Watch: Detector<Message: Worded> {
+    fn configure(&mut self, settings: &Settings);
+}
+
+/// A message that has a word in the trace.
+pub(super) trait Worded {
+    fn kind(&self) -> MessageKind;
+}
+
+impl Worded for Heartbeat {
+    fn kind(&self) -> MessageKind {
+        MessageKind::Heartbeat
+    }
+}
+
+impl Worded for ProbeMessage {
+    fn kind(&self) -> MessageKind {
+        match self {
+            Self::Ping(_) => MessageKind::Ping,
+            Self::Ack(_) => MessageKind::Pong,
+        }
+    }
+}
+
+impl Worded for SwimMessage {
+    fn kind(&self) -> MessageKind {
+        match self {
+            Self::Ping(..) => MessageKind::Ping,
+            Self::Ack(..) => MessageKind::Pong,
+            Self::Ask { .. } => MessageKind::PingRequest,
+        }
+    }
+}
+
+/// A process with its detector.
+pub(super) struct ClusterDriver<D> {
+    detector: D,
+    /// Its number among the processes.
+    own: u32,
+    size: u32,
+    /// Index of the first of them among all processes.
+    first: u32,
+    /// Crashes so far.
+    life: u32,
+    /// Steps and messages so far, of all lives.
+    steps: u64,
+    sent: u32,
+}
+
+/// Bits of a timer that say its reason; those above say in which life it was set.
+const REASON: u32 = 16;
+
+impl<D: Watch> ClusterDriver<D> {
+    pub(super) fn new(detector: D, first: u32, own: u32, size: u32) -> Self {
+        Self {
+            detector,
+            own,
+            size,
+            first,
+            life: 0,
+            steps: 0,
+            sent: 0,
+        }
+    }
+
+    fn step(&mut self, input: Input<D::Message>, run: &mut dyn Runtime) {
+        self.steps += 1;
+        let draw = run.draw(Purpose::Probe, DrawKey::ordinal(self.steps));
+        let mut doing = Vec::new();
+        self.detector.step(run.local_now(), input, draw, &mut doing);
+        for output in doing {
+            match output {
+                Output::Send { to, message } => {
+                    self.sent += 1;
+                    let kind = message.kind();
+                    let letter = run.letters().post(message);
+                    run.send(to, self.sent, kind, letter);
+                }
+                Output::Wake { wake, min, max } => {
+                    let key = TimerKey {
+                        timer: self.life << REASON | wake.reason,
+                        setting: wake.setting,
+                    };
+                    run.set_timer(key, min, max);
+                }
+                Output::Thinks { of, opinion } => {
+                    self.observe(of, opinion, run);
+                    self.report(run);
+                }
+            }
+        }
+    }
+
+    /// The first process that it does not think to have failed; itself, if all before it have.
+    fn leader(&self) -> u32 {
+        let mut before = 0..self.own;
+        let up = before.find(|other| self.detector.opinion(*other) != Opinion::Failed);
+        up.unwrap_or(self.own)
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        let up = (0..self.size).filter(|other| self.detector.opinion(*other) != Opinion::Failed);
+        run.report(&[
+            (ReportName::Members, up.count() as u64),
+            (ReportName::Leader, u64::from(self.leader()) + 1),
+        ]);
+    }
+
+    fn observe(&self, of: u32, opinion: Opinion, run: &mut dyn Runtime) {
+        let of = self.first + of;
+        run.observe(Observed::Thinks { of, opinion });
+    }
+}
+
+impl<D: Watch> Driver for ClusterDriver<D> {
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        self.life = life;
+        if life > 0 {
+            self.observe(self.own, Opinion::Up, run);
+        }
+        self.step(Input::Started, run);
+        self.report(run);
+    }
+
+    fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
+        match self.leader() {
+            leader if leader == self.own => run.reply(task, Outcome::Success, 0),
+            leader => run.reply(task, Outcome::NotLeader, leader + 1),
+        }
+    }
+
+    fn receive(&mut self, from: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        if let Some(message) = run.letters().open(letter) {
+            self.step(Input::Received { from, message }, run);
+        }
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        // What was set before a crash is void.
+        if key.timer >> REASON == self.life {
+            let wake = Wake {
+                reason: key.timer & ((1 << REASON) - 1),
+                setting: key.setting,
+            };
+            self.step(Input::Woken(wake), run);
+        }
+    }
+
+    fn synced(&mut self, _: &mut dyn Runtime) {}
+
+    /// Its timers run on, but are void from now on: who is down says nothing.
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.life += 1;
+        self.observe(self.own, Opinion::Failed, run);
+    }
+
+    fn lose_disk(&mut self) {}
+
+    fn records(&self) -> u64 {
+        0
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref() {
+            Watch::configure(&mut self.detector, settings);
+        }
+    }
+}

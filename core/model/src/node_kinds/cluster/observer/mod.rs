@@ -1,0 +1,292 @@
+//! Clusters: how soon they notice a crash, how often they are wrong, and what that costs in messages.
+
+mod fold;
+mod opinions;
+
+use netsplit_base::panel::{Mark, StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::summary::{Better, Evidence, Line};
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, Judgement, MetricDefinition, Moment, Observer, Shown,
+    TimelineDefinition, VerdictDefinition, mean, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, ReportName};
+
+use super::plan::Settings;
+use fold::{Courses, Crash, State};
+
+/// Clusters.
+pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "one-leader",
+        name: "One leader at a time",
+        applies: has_clusters,
+        check: one_leader,
+    }],
+    charts: &[ChartDefinition {
+        id: "failed",
+        title: "Failed, and thought to have failed",
+        unit: Unit::Count,
+        applies: has_clusters,
+        lines,
+    }],
+    timelines: &[TimelineDefinition {
+        applies: has_clusters,
+        find: timelines,
+    }],
+    tables: &[opinions::of],
+    tells: &[tell],
+    marks: &[mark],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 5] = [
+    MetricDefinition {
+        id: "detection",
+        name: "Time to detect",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Mean time from the crash of a process of a cluster until the first other one thought that it had failed, of the crashes in the measured window. One that nobody had noticed at the end counts with the time until then; one that was over before anybody noticed does not count.",
+        applies: has_clusters,
+        measure: |facts| mean_time(facts, |crash| crash.noticed),
+        note: unnoticed,
+    },
+    MetricDefinition {
+        id: "all_know",
+        name: "Until all know",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Mean time from the crash of a process of a cluster until all others that were up thought that it had failed, of the same crashes as the time to detect.",
+        applies: has_clusters,
+        measure: |facts| mean_time(facts, |crash| crash.known),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "false_alarms",
+        name: "False alarms",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("failed", "thought to have failed")),
+        text: "Times in the measured window that a process of a cluster was up, if perhaps it stood still, and another one began to think that it had failed. It counts once, however many think so, until nobody does.",
+        applies: has_clusters,
+        measure: |facts| Some(count(facts, |course| &course.alarms)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "member_messages",
+        name: "Messages for each member",
+        unit: Unit::PerSecond,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Messages that a process of a cluster sent to the others in a second of the measured window, on average.",
+        applies: has_clusters,
+        measure: messages,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "false_suspicions",
+        name: "False suspicions",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Times in the measured window that a process of a cluster began to suspect another one that was up, or thought at once that it had failed; each that does so counts.",
+        applies: has_clusters,
+        measure: |facts| Some(count(facts, |course| &course.suspicions)),
+        note: no_note,
+    },
+];
+
+fn has_clusters(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+/// The crashes of the measured window that were noticed, or not over.
+fn crashes(facts: &Facts<'_>) -> Vec<Crash> {
+    let (from, to) = facts.window();
+    let courses = facts.get::<Courses>();
+    let all = courses.0.iter().flat_map(|course| &course.crashes);
+    let measured = all.filter(|crash| (from..to).contains(&crash.at));
+    measured.copied().collect()
+}
+
+fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<f64> {
+    let crashes = crashes(facts);
+    let time = |crash: &Crash| match (until(crash), crash.over) {
+        (Some(until), _) => Some(until - crash.at),
+        (None, None) => Some(facts.recording.end - crash.at),
+        (None, Some(_)) => None,
+    };
+    let times: Vec<_> = crashes.iter().filter_map(time).collect();
+    mean(&times)
+}
+
+fn unnoticed(facts: &Facts<'_>) -> Option<String> {
+    let crashes = crashes(facts);
+    let missed = crashes.iter().filter(|crash| crash.noticed.is_none());
+    let missed = missed.count();
+    (missed > 0).then(|| {
+        let all = crashes.len();
+        format!("Nobody noticed {missed} of {all} crashes.")
+    })
+}
+
+/// Number of these moments that are in the measured window.
+fn count(facts: &Facts<'_>, of: fn(&fold::Course) -> &Vec<Instant>) -> f64 {
+    let (from, to) = facts.window();
+    let courses = facts.get::<Courses>();
+    let all = courses.0.iter().flat_map(of);
+    all.filter(|at| (from..to).contains(at)).count() as f64
+}
+
+fn messages(facts: &Facts<'_>) -> Option<f64> {
+    let shape = &facts.plan.shape;
+    let clusters = facts.plan.nodes_with::<Settings>();
+    let (mut messages, mut members) = (0, 0);
+    for (node, _) in clusters {
+        let index = shape.processes[node.first as usize].node;
+        let route = shape.peer_routes[index as usize]?;
+        messages += facts.recording.routes[route as usize].window.attempts;
+        members += node.replicas;
+    }
+    Some(facts.rate(messages)? / f64::from(members))
+}
+
+fn one_leader(facts: &Facts<'_>) -> Judgement {
+    let courses = facts.get::<Courses>();
+    let clusters = facts.plan.nodes_with::<Settings>().zip(&courses.0);
+    let mut both = clusters.filter_map(|((node, _), course)| Some((node, course.two_leaders?)));
+    let evidence = both.next().map(|(node, both)| {
+        let processes = both.leaders.map(|leader| node.first + leader);
+        let name = |process: u32| facts.plan.process_label(process);
+        let [first, second] = processes.map(name);
+        Evidence {
+            at: both.at.as_secs(),
+            requests: Vec::new(),
+            processes: processes.to_vec(),
+            says: format!("{first} is up and leads, and {second} leads as well: it thinks that {first} has failed."),
+        }
+    });
+    let says = match evidence {
+        None => "No two processes of a cluster took themselves for its leader at once.",
+        Some(_) => "Two processes of a cluster took themselves for its leader at once.",
+    };
+    // A leader is displaced only by suspicion, which needs the failure detectors to run.
+    let routes = facts.plan.shape.routes.iter().zip(&facts.recording.routes);
+    let active = routes.filter(|(route, series)| route.from == route.to && series.was_used());
+    Judgement::checked(
+        active.count(),
+        "messages within a cluster",
+        says.to_owned(),
+        evidence,
+    )
+}
+
+/// Lines for the processes that are down, and for those that somebody thinks to have failed.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let courses = facts.get::<Courses>();
+    let count = |counts: fn(State) -> bool| {
+        let mut changes = vec![0_i32; course.bins()];
+        for own in &courses.0 {
+            let mut before = std::collections::BTreeMap::new();
+            for (at, member, state) in &own.states {
+                let now = i32::from(counts(*state));
+                let was = before.insert(*member, now).unwrap_or(0);
+                changes[course.bin_of(*at)] += now - was;
+            }
+        }
+        let sums = changes.iter().scan(0, |sum, change| {
+            *sum += change;
+            Some(f64::from(*sum))
+        });
+        std::iter::once(0.0).chain(sums).collect()
+    };
+    let down = |state| matches!(state, State::Unnoticed | State::Noticed);
+    let thought = |state| matches!(state, State::Mistaken | State::Noticed);
+    vec![
+        Line::new("down", count(down)),
+        Line::new("thought to have failed", count(thought)),
+    ]
+}
+
+/// How each process was, and what the others thought: a row for each about whom there is something to show.
+fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let clusters = facts.plan.nodes_with::<Settings>().enumerate();
+    let of = |(place, (node, _)): (usize, (&netsplit_base::topology::NodeShape, _))| {
+        let course = &facts.get::<Courses>().0[place];
+        let rows = node.processes().map(|process| StateTimelineRow {
+            label: facts.plan.process_label(process).to_owned(),
+            spans: Vec::new(),
+        });
+        let mut rows: Vec<_> = rows.collect();
+        let mut since = vec![(Instant::ZERO, State::Well); rows.len()];
+        for (at, member, state) in &course.states {
+            let before = std::mem::replace(&mut since[*member as usize], (*at, *state));
+            rows[*member as usize].spans.extend(span(before, *at));
+        }
+        for (row, last) in rows.iter_mut().zip(since) {
+            row.spans.extend(span(last, facts.recording.end));
+        }
+        StateTimeline {
+            id: format!("members-{}", node.name),
+            title: format!("Members of {}", node.label),
+            definition: "When a process was down, and whether any other one knew; when one that was up was suspected, or thought to have failed.".to_owned(),
+            rows,
+        }
+    };
+    clusters.map(of).collect()
+}
+
+fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
+    let (says, tone) = match state {
+        State::Well => return None,
+        State::Suspected => ("up, and suspected", Tone::Busy),
+        State::Mistaken => ("up, and thought to have failed", Tone::Bad),
+        State::Unnoticed => ("down, and nobody knows", Tone::Bad),
+        State::Noticed => ("down, and noticed", Tone::Good),
+    };
+    (from < to).then(|| StateTimelineSpan {
+        from: from.as_secs(),
+        to: to.as_secs(),
+        says: says.to_owned(),
+        tone,
+    })
+}
+
+fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    use netsplit_machines::detection::Opinion;
+    let Observed::Thinks { of, opinion } = seen.what else {
+        return None;
+    };
+    let name = facts.plan.process_label(of);
+    match opinion {
+        // The log has crashes and returns already.
+        _ if of == seen.process => None,
+        Opinion::Up => Some((format!("thinks that {name} is up again"), false)),
+        Opinion::Suspected => Some((format!("suspects {name}"), false)),
+        Opinion::Failed => Some((format!("thinks that {name} has failed"), true)),
+    }
+}
+
+/// Marks the processes that take themselves for the leader.
+fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+    let own = moment.plan.shape.processes[process as usize].replica;
+    let leader = moment.report(process, ReportName::Leader)?;
+    let is_up = moment.condition(process).is_running();
+    (is_up && leader == u64::from(own) + 1).then(|| Mark {
+        letter: "L".to_owned(),
+        says: "takes itself for the leader".to_owned(),
+        tone: Tone::Good,
+    })
+}

@@ -1,0 +1,88 @@
+//! Opinions within a cluster: a table of its processes at a moment.
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::detection::Opinion;
+
+use super::Settings;
+
+/// Changes of opinions in one cluster, in their order.
+#[derive(Debug)]
+struct Opinions {
+    first: u32,
+    size: u32,
+    /// Moment, who thinks so, and of whom.
+    changes: Vec<(Instant, u32, u32, Opinion)>,
+}
+
+/// The table of a node, if it is a cluster.
+pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    plan.settings[0].nodes[node as usize].machine_as::<Settings>()?;
+    let shape = &plan.shape.topology.nodes[node as usize];
+    let (first, size) = (shape.first, shape.replicas);
+    let own = recording.observations.iter();
+    let own = own.filter(|seen| (first..first + size).contains(&seen.process));
+    let changes = own.filter_map(|seen| match seen.what {
+        Observed::Thinks { of, opinion } => {
+            Some((seen.at, seen.process - first, of - first, opinion))
+        }
+        _ => None,
+    });
+    Some(Box::new(Opinions {
+        first,
+        size,
+        changes: changes.collect(),
+    }))
+}
+
+impl NodeTable for Opinions {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let size = self.size as usize;
+        let mut opinions = vec![Opinion::Up; size * size];
+        let past = self.changes.partition_point(|change| change.0 <= moment.at);
+        for (_, own, of, opinion) in &self.changes[..past] {
+            let row = *own as usize * size;
+            if own == of {
+                // Whoever crashes forgets what it thought.
+                opinions[row..row + size].fill(Opinion::Up);
+            }
+            opinions[row + *of as usize] = *opinion;
+        }
+        let name = |member: usize| moment.name(self.first + member as u32);
+        let row = |own: usize| StateTableRow {
+            label: name(own).to_owned(),
+            cells: (0..size)
+                .map(|of| cell(opinions[own * size + of], (own, of), [name(own), name(of)]))
+                .collect(),
+        };
+        StateTable {
+            title: "Opinions".to_owned(),
+            help: "Each row is one process, and what it thinks of the first, the second and so on: up, suspected (?) or failed (x).".to_owned(),
+            rows: (0..size).map(row).collect(),
+        }
+    }
+}
+
+fn cell(opinion: Opinion, (own, of): (usize, usize), [who, whom]: [&str; 2]) -> Cell {
+    let (text, says, tone) = match opinion {
+        Opinion::Up if own == of => ("up", format!("{who} is up."), Tone::Good),
+        Opinion::Failed if own == of => ("down", format!("{who} is down."), Tone::Bad),
+        Opinion::Up => ("", format!("{who} thinks that {whom} is up."), Tone::Plain),
+        Opinion::Suspected => ("?", format!("{who} suspects {whom}."), Tone::Busy),
+        Opinion::Failed => (
+            "x",
+            format!("{who} thinks that {whom} has failed."),
+            Tone::Bad,
+        ),
+    };
+    Cell {
+        text: text.to_owned(),
+        says,
+        group: opinion as u32,
+        tone,
+    }
+}

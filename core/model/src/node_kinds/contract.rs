@@ -1,0 +1,448 @@
+//! Contract between a plan and the kinds of nodes, which it never names.
+
+use std::collections::BTreeMap;
+use std::slice;
+
+use netsplit_base::luck::Zipf;
+use netsplit_base::params::{Issues, Money, Path, listed, shorten};
+use netsplit_base::topology::Auxiliaries;
+use netsplit_engine::plan::{NodeSettings, Notice, Shape, Traits};
+use netsplit_engine::vocabulary::{MessageKind, RequestKind};
+use netsplit_machines::traffic::{self, CoDelSettings, PoolSettings};
+use serde_json::Value;
+
+use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario, Step};
+
+/// A node in its scenario.
+#[derive(Clone, Copy)]
+pub struct Site<'a> {
+    /// The scenario.
+    pub scenario: &'a Scenario,
+    /// The name of the node.
+    pub name: &'a str,
+    /// Returns the kind of a node.
+    of: fn(&Node) -> &dyn NodeKind,
+}
+
+/// True if a value has a step that publishes events of a topic.
+fn publishes(value: &Value, topic: &str) -> bool {
+    match value {
+        Value::Array(all) => all.iter().any(|one| publishes(one, topic)),
+        Value::Object(all) => {
+            let own = all.get("publish").and_then(Value::as_str);
+            own == Some(topic) || all.values().any(|one| publishes(one, topic))
+        }
+        _ => false,
+    }
+}
+
+impl<'a> Site<'a> {
+    /// The node of that name; `of` returns the kind of a node.
+    pub fn new(scenario: &'a Scenario, name: &'a str, of: fn(&Node) -> &dyn NodeKind) -> Self {
+        Self { scenario, name, of }
+    }
+
+    /// The kind of the node of that name, if there is one.
+    pub fn kind_of(&self, name: &str) -> Option<&'a dyn NodeKind> {
+        self.scenario.nodes.get(name).map(self.of)
+    }
+
+    /// Names of the nodes that call the node of that name.
+    pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
+        self.scenario.nodes.iter().filter_map(move |(name, node)| {
+            let callees = (self.of)(node).callees(Self { name, ..self });
+            callees.iter().any(|one| one == callee).then_some(&**name)
+        })
+    }
+
+    /// Topics of events that a node has, if there is one of that name.
+    pub fn topics_of(&self, name: &str) -> Vec<&'a str> {
+        let node = self.scenario.nodes.get(name);
+        node.map_or_else(Vec::new, |node| (self.of)(node).topics())
+    }
+
+    /// True if the node of that name registers at a registry of that name.
+    pub fn registers(&self, name: &str, registry: &str) -> bool {
+        let node = self.scenario.nodes.get(name);
+        node.is_some_and(|node| (self.of)(node).registers_at() == Some(registry))
+    }
+
+    /// True if some node publishes events of a topic, or would with an option of a control.
+    pub fn is_published(&self, topic: &str) -> bool {
+        let nodes = self.scenario.nodes.values();
+        let mut topics = nodes.flat_map(|node| (self.of)(node).publishes());
+        topics.any(|published| published == topic) || self.may_be_published(topic)
+    }
+
+    fn may_be_published(&self, topic: &str) -> bool {
+        let options = self.scenario.controls.iter().flat_map(|one| &one.options);
+        let mut values = options.flat_map(|option| option.set.values());
+        values.any(|value| publishes(value, topic))
+    }
+
+    /// True if events of a topic come to the node.
+    pub fn hears_of(&self, topic: &str) -> bool {
+        let nodes = self.scenario.nodes.values();
+        let mut subscribers = nodes.flat_map(|node| (self.of)(node).subscribers(topic));
+        subscribers.any(|name| name == self.name)
+    }
+
+    /// Topics of events that all nodes have.
+    pub fn topics(&self) -> Vec<&'a str> {
+        let nodes = self.scenario.nodes.values();
+        nodes.flat_map(|node| (self.of)(node).topics()).collect()
+    }
+
+    /// Reports an event that goes to a node without its topic.
+    pub fn check_event(&self, topic: &str, broker: &str, path: &Path, issues: &mut Issues) {
+        let topics = self.topics_of(broker);
+        if topics.is_empty() {
+            let found = shorten(broker);
+            let problem =
+                format!("found an event for \"{found}\", allowed is a broker with its topic");
+            issues.add(&path.child("to"), problem);
+        } else if !topics.contains(&topic) {
+            let (found, known) = (shorten(topic), listed(topics));
+            let problem = format!("found the topic \"{found}\", allowed is one of {known}");
+            issues.add(&path.child("publish"), problem);
+        }
+    }
+
+    /// Traits of the node of that name, if there is one.
+    pub fn traits_of(&self, name: &str) -> Option<Traits> {
+        let node = self.scenario.nodes.get(name)?;
+        Some((self.of)(node).traits())
+    }
+
+    /// The transactions that the node of that name carries out, if there is one.
+    pub fn transactions_of(&self, name: &str) -> Option<Vec<&'a str>> {
+        let node = self.scenario.nodes.get(name)?;
+        Some((self.of)(node).transactions())
+    }
+
+    /// Zones of the node of that name; none if there is no such node.
+    pub fn zones_of(&self, name: &str) -> &'a [String] {
+        let node = self.scenario.nodes.get(name);
+        node.map_or(&[], |node| (self.of)(node).hosting().zones)
+    }
+
+    /// Reports calls of the node to what is not there, or may not be called.
+    pub fn check_calls(&self, callees: &[&str], path: &Path, issues: &mut Issues) {
+        for callee in callees {
+            if let Some(problem) = self.problem(callee) {
+                issues.add(path, problem);
+            }
+        }
+    }
+
+    /// Reports policies of the node's calls to a callee that are no calls, so that these would be said and never followed.
+    pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
+        let route = format!("{}->{callee}", self.name);
+        let says = format!("{why}; allowed are request_size and response_size");
+        let path = Path::root().child("calls").child(&route);
+        if let Some(call) = self.scenario.calls.get(&route) {
+            let sizes_only = Call {
+                request_size: call.request_size,
+                response_size: call.response_size,
+                ..Call::default()
+            };
+            if *call != sizes_only {
+                issues.add(&path, format!("found policies of calls, but {says}"));
+            }
+        }
+        let prefix = format!("calls.{route}.");
+        for (index, fault) in self.scenario.faults.iter().enumerate() {
+            let FaultKind::Set(set) = &fault.kind else {
+                continue;
+            };
+            let policy = set
+                .path
+                .strip_prefix(&prefix)
+                .filter(|field| !["request_size", "response_size"].contains(field));
+            if let Some(policy) = policy {
+                issues.add(
+                    &fault.path(index),
+                    format!("found {}, but {says}", shorten(policy)),
+                );
+            }
+        }
+    }
+
+    fn problem(&self, callee: &str) -> Option<String> {
+        let nodes = &self.scenario.nodes;
+        let found = shorten(callee);
+        let Some(node) = nodes.get(callee) else {
+            let known = listed(nodes.keys().map(String::as_str));
+            return Some(format!(
+                "found a call to \"{found}\", allowed is one of {known}"
+            ));
+        };
+        if let Some(why) = (self.of)(node).traits().refuses_calls {
+            let kind = node.kind.word();
+            return Some(format!("found a call to the {kind} {found}; {why}"));
+        }
+        (self.name == callee).then(|| format!("{found} calls itself"))
+    }
+}
+
+/// Context in which a node is resolved.
+pub struct Resolver<'a> {
+    /// The node in its scenario.
+    pub site: Site<'a>,
+    /// The scenario.
+    pub scenario: &'a Scenario,
+    /// The fixed part of the plan.
+    pub shape: &'a Shape,
+    /// Tables of keys, shared by all nodes.
+    pub(crate) tables: &'a mut Tables,
+    /// Index of the node.
+    pub node: u16,
+    /// Name of the node.
+    pub name: &'a str,
+}
+
+impl Resolver<'_> {
+    /// The type of requests of that name.
+    pub fn kind_of(&self, name: &str) -> RequestKind {
+        let mut names = self.scenario.requests.keys();
+        let place = names.position(|known| known == name);
+        RequestKind(place.map_or(0, |place| place as u8 + 1))
+    }
+
+    /// The table of so many keys with that skew.
+    ///
+    /// # Errors
+    /// If there are too many keys.
+    pub fn keys(&mut self, keys: u32, skew: f64) -> Result<Zipf, String> {
+        self.tables.of(keys, skew)
+    }
+}
+
+/// A promise to the callers of a node that keeps something.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Promise {
+    /// A read sees every write that was confirmed before it.
+    Fresh,
+    /// All reads and writes are as if one process had carried them out one by one.
+    InOrder,
+    /// Every confirmed write is kept, whatever process crashes.
+    Kept,
+    /// Its replicas bear as many failures as so many can.
+    Spare,
+}
+
+/// A promise that a node does not keep, and the parameters that mend it.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Weakness {
+    /// The promise.
+    pub promise: Promise,
+    /// Why it is not kept, as a sentence without its end.
+    pub why: String,
+    /// Values that mend it, each by its path below the node.
+    pub fix: Vec<(String, Value)>,
+}
+
+impl Weakness {
+    /// A promise that is not kept, and values that mend it.
+    pub fn new(promise: Promise, why: impl Into<String>, fix: &[(&str, Value)]) -> Self {
+        let owned = |(path, value): &(&str, Value)| ((*path).to_owned(), value.clone());
+        Self {
+            promise,
+            why: why.into(),
+            fix: fix.iter().map(owned).collect(),
+        }
+    }
+}
+
+/// The processes that a node expands into.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Hosting<'a> {
+    /// Processes that do the work, or keep the data.
+    pub replicas: u32,
+    /// Processes beside them that keep no data.
+    pub auxiliaries: Auxiliaries,
+    /// Zones of the processes, in turn.
+    pub zones: &'a [String],
+    /// Price of one process a month.
+    pub price: Money,
+}
+
+impl<'a> Hosting<'a> {
+    /// So many processes in zones, and none beside them.
+    pub fn of(replicas: u32, zones: &'a [String], price: Money) -> Self {
+        Self {
+            replicas,
+            auxiliaries: Auxiliaries::default(),
+            zones,
+            price,
+        }
+    }
+
+    /// One process in a zone.
+    pub fn one(zone: &'a String, price: Money) -> Self {
+        Self::of(1, slice::from_ref(zone), price)
+    }
+
+    /// All processes.
+    pub fn processes(&self) -> u32 {
+        self.replicas + self.auxiliaries.count
+    }
+}
+
+/// A kind of node.
+pub trait NodeKind {
+    /// Its traits, for others.
+    fn traits(&self) -> Traits;
+
+    /// The processes that it expands into.
+    fn hosting(&self) -> Hosting<'_>;
+
+    /// True if its last process is a monitor or controller that decides on failover.
+    fn has_failover_monitor(&self) -> bool {
+        false
+    }
+
+    /// Requests that one process works on at once, where that is limited.
+    fn concurrency(&self) -> Option<u32> {
+        None
+    }
+
+    /// Connections that one process accepts, where that is limited.
+    fn accepts(&self) -> Option<&Accepts> {
+        None
+    }
+
+    /// A few words under the label. `processes` says how many there are, if that needs saying: `3 replicas, `.
+    fn detail(&self, processes: &str) -> String;
+
+    /// The nodes that it calls.
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The transactions that it carries out, by name. Callers name them by their place in this list.
+    fn transactions(&self) -> Vec<&str> {
+        Vec::new()
+    }
+
+    /// The registry that its processes register at, if they do.
+    fn registers_at(&self) -> Option<&str> {
+        None
+    }
+
+    /// Topics of events that it has.
+    fn topics(&self) -> Vec<&str> {
+        Vec::new()
+    }
+
+    /// Nodes that get the events of one of its topics.
+    fn subscribers(&self, _topic: &str) -> &[String] {
+        &[]
+    }
+
+    /// Topics of the events that it publishes.
+    fn publishes(&self) -> Vec<&str> {
+        let steps = self.handlers().into_iter().flat_map(BTreeMap::values);
+        let events = steps.flatten().flat_map(Step::events);
+        events.map(|event| event.publish.as_str()).collect()
+    }
+
+    /// Kinds of the messages on a route that leads to it from another node.
+    fn messages(&self) -> &'static [MessageKind] {
+        CALL
+    }
+
+    /// Kinds of the messages between its own processes, if they talk to each other.
+    fn peer_messages(&self) -> &'static [MessageKind] {
+        &[]
+    }
+
+    /// Reports what is wrong with it, beyond single values out of range.
+    fn check(&self, _: Site<'_>, _: &Path, _: &mut Issues) {}
+
+    /// Parts of it that can be run and mean nothing, or not what was meant.
+    fn notices(&self, _: Site<'_>, _: &Path) -> Vec<Notice> {
+        Vec::new()
+    }
+
+    /// Promises that its parameters do not keep, for advice: nothing of this is wrong by itself.
+    fn weaknesses(&self) -> Vec<Weakness> {
+        Vec::new()
+    }
+
+    /// The steps of its handlers, by what they are for.
+    fn handlers(&self) -> Option<&BTreeMap<String, Vec<Step>>> {
+        None
+    }
+
+    /// True if some of its calls to that node may write.
+    fn writes_to(&self, _: Site<'_>, _: &str) -> bool {
+        true
+    }
+
+    /// Its live values.
+    ///
+    /// # Errors
+    /// If a value is refused by what it is for, such as a number of keys.
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues>;
+}
+
+/// A number of slots in words, for the detail of a node: `1 slot`, `8 slots`.
+pub fn slots(count: u32) -> String {
+    format!("{count} slot{}", if count == 1 { "" } else { "s" })
+}
+
+/// Kinds of messages between a caller and a callee.
+const CALL: &[MessageKind] = &[
+    MessageKind::Read,
+    MessageKind::Write,
+    MessageKind::CompareAndSet,
+    MessageKind::Success,
+    MessageKind::Failure,
+];
+
+/// So many slots, and the queue before them; `None` is a queue without limit.
+pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings {
+    PoolSettings {
+        slots: Some(slots),
+        queue,
+        order: match queueing.order {
+            Order::Fifo => traffic::Order::Fifo,
+            Order::Lifo => traffic::Order::Lifo,
+            Order::AdaptiveLifo => traffic::Order::Adaptive,
+            Order::Priority => traffic::Order::Priority,
+            Order::Shares => traffic::Order::Shares,
+        },
+        codel: queueing.codel.as_ref().map(|own| CoDelSettings {
+            target: own.target,
+            interval: own.interval,
+        }),
+    }
+}
+
+/// The tables of keys of a plan: large, so clients and settings with the same keys share one.
+#[derive(Default)]
+pub struct Tables(BTreeMap<(u32, u64), Zipf>);
+
+/// The most keys that the tables of a plan have together, at 12 bytes each.
+const KEYS: u32 = 4_000_000;
+
+impl Tables {
+    /// The table of so many keys with that skew.
+    ///
+    /// # Errors
+    /// If there are too many keys.
+    pub(crate) fn of(&mut self, keys: u32, skew: f64) -> Result<Zipf, String> {
+        let name = (keys, skew.to_bits());
+        if let Some(known) = self.0.get(&name) {
+            return Ok(known.clone());
+        }
+        let all = keys + self.0.keys().map(|(keys, _)| keys).sum::<u32>();
+        if all > KEYS {
+            return Err(format!("found {all} keys in all, allowed are {KEYS}"));
+        }
+        let keys = Zipf::new(keys, skew)?;
+        self.0.insert(name, keys.clone());
+        Ok(keys)
+    }
+}

@@ -1,0 +1,86 @@
+//! Transactions of a run, put together from what was observed of them.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::vocabulary::{Observed, TransactionChange};
+use netsplit_machines::transactions::database::Abort;
+
+use super::Settings;
+
+/// A transaction that has ended.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Ended {
+    /// Time at which the end was observed.
+    pub(super) at: Instant,
+    /// The process of its database.
+    pub(super) process: u32,
+    /// The client's request that it was for.
+    pub(super) request: u32,
+    /// Items that it read, and the commits that had written them.
+    pub(super) reads: Vec<(u32, u32)>,
+    /// Items that it wrote, with their values.
+    pub(super) writes: Vec<(u32, i64)>,
+    /// Number of its commit, 0 if it wrote nothing; or why it was aborted.
+    pub(super) end: Result<u32, Abort>,
+}
+
+impl Ended {
+    /// Number of its commit, if it has committed.
+    pub(super) fn commit(&self) -> Option<u32> {
+        self.end.ok()
+    }
+
+    /// True if it was aborted because of others.
+    pub(super) fn is_aborted(&self) -> bool {
+        matches!(
+            self.end,
+            Err(Abort::Conflict | Abort::Deadlock | Abort::Outdated)
+        )
+    }
+}
+
+/// All transactions that have ended, for each database in the order of the plan.
+pub(super) struct Transactions(pub(super) Vec<Vec<Ended>>);
+
+impl Transactions {
+    /// Those of all databases.
+    pub(super) fn ended(&self) -> impl Iterator<Item = &Ended> {
+        self.0.iter().flatten()
+    }
+}
+
+impl Derived for Transactions {
+    fn of(facts: &Facts<'_>) -> Self {
+        let databases = facts.plan.nodes_with::<Settings>();
+        let all = databases.map(|(node, _)| {
+            let (mut ended, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
+            for seen in facts.observations_of(node) {
+                let Observed::Transaction { request, change } = seen.what else {
+                    continue;
+                };
+                let end = match change {
+                    TransactionChange::Read { item, commit } => {
+                        reads.push((item, commit));
+                        continue;
+                    }
+                    TransactionChange::Wrote { item, value } => {
+                        writes.push((item, value));
+                        continue;
+                    }
+                    TransactionChange::Committed { commit } => Ok(commit),
+                    TransactionChange::Aborted(why) => Err(why),
+                };
+                ended.push(Ended {
+                    at: seen.at,
+                    process: seen.process,
+                    request,
+                    reads: std::mem::take(&mut reads),
+                    writes: std::mem::take(&mut writes),
+                    end,
+                });
+            }
+            ended
+        });
+        Self(all.collect())
+    }
+}

@@ -1,0 +1,120 @@
+//! Databases: how transactions ended, whether they could have run one after the other, and whether rules hold.
+
+mod fold;
+mod isolation;
+mod rules;
+mod table;
+mod words;
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    share,
+};
+use netsplit_engine::plan::Plan;
+
+use super::settings::Settings;
+use fold::{Ended, Transactions};
+use isolation::Reports;
+
+/// Databases.
+pub(in crate::node_kinds) const DATABASES: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[
+        VerdictDefinition {
+            id: "serializable",
+            name: "Serializable",
+            applies: has_databases,
+            check: isolation::check,
+        },
+        VerdictDefinition {
+            id: "rules-hold",
+            name: "Rules of the data hold",
+            applies: has_rules,
+            check: rules::always,
+        },
+        VerdictDefinition {
+            id: "adds-up",
+            name: "It adds up at the end",
+            applies: |plan| {
+                let mut databases = plan.nodes_with::<Settings>();
+                databases.any(|(_, settings)| !settings.at_rest.is_empty())
+            },
+            check: rules::at_rest,
+        },
+    ],
+    charts: &[ChartDefinition {
+        id: "aborts",
+        title: "Aborted transactions",
+        unit: Unit::Share,
+        applies: has_databases,
+        lines: |facts| {
+            let (course, all) = (Course::of(facts.recording), facts.get::<Transactions>());
+            let ends = |aborted_only: bool| {
+                let wanted = all.ended().filter(|one| one.is_aborted() || !aborted_only);
+                course.count(wanted.map(|one| one.at))
+            };
+            vec![Line::new(
+                "aborted",
+                course.shares(&ends(true), &ends(false)),
+            )]
+        },
+    }],
+    tables: &[table::of],
+    tells: &[words::tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 2] = [
+    MetricDefinition {
+        id: "aborts",
+        name: "Aborted transactions",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("aborts", "aborted")),
+        text: "Share of the transactions that ended in the measured window that the database aborted because of others: by a conflict, by a deadlock, or because somebody else had got their lock. Callers may ask again.",
+        applies: has_databases,
+        measure: |facts| {
+            let all = facts.get::<Transactions>();
+            let aborted = measured(facts, &all).filter(|one| one.is_aborted());
+            share(aborted.count() as u64, measured(facts, &all).count() as u64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "anomalies",
+        name: "In anomalies",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Share of the transactions that committed in the measured window that are on a circle of dependencies: in no order, one after the other, would they have read and written the same.",
+        applies: has_databases,
+        measure: |facts| {
+            let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
+            let committed = measured(facts, &all).filter(|one| one.commit().is_some());
+            let entangled = reports.entangled(&all);
+            let (from, to) = facts.window();
+            let entangled = entangled.filter(|one| (from..to).contains(&one.at));
+            share(entangled.count() as u64, committed.count() as u64)
+        },
+        note: no_note,
+    },
+];
+
+fn has_databases(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+fn has_rules(plan: &Plan) -> bool {
+    let mut databases = plan.nodes_with::<Settings>();
+    databases.any(|(_, settings)| !settings.rules.is_empty())
+}
+
+/// Transactions that ended in the measured window.
+fn measured<'a>(facts: &Facts<'_>, all: &'a Transactions) -> impl Iterator<Item = &'a Ended> {
+    let (from, to) = facts.window();
+    all.ended().filter(move |one| (from..to).contains(&one.at))
+}

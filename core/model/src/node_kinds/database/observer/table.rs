@@ -1,0 +1,99 @@
+//! The rows of a database at a moment, those that were written last on top.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{Observed, TransactionChange};
+
+use super::Settings;
+
+/// So many rows are shown.
+const ROWS: usize = 12;
+
+/// Writes to a database.
+#[derive(Debug)]
+struct Rows {
+    settings: Settings,
+    /// Time, item and value of each write.
+    writes: Vec<(Instant, u32, i64)>,
+}
+
+/// The rows of a node, if it is a database.
+pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    let settings: &Settings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
+    let process = plan.shape.topology.nodes[node as usize].first;
+    let own = recording.observations.iter();
+    let own = own.filter(|seen| seen.process == process);
+    let writes = own.filter_map(|seen| match seen.what {
+        Observed::Transaction {
+            change: TransactionChange::Wrote { item, value },
+            ..
+        } => Some((seen.at, item, value)),
+        _ => None,
+    });
+    Some(Box::new(Rows {
+        settings: settings.clone(),
+        writes: writes.collect(),
+    }))
+}
+
+impl NodeTable for Rows {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let known = self.writes.partition_point(|(at, ..)| *at <= moment.at);
+        let columns = self.settings.start.len() as u32;
+        // The last rows that were written, and then all that was ever written to them.
+        let mut shown: Vec<u32> = Vec::new();
+        for (_, item, _) in self.writes[..known].iter().rev() {
+            let row = item / columns;
+            if !shown.contains(&row) {
+                shown.push(row);
+            }
+            if shown.len() == ROWS {
+                break;
+            }
+        }
+        let mut rows: BTreeMap<u32, Vec<i64>> = BTreeMap::new();
+        for (_, item, value) in &self.writes[..known] {
+            let row = item / columns;
+            if shown.contains(&row) {
+                let start = || self.settings.start.clone();
+                rows.entry(row).or_insert_with(start)[(item % columns) as usize] = *value;
+            }
+        }
+        let rows = shown.iter().map(|row| self.row(*row, &rows[row]));
+        StateTable {
+            title: "Rows".to_owned(),
+            help: "The rows that were written last, as they are after the last commit. A row against a rule is marked.".to_owned(),
+            rows: rows.collect(),
+        }
+    }
+}
+
+impl Rows {
+    fn row(&self, number: u32, values: &[i64]) -> StateTableRow {
+        let mut rules = self.settings.rules.iter();
+        let broken = rules.find(|rule| rule.evaluate(|column| values[column as usize]) != Some(1));
+        let cells = self.settings.columns.iter().zip(values).zip(0..);
+        let cell = |((name, value), group): ((&String, &i64), u32)| Cell {
+            text: value.to_string(),
+            says: match broken {
+                Some(rule) => format!("{name} = {value}, against {}", rule.text()),
+                None => format!("{name} = {value}"),
+            },
+            group,
+            tone: if broken.is_some() {
+                Tone::Bad
+            } else {
+                Tone::Plain
+            },
+        };
+        StateTableRow {
+            label: format!("row {number}"),
+            cells: cells.map(cell).collect(),
+        }
+    }
+}

@@ -1,0 +1,322 @@
+//! The process of an event store: events in, to the disk and into the state; snapshots, and replay after a restart.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{
+    Driver, MachineSettings, Runtime, TaskId, TimerKey, Way, begin_sync,
+};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
+use netsplit_machines::events::{Appended, EntityEvent, EventStore, Expected, SourceChange};
+
+use super::plan::Settings;
+
+/// The most that an event adds to a balance.
+const MOST: u32 = 100;
+
+/// A projection asks for events.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Question {
+    /// The conversation of the two.
+    pub(super) conversation: u64,
+    /// Events that it has seen.
+    pub(super) after: u32,
+    /// The most that it wants.
+    pub(super) most: u32,
+}
+
+/// Events for a projection.
+#[derive(Clone, Debug)]
+pub(super) struct Batch {
+    /// Events before them.
+    pub(super) after: u32,
+    pub(super) events: Vec<EntityEvent>,
+    /// Events in all.
+    pub(super) all: u32,
+}
+
+/// The machine, its disk, and what it is at beside events.
+pub(super) struct EventStoreDriver {
+    settings: Settings,
+    machine: EventStore,
+    disk: Disk<EntityEvent, Waiting>,
+    stage: Stage,
+    /// Settings of its timer so far.
+    timers: u32,
+    /// Versions of its code so far.
+    code: u32,
+    /// The balance of each entity as it was observed last.
+    observed: BTreeMap<u32, i32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Stage {
+    /// Events go to the disk as they come.
+    Open,
+    /// The disk has a snapshot to write first.
+    Saves,
+    /// It reads what the disk has, and serves no request. Projections read the log, which needs no state.
+    Replays { events: u32, took: Span },
+}
+
+/// An entry that waits for the disk.
+#[derive(Clone, Copy)]
+enum Waiting {
+    /// An event, and who waits for it.
+    Event(TaskId, EntityEvent),
+    /// An answer that follows from events that may not be durable.
+    Answer(TaskId, Outcome),
+}
+
+impl EventStoreDriver {
+    pub(super) fn new(settings: Settings) -> Self {
+        Self {
+            settings,
+            machine: EventStore::default(),
+            disk: Disk::default(),
+            stage: Stage::Open,
+            timers: 0,
+            code: 0,
+            observed: BTreeMap::new(),
+        }
+    }
+
+    fn append(
+        &mut self,
+        task: TaskId,
+        request: &Request,
+        expected: Expected,
+        run: &mut dyn Runtime,
+    ) {
+        let key = DrawKey::ordinal(u64::from(request.request));
+        let amount = run.draw(Purpose::Operation, key).below(MOST) + 1;
+        let event = EntityEvent {
+            entity: request.key,
+            id: request.written(),
+            amount: amount.cast_signed(),
+        };
+        match self.machine.append(event, expected) {
+            Appended::New => {
+                self.disk.append(event);
+                // It cannot be durable yet.
+                self.disk.wait(Waiting::Event(task, event));
+                self.sync(run);
+            }
+            Appended::Known => self.answer(task, request.key, Outcome::Success, run),
+            Appended::Refused => self.answer(task, request.key, Outcome::Conflict, run),
+        }
+    }
+
+    /// Answers by what the log has of an entity, which a crash must not undo.
+    fn answer(&mut self, task: TaskId, entity: u32, outcome: Outcome, run: &mut dyn Runtime) {
+        let now = if self.machine.is_ahead(entity) {
+            self.disk.wait(Waiting::Answer(task, outcome))
+        } else {
+            Some(Waiting::Answer(task, outcome))
+        };
+        if now.is_some() {
+            run.reply(task, outcome, 0);
+        }
+    }
+
+    /// Begins to make events durable, unless the disk has something else to do.
+    fn sync(&mut self, run: &mut dyn Runtime) {
+        if self.stage == Stage::Open {
+            begin_sync(&mut self.disk, run);
+        }
+    }
+
+    /// Number of times that the code counts an event.
+    fn times(&self, event: &EntityEvent, run: &dyn Runtime) -> i32 {
+        let key = DrawKey::ordinal(u64::from(event.id));
+        let draw = run.lasting_draw(Purpose::Error, key);
+        let is_twice = draw.chance(self.settings.bug);
+        if is_twice { 2 } else { 1 }
+    }
+
+    /// An event is durable.
+    fn apply(&mut self, event: EntityEvent, run: &mut dyn Runtime) {
+        let times = self.times(&event, run);
+        let balance = self.machine.apply(event, times).balance;
+        let EntityEvent { entity, id, amount } = event;
+        self.observed.insert(entity, balance);
+        run.observe(Observed::Source(SourceChange::Appended {
+            entity,
+            id,
+            amount,
+            balance,
+        }));
+    }
+
+    /// Enough events have come since the last snapshot: the disk writes another one, and nothing else meanwhile.
+    fn begin_snapshot(&mut self, run: &mut dyn Runtime) {
+        let since = self.to_replay();
+        let is_due = |after: u32| since >= u64::from(after);
+        if self.stage == Stage::Open && self.settings.snapshots.is_some_and(is_due) {
+            let entities = self.machine.begin_snapshot();
+            self.enter(Stage::Saves, self.settings.save * entities as u64, run);
+        }
+    }
+
+    /// Something begins that takes so long.
+    fn enter(&mut self, stage: Stage, takes: Span, run: &mut dyn Runtime) {
+        self.stage = stage;
+        self.timers += 1;
+        let setting = self.timers;
+        run.wake_after(takes, TimerKey { timer: 0, setting });
+    }
+
+    /// Reports the balances that it has read after a restart, where they differ from those before.
+    fn observe_restored(&mut self, run: &mut dyn Runtime) {
+        for (entity, own) in self.machine.entities() {
+            let balance = own.balance;
+            if self.observed.insert(entity, balance) != Some(balance) {
+                let change = SourceChange::Restored { entity, balance };
+                run.observe(Observed::Source(change));
+            }
+        }
+    }
+
+    /// Events that a restart would have to replay.
+    fn to_replay(&self) -> u64 {
+        (self.disk.durable().len() - self.machine.saved()) as u64
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.report(&[
+            (ReportName::Keys, self.machine.entities().len() as u64),
+            (ReportName::LogLength, self.disk.records()),
+            (ReportName::ToReplay, self.to_replay()),
+        ]);
+    }
+}
+
+impl Driver for EventStoreDriver {
+    /// The last snapshot, then every event since: the more there are, the longer it takes.
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        if !self.settings.trusts_any {
+            self.machine.distrust(self.code);
+        }
+        let (mut machine, log) = (std::mem::take(&mut self.machine), self.disk.durable());
+        let (read, replayed) = machine.recover(log, |event| self.times(event, &*run));
+        self.machine = machine;
+        if life > 0 {
+            let took = self.settings.save * read as u64 + self.settings.replay * replayed as u64;
+            let events = replayed as u32;
+            self.enter(Stage::Replays { events, took }, took, run);
+        }
+        self.report(run);
+    }
+
+    fn is_recovering(&self) -> bool {
+        matches!(self.stage, Stage::Replays { .. })
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        if self.is_recovering() {
+            return run.reply(task, Outcome::ServiceUnavailable, 0);
+        }
+        match request.verb {
+            Verb::Read => {
+                let own = self.machine.entity(request.key);
+                run.reply(task, Outcome::Success, own.map_or(0, |own| own.newest));
+            }
+            Verb::Write | Verb::Event => self.append(task, request, Expected::Any, run),
+            Verb::CompareAndSet => {
+                let expected = Expected::Newest(request.expected());
+                self.append(task, request, expected, run);
+            }
+        }
+    }
+
+    /// A projection asks for events: it gets those that are durable.
+    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        let Some(question) = run.letters().open::<Question>(letter) else {
+            return;
+        };
+        let log = self.disk.durable();
+        let rest = log.get(question.after as usize..).unwrap_or_default();
+        let batch = Batch {
+            after: question.after,
+            events: rest[..rest.len().min(question.most as usize)].to_vec(),
+            all: log.len() as u32,
+        };
+        let way = Way {
+            route: run.route_of(packet),
+            back: true,
+            caller: from,
+        };
+        let letter = run.letters().post(batch);
+        run.converse(question.conversation, way, MessageKind::Entries, letter);
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if key.setting != self.timers {
+            return;
+        }
+        match std::mem::replace(&mut self.stage, Stage::Open) {
+            Stage::Open => {}
+            Stage::Saves => {
+                let events = self.machine.end_snapshot() as u32;
+                run.observe(Observed::Source(SourceChange::Snapshot { events }));
+            }
+            Stage::Replays { events, took } => {
+                run.observe(Observed::Source(SourceChange::Replayed {
+                    events,
+                    took: took.into(),
+                }));
+                self.observe_restored(run);
+            }
+        }
+        self.sync(run);
+        self.report(run);
+    }
+
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        self.disk.end_sync();
+        while let Some(ready) = self.disk.next_ready() {
+            match ready {
+                Waiting::Event(task, event) => {
+                    self.apply(event, run);
+                    run.reply(task, Outcome::Success, 0);
+                }
+                Waiting::Answer(task, outcome) => run.reply(task, outcome, 0),
+            }
+        }
+        self.begin_snapshot(run);
+        self.sync(run);
+        self.report(run);
+    }
+
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.disk.crash();
+        self.machine.crash();
+        self.stage = Stage::Open;
+        self.timers += 1;
+        self.report(run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.disk = Disk::default();
+        self.machine = EventStore::default();
+    }
+
+    fn records(&self) -> u64 {
+        self.disk.records() + self.machine.entities().len() as u64
+    }
+
+    fn leads(&self) -> Option<u64> {
+        Some(0)
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.code += u32::from(settings.bug != self.settings.bug);
+            self.settings = *settings;
+        }
+    }
+}

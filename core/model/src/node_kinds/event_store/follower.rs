@@ -1,0 +1,297 @@
+//! The process of a projection: it follows the events of its event store, and answers reads by what it has seen.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::luck::DrawKey;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request, Token};
+use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
+use netsplit_machines::events::{EntityEvent, LogReader, ReaderInput, ReaderOutput, SourceChange};
+
+use super::driver::{Batch, Question};
+use super::plan::ProjectionSettings;
+
+/// A projection: its state, and its position among the events.
+pub(super) struct ProjectionDriver {
+    settings: ProjectionSettings,
+    /// Its number among the processes of its node.
+    number: u32,
+    reader: LogReader,
+    /// The newest event of each entity that it has seen.
+    newest: BTreeMap<u32, u32>,
+    /// All events that it has seen.
+    seen: BTreeSet<u32>,
+    /// The events that it works on.
+    batch: Vec<EntityEvent>,
+    checkpoint: Option<Checkpoint>,
+    readiness: Readiness,
+    /// Time at which it began to read all events anew, if it does.
+    since: Option<Instant>,
+    /// Reads that wait for an event, by its number.
+    waiting: BTreeMap<u32, Vec<(TaskId, u32)>>,
+    /// True if a question is not answered yet.
+    asks: bool,
+    /// Settings of its timer so far.
+    timers: u32,
+}
+
+/// The state of a projection at one moment, on its disk.
+#[derive(Clone, Default)]
+struct Checkpoint {
+    position: u32,
+    newest: BTreeMap<u32, u32>,
+    seen: BTreeSet<u32>,
+}
+
+/// Readiness of a projection to answer reads.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Readiness {
+    Ready,
+    /// It begins anew, and does not know how many events there are.
+    Begins,
+    /// It has to see so many events first.
+    Until(u32),
+}
+
+impl ProjectionDriver {
+    pub(super) fn new(settings: ProjectionSettings, number: u32) -> Self {
+        Self {
+            settings,
+            number,
+            reader: LogReader::default(),
+            newest: BTreeMap::new(),
+            seen: BTreeSet::new(),
+            batch: Vec::new(),
+            checkpoint: None,
+            readiness: Readiness::Ready,
+            since: None,
+            waiting: BTreeMap::new(),
+            asks: false,
+            timers: 0,
+        }
+    }
+
+    /// The number of the conversation with its event store: no client's request has part in it.
+    fn conversation(&self) -> u64 {
+        let name = u64::from(self.settings.node) << 16 | u64::from(self.number);
+        name << 32 | u64::from(NO_REQUEST)
+    }
+
+    /// Lets the reader act, and does what it says. `events` are those that have just come.
+    fn step(&mut self, input: ReaderInput, events: Vec<EntityEvent>, run: &mut dyn Runtime) {
+        match self.reader.step(input) {
+            None => {}
+            Some(ReaderOutput::Ask(after)) => self.ask(after, run),
+            Some(ReaderOutput::Work) => {
+                self.batch = events;
+                let span = self.time_of_work(run);
+                self.wake_after(span, run);
+            }
+            Some(ReaderOutput::Sleep) => self.wake_after(self.settings.poll, run),
+        }
+        self.note_readiness(run);
+        self.save_if_due(run.now());
+    }
+
+    fn save_if_due(&mut self, now: Instant) {
+        let is_due = self.settings.checkpoint.is_some_and(|at| at <= now);
+        if is_due && self.checkpoint.is_none() && self.readiness == Readiness::Ready {
+            self.checkpoint = Some(Checkpoint {
+                position: self.reader.position(),
+                newest: self.newest.clone(),
+                seen: self.seen.clone(),
+            });
+        }
+    }
+
+    fn note_readiness(&mut self, run: &mut dyn Runtime) {
+        if self.readiness == Readiness::Ready {
+            return;
+        }
+        let position = self.reader.position();
+        if self.since.is_none() {
+            // It shows less than before, even if no event ever comes again.
+            run.observe(Observed::Source(SourceChange::Shown { events: position }));
+        }
+        let since = *self.since.get_or_insert(run.now());
+        if matches!(self.readiness, Readiness::Until(all) if position >= all) {
+            self.readiness = Readiness::Ready;
+            self.since = None;
+            let took = run.now() - since;
+            run.observe(Observed::Source(SourceChange::Rebuilt {
+                took: took.into(),
+            }));
+        }
+    }
+
+    /// Asks for events, and again after a while if no answer comes.
+    fn ask(&mut self, after: u32, run: &mut dyn Runtime) {
+        self.end_question(Outcome::Timeout, run);
+        self.asks = true;
+        run.attempt(self.settings.route, true);
+        let conversation = self.conversation();
+        run.begin_own_conversation(conversation);
+        let letter = run.letters().post(Question {
+            conversation,
+            after,
+            most: self.settings.batch,
+        });
+        let way = Way {
+            route: self.settings.route,
+            back: false,
+            caller: self.number,
+        };
+        run.converse(conversation, way, MessageKind::Digest, letter);
+        self.wake_after(self.settings.timeout, run);
+    }
+
+    fn end_question(&mut self, outcome: Outcome, run: &mut dyn Runtime) {
+        if std::mem::replace(&mut self.asks, false) {
+            run.attempt_ended(self.settings.route, outcome);
+        }
+    }
+
+    /// One timer is enough: it never sleeps, works and waits for an answer at once.
+    fn wake_after(&mut self, span: Span, run: &mut dyn Runtime) {
+        self.timers += 1;
+        let setting = self.timers;
+        run.wake_after(span, TimerKey { timer: 0, setting });
+    }
+
+    fn time_of_work(&self, run: &dyn Runtime) -> Span {
+        let time = |event: &EntityEvent| {
+            let key = DrawKey::ordinal(u64::from(event.id));
+            run.work(key, &self.settings.apply)
+        };
+        let times = self.batch.iter().map(time);
+        times.fold(Span::ZERO, |sum, time| sum + time)
+    }
+
+    /// It shows what it has worked through, all at once.
+    fn show(&mut self, run: &mut dyn Runtime) {
+        let batch = std::mem::take(&mut self.batch);
+        for event in &batch {
+            self.newest.insert(event.entity, event.id);
+            self.seen.insert(event.id);
+        }
+        self.step(ReaderInput::Worked, Vec::new(), run);
+        for event in batch {
+            for (task, key) in self.waiting.remove(&event.id).unwrap_or_default() {
+                self.answer(task, key, run);
+            }
+        }
+        let events = self.reader.position();
+        run.observe(Observed::Source(SourceChange::Shown { events }));
+        self.report(run);
+    }
+
+    fn answer(&self, task: TaskId, key: u32, run: &mut dyn Runtime) {
+        let newest = self.newest.get(&key).copied();
+        run.reply(task, Outcome::Success, newest.unwrap_or(0));
+    }
+
+    /// Drops its state, and begins again with its checkpoint, or else with the first event.
+    fn begin_anew(&mut self) {
+        let saved = self.checkpoint.clone().unwrap_or_default();
+        self.reader = LogReader::at(saved.position);
+        (self.newest, self.seen) = (saved.newest, saved.seen);
+        self.batch.clear();
+        self.readiness = Readiness::Begins;
+        self.since = None;
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.report(&[(ReportName::Seen, u64::from(self.reader.position()))]);
+    }
+}
+
+impl Driver for ProjectionDriver {
+    fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        self.step(ReaderInput::Wakes, Vec::new(), run);
+        self.report(run);
+    }
+
+    /// A read may say which event it has to see.
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        if request.verb.mutates() {
+            run.reply(task, Outcome::BadRequest, 0);
+        } else if self.readiness != Readiness::Ready {
+            run.reply(task, Outcome::ServiceUnavailable, 0);
+        } else if let Token::Write(value) = Token::of(request.value)
+            && !self.seen.contains(&value)
+        {
+            let waiting = self.waiting.entry(value).or_default();
+            waiting.push((task, request.key));
+            run.park(task);
+        } else {
+            self.answer(task, request.key, run);
+        }
+    }
+
+    /// Everything is shown anew.
+    fn flush(&mut self) {
+        self.begin_anew();
+    }
+
+    /// The event store answers.
+    fn receive(&mut self, _: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        let Some(batch) = run.letters().open::<Batch>(letter) else {
+            return;
+        };
+        self.end_question(Outcome::Success, run);
+        if self.readiness == Readiness::Begins {
+            self.readiness = Readiness::Until(batch.all);
+        }
+        let count = batch.events.len() as u32;
+        let input = ReaderInput::Received {
+            after: batch.after,
+            count,
+            more: batch.after + count < batch.all,
+        };
+        self.step(input, batch.events, run);
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if key.setting != self.timers {
+            return;
+        }
+        if self.reader.is_at_work() {
+            self.show(run);
+        } else {
+            self.step(ReaderInput::Wakes, Vec::new(), run);
+        }
+    }
+
+    fn synced(&mut self, _: &mut dyn Runtime) {}
+
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.end_question(Outcome::Refused, run);
+        self.timers += 1;
+        self.waiting.clear();
+        self.batch.clear();
+        self.reader = LogReader::at(self.reader.position());
+        if self.settings.forgets {
+            self.begin_anew();
+        }
+        self.report(run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.checkpoint = None;
+        self.begin_anew();
+    }
+
+    fn records(&self) -> u64 {
+        let saved = self.checkpoint.as_ref();
+        let saved = saved.map_or(0, |own| own.newest.len() + own.seen.len());
+        (self.newest.len() + self.seen.len() + saved) as u64
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<ProjectionSettings>() {
+            self.settings = settings.clone();
+        }
+    }
+}

@@ -1,0 +1,19 @@
+//! Event stores, and projections that follow their events.
+//!
+//! ```text
+//! write -- [ slots ] --> expected version? --> log on disk --> state --> snapshots
+//!                                                  |
+//!                          events after my last <--+--> projection --> reads
+//! ```
+//!
+//! The machines are [`netsplit_machines::events::EventStore`] and [`netsplit_machines::events::LogReader`].
+
+mod driver;
+mod follower;
+mod observer;
+pub mod params;
+mod plan;
+#[cfg(test)]
+mod tests;
+
+pub(super) use observer::{ENTITIES, PROJECTIONS};

@@ -1,0 +1,240 @@
+//! Projections: how long after an event they show it, and whether they show all.
+
+use netsplit_base::summary::{Better, Evidence, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
+    VerdictDefinition, mean, no_note, quantiles,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::SourceChange;
+
+use crate::node_kinds::event_store::plan::{ProjectionSettings, Settings};
+
+/// Projections of event stores.
+pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
+    metrics: &[
+        MetricDefinition {
+            id: "projection_lag",
+            name: "Projection lag",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: Some(("projections", "most")),
+            text: "99 in 100 events of the measured window were shown by a projection at most this long after the event store had them, each counted for every process that follows. One that is not shown when the run ends counts with the time until then.",
+            applies: has_projections,
+            measure: |facts| {
+                let [p99] = quantiles(&mut waits(facts), [0.99]);
+                p99.map(Span::as_secs)
+            },
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "projection_mean",
+            name: "Projection lag, mean",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: Some(("projections", "most")),
+            text: "Mean time from the moment that an event store had an event until a projection showed it, of the same events as the p99.",
+            applies: has_projections,
+            measure: |facts| mean(&waits(facts)),
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "projection_behind",
+            name: "Projection lag, in events",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: Some(("projections", "most")),
+            text: "The most events that a process of a projection did not show when its event store had got another one, in the measured window.",
+            applies: has_projections,
+            measure: most_behind,
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "rebuilt",
+            name: "Projection rebuilt in",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: None,
+            text: "The longest time that a projection took to show all events again, from its checkpoint or the first one on. It answers nobody meanwhile. Nothing if it never had to.",
+            applies: has_projections,
+            measure: |facts| {
+                let all = facts.recording.observations.iter();
+                let took = all.filter_map(|seen| match seen.what {
+                    Observed::Source(SourceChange::Rebuilt { took }) => Some(Span::from(took)),
+                    _ => None,
+                });
+                took.max().map(Span::as_secs)
+            },
+            note: no_note,
+        },
+    ],
+    verdicts: &[VerdictDefinition {
+        id: "projections-whole",
+        name: "Projections show every event",
+        applies: has_projections,
+        check,
+    }],
+    charts: &[ChartDefinition {
+        id: "projections",
+        title: "Events not shown yet",
+        unit: Unit::Count,
+        applies: has_projections,
+        lines,
+    }],
+    ..Observer::NONE
+};
+
+fn has_projections(plan: &Plan) -> bool {
+    plan.nodes_with::<ProjectionSettings>().next().is_some()
+}
+
+/// A process that follows an event store.
+struct Follower {
+    process: u32,
+    /// Place of the event store in [`Views::appended`].
+    store: usize,
+    /// Time at which it first showed each event.
+    shown: Vec<Instant>,
+    /// Every change: the time, and the number of events that it showed from then on.
+    steps: Vec<(Instant, u32)>,
+}
+
+/// All events, and the projections that show them.
+struct Views {
+    /// Time at which each event store had each event.
+    appended: Vec<Vec<Instant>>,
+    followers: Vec<Follower>,
+}
+
+impl Derived for Views {
+    fn of(facts: &Facts<'_>) -> Self {
+        let stores: Vec<_> = facts.plan.nodes_with::<Settings>().collect();
+        let events = stores.iter().map(|(store, _)| {
+            let all = facts.observations_of(store);
+            let appended = all.filter(|seen| {
+                matches!(seen.what, Observed::Source(SourceChange::Appended { .. }))
+            });
+            appended.map(|seen| seen.at).collect()
+        });
+        let shape = &facts.plan.shape;
+        let mut followers = Vec::new();
+        for (node, settings) in facts.plan.nodes_with::<ProjectionSettings>() {
+            let followed = shape.routes[settings.route as usize].to as usize;
+            let first = shape.topology.nodes[followed].first;
+            let store = stores.iter().position(|(store, _)| store.first == first);
+            let own = node.processes().map(|process| Follower {
+                process,
+                store: store.unwrap_or_default(),
+                shown: Vec::new(),
+                steps: Vec::new(),
+            });
+            let from = followers.len();
+            followers.extend(own);
+            for seen in facts.observations_of(node) {
+                if let Observed::Source(SourceChange::Shown { events }) = seen.what {
+                    followers[from + (seen.process - node.first) as usize].take(seen.at, events);
+                }
+            }
+        }
+        Self {
+            appended: events.collect(),
+            followers,
+        }
+    }
+}
+
+impl Follower {
+    fn take(&mut self, at: Instant, events: u32) {
+        self.steps.push((at, events));
+        let most = self.shown.len().max(events as usize);
+        self.shown.resize(most, at);
+    }
+
+    /// True if it made no progress in the cool-down, nor for twice its longest earlier pause.
+    fn has_stalled(&self, cool_down: Instant, end: Instant) -> bool {
+        let last = self.steps.last().map_or(Instant::ZERO, |(at, _)| *at);
+        let pauses = self.steps.windows(2).map(|pair| pair[1].0 - pair[0].0);
+        last < cool_down && end - last > pauses.max().unwrap_or(Span::ZERO) * 2
+    }
+
+    /// Number of events that it shows at a moment.
+    fn at(&self, at: Instant) -> u32 {
+        let steps = self.steps.partition_point(|(step, _)| *step <= at);
+        steps.checked_sub(1).map_or(0, |last| self.steps[last].1)
+    }
+}
+
+/// Time until each event of the measured window was shown, or until the end of the run for those that were not.
+fn waits(facts: &Facts<'_>) -> Vec<Span> {
+    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let views = facts.get::<Views>();
+    let of_follower = |own: &Follower| {
+        let appended = views.appended[own.store].iter().enumerate();
+        let measured = appended.filter(|(_, at)| (from..to).contains(*at));
+        let wait = |(event, at): (usize, &Instant)| *own.shown.get(event).unwrap_or(&end) - *at;
+        measured.map(wait).collect::<Vec<_>>()
+    };
+    views.followers.iter().flat_map(of_follower).collect()
+}
+
+fn most_behind(facts: &Facts<'_>) -> Option<f64> {
+    let ((from, to), views) = (facts.window(), facts.get::<Views>());
+    let of_follower = |own: &Follower| {
+        let appended = (1_u32..).zip(&views.appended[own.store]);
+        let measured = appended.filter(|(_, at)| (from..to).contains(*at));
+        let behind = measured.map(|(events, at)| events.saturating_sub(own.at(*at)));
+        behind.max()
+    };
+    let most = views.followers.iter().filter_map(of_follower).max();
+    most.map(f64::from)
+}
+
+/// Events that the process does not show that is furthest behind, at each moment.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let (course, views) = (Course::of(facts.recording), facts.get::<Views>());
+    let bin = facts.recording.bin.0;
+    let behind = |own: &Follower, at: Instant| {
+        let appended = views.appended[own.store].partition_point(|event| *event <= at);
+        appended as f64 - f64::from(own.at(at))
+    };
+    let most = |moment: usize| {
+        let at = Instant(moment as u64 * bin).min(facts.recording.end);
+        let all = views.followers.iter().map(|own| behind(own, at));
+        all.fold(0.0, f64::max)
+    };
+    vec![Line::new("most", course.moments().map(most).collect())]
+}
+
+/// A projection that is behind at the end fails only if it has stalled. One that still makes progress has a backlog.
+fn check(facts: &Facts<'_>) -> Judgement {
+    let (views, (_, to)) = (facts.get::<Views>(), facts.window());
+    let wanted = |own: &Follower| views.appended[own.store].partition_point(|at| *at < to);
+    let end = facts.recording.end;
+    let behind = views.followers.iter();
+    let behind = behind.filter(|own| (own.at(end) as usize) < wanted(own));
+    let Some(own) = behind.clone().find(|own| own.has_stalled(to, end)) else {
+        let says = "Every projection shows all events of the measured window.".to_owned();
+        let events = views.followers.iter().map(wanted).sum();
+        return Judgement::checked(events, "events for a projection", says, None)
+            .unless_unfinished(behind.count(), "projections")
+            .of_final_state(facts);
+    };
+    let name = facts.plan.process_label(own.process);
+    let (shown, wanted) = (own.at(end), wanted(own));
+    let says = format!("{name} shows {shown} of {wanted} events at the end of the run.");
+    let first = views.appended[own.store][shown as usize];
+    let evidence = Evidence {
+        at: first.as_secs(),
+        requests: Vec::new(),
+        processes: vec![own.process],
+        says: format!("The first that it does not show came at {first}."),
+    };
+    Judgement::failed(says, evidence).of_final_state(facts)
+}

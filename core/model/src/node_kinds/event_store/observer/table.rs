@@ -1,0 +1,139 @@
+//! The entities of an event store at a moment, each with its events in a row: how its balance came about.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{Observed, written_by};
+use netsplit_machines::events::SourceChange;
+
+use crate::node_kinds::event_store::plan::Settings;
+
+/// So many entities are shown.
+const ENTITIES: usize = 12;
+
+/// So many events of each.
+const EVENTS: usize = 8;
+
+/// Balances of an event store, as they changed.
+#[derive(Debug)]
+struct Balances {
+    /// By time.
+    changes: Vec<Change>,
+    /// Places in `changes` by entity.
+    places: BTreeMap<u32, Vec<u32>>,
+}
+
+/// A balance has changed.
+#[derive(Clone, Copy, Debug)]
+struct Change {
+    at: Instant,
+    entity: u32,
+    /// The event, and its amount; `None` for a restart.
+    event: Option<(u32, i32)>,
+    balance: i32,
+}
+
+/// The entities of a node, if it is an event store.
+pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    let _: &Settings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
+    let process = plan.shape.topology.nodes[node as usize].first;
+    let own = recording.observations.iter();
+    let own = own.filter(|seen| seen.process == process);
+    let changes = own.filter_map(|seen| {
+        let (entity, event, balance) = match seen.what {
+            Observed::Source(SourceChange::Appended {
+                entity,
+                id,
+                amount,
+                balance,
+            }) => (entity, Some((id, amount)), balance),
+            Observed::Source(SourceChange::Restored { entity, balance }) => (entity, None, balance),
+            _ => return None,
+        };
+        Some(Change {
+            at: seen.at,
+            entity,
+            event,
+            balance,
+        })
+    });
+    let changes: Vec<_> = changes.collect();
+    let mut places: BTreeMap<_, Vec<u32>> = BTreeMap::new();
+    for (place, change) in (0..).zip(&changes) {
+        places.entry(change.entity).or_default().push(place);
+    }
+    Some(Box::new(Balances { changes, places }))
+}
+
+impl NodeTable for Balances {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let known = self.changes.partition_point(|own| own.at <= moment.at);
+        let mut shown: Vec<u32> = Vec::new();
+        for change in self.changes[..known].iter().rev() {
+            if !shown.contains(&change.entity) {
+                shown.push(change.entity);
+            }
+            if shown.len() == ENTITIES.min(self.places.len()) {
+                break;
+            }
+        }
+        let row = |entity: &u32| self.row(*entity, known as u32);
+        StateTable {
+            title: "Entities".to_owned(),
+            help: "The entities to which something happened last, each with its last events, the newest first, and the balance after each. An event that does not add up is marked.".to_owned(),
+            rows: shown.iter().map(row).collect(),
+        }
+    }
+}
+
+impl Balances {
+    /// The last events of an entity, among the first `known` changes.
+    fn row(&self, entity: u32, known: u32) -> StateTableRow {
+        let places = &self.places[&entity];
+        let until = places.partition_point(|place| *place < known);
+        let from = until.saturating_sub(EVENTS);
+        let cells = (from..until).rev().map(|index| {
+            let change = &self.changes[places[index] as usize];
+            let before = index.checked_sub(1).map(|last| places[last] as usize);
+            cell(
+                change,
+                before.map_or(0, |place| self.changes[place].balance),
+            )
+        });
+        StateTableRow {
+            label: format!("entity {entity}"),
+            cells: cells.collect(),
+        }
+    }
+}
+
+fn cell(change: &Change, before: i32) -> Cell {
+    let (at, balance) = (change.at.as_secs(), change.balance);
+    let Some((id, amount)) = change.event else {
+        return Cell {
+            text: balance.to_string(),
+            says: format!("{balance} after a restart at {at:.3} s"),
+            group: 1,
+            tone: Tone::Busy,
+        };
+    };
+    let request = id - written_by(0);
+    let is_right = balance - before == amount;
+    let wrong = if is_right {
+        ""
+    } else {
+        ", which does not add up"
+    };
+    Cell {
+        text: format!("+{amount}"),
+        says: format!(
+            "+{amount} by request {request} at {at:.3} s: the balance is {balance}{wrong}"
+        ),
+        group: 0,
+        tone: if is_right { Tone::Plain } else { Tone::Bad },
+    }
+}

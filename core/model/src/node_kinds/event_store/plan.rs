@@ -1,0 +1,213 @@
+//! Event stores and projections in a plan.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::luck::{Distribution, Sampler};
+use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
+use netsplit_engine::vocabulary::MessageKind;
+
+use super::driver::EventStoreDriver;
+use super::follower::ProjectionDriver;
+use super::params::{EventStore, Keeps, Projection, Trusts};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, pool};
+use crate::scenario::Kind;
+
+/// The live values of an event store.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct Settings {
+    /// Events between snapshots; `None` is no snapshot.
+    pub(super) snapshots: Option<u32>,
+    /// Time to write or to read one entity of a snapshot.
+    pub(super) save: Span,
+    /// Time to replay one event.
+    pub(super) replay: Span,
+    /// Share of the events that count twice.
+    pub(super) bug: f64,
+    /// True if it begins with a snapshot of any version of its code.
+    pub(super) trusts_any: bool,
+}
+
+/// The live values of a projection.
+#[derive(Clone, Debug)]
+pub(super) struct ProjectionSettings {
+    /// Index of its node.
+    pub(super) node: u16,
+    /// The route to its event store.
+    pub(super) route: u16,
+    pub(super) poll: Span,
+    pub(super) batch: u32,
+    pub(super) timeout: Span,
+    pub(super) apply: Sampler,
+    /// True if a crash takes what it shows.
+    pub(super) forgets: bool,
+    /// Moment at which it saves what it shows.
+    pub(super) checkpoint: Option<Instant>,
+}
+
+fn program(work: &Distribution) -> Program {
+    Program::of(vec![Op::Work(work.sampler()), Op::Act])
+}
+
+impl NodeKind for EventStore {
+    fn traits(&self) -> Traits {
+        Traits {
+            is_store: true,
+            keeps_writes: true,
+            // An event has a number.
+            remembers_requests: true,
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::one(&self.zone, self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, _: &str) -> String {
+        match self.snapshots {
+            Some(1) => "events, a snapshot after each".to_owned(),
+            Some(events) => format!("events, a snapshot every {events}"),
+            None => "events, no snapshots".to_owned(),
+        }
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Read,
+            MessageKind::Write,
+            MessageKind::CompareAndSet,
+            MessageKind::Success,
+            MessageKind::Failure,
+            MessageKind::Digest,
+            MessageKind::Entries,
+        ]
+    }
+
+    fn settings(&self, _: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            handlers: Handlers::each(|verb| {
+                program(if verb.mutates() {
+                    &self.write
+                } else {
+                    &self.read
+                })
+            }),
+            machine: Some(Arc::new(Settings {
+                snapshots: self.snapshots,
+                save: self.save,
+                replay: self.replay,
+                bug: self.bug.0,
+                trusts_any: self.trusts == Trusts::Any,
+            })),
+            fsync: Some(self.fsync.sampler()),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl MachineSettings for Settings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(EventStoreDriver::new(*self))
+    }
+
+    /// One sync, less where events share it.
+    fn expected_events(&self) -> f64 {
+        1.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+impl NodeKind for Projection {
+    fn traits(&self) -> Traits {
+        Traits {
+            is_cache: true,
+            cannot_compare: Some("it shows what others have written"),
+            calls_later: true,
+            has_protocol: true,
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::of(self.replicas, &self.zones, self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, processes: &str) -> String {
+        format!("{processes}projection of {}", self.follows)
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        vec![self.follows.clone()]
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        let nodes = site.scenario.nodes.iter();
+        let stores = nodes.filter(|(_, node)| matches!(node.kind, Kind::EventStore(_)));
+        let mut stores = stores.map(|(name, _)| name.as_str());
+        if !stores.clone().any(|name| name == self.follows) {
+            let found = shorten(&self.follows);
+            let allowed = match stores.clone().next() {
+                Some(_) => listed(&mut stores),
+                None => "there is none".to_owned(),
+            };
+            let problem = format!("found \"{found}\", allowed is an event store: {allowed}");
+            issues.add(&path.child("follows"), problem);
+        }
+        let why = "a projection asks for events by its own timeout";
+        site.check_no_policies(&self.follows, why, issues);
+    }
+
+    fn writes_to(&self, _: Site<'_>, _: &str) -> bool {
+        false
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let route = resolver.shape.route(resolver.node, &self.follows);
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            handlers: NodeSettings::handled_by(&program(&self.read)),
+            machine: Some(Arc::new(ProjectionSettings {
+                node: resolver.node,
+                route: route.unwrap_or_default(),
+                poll: self.poll,
+                batch: self.batch,
+                timeout: self.timeout,
+                apply: self.apply.sampler(),
+                forgets: self.keeps == Keeps::Memory,
+                checkpoint: self.checkpoint.map(|since| Instant(since.0)),
+            })),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl MachineSettings for ProjectionSettings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(ProjectionDriver::new(self.clone(), number))
+    }
+
+    /// None: it answers at once.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,233 @@
+//! The process of a ledger: events in, changes on disk, events out.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_engine::driver::{
+    Driver, MachineSettings, Outgoing, Relay, Runtime, TaskId, TimerKey, begin_sync,
+};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{Observed, Outcome, ReportName};
+use netsplit_machines::events::{Change, Ledger, Meaning, Rule};
+
+use super::plan::Settings;
+
+/// A ledger with its disk, and the events that tell of its changes.
+pub(super) struct LedgerDriver {
+    settings: Arc<Settings>,
+    ledger: Ledger,
+    relay: Relay,
+    disk: Disk<Record, Waiting>,
+    /// Events to be told so far, of all lives.
+    told: u32,
+}
+
+/// A record on the disk.
+#[derive(Clone)]
+enum Record {
+    /// An event was heard. `told` are those that tell of what changed.
+    Heard {
+        request: Request,
+        willing: bool,
+        /// Those of that time: another rule must not change what was done.
+        settings: Arc<Settings>,
+        told: Vec<(u32, Outgoing)>,
+    },
+    /// An event was told.
+    Relayed(u32),
+}
+
+/// An entry that waits for the disk: the end of a request, and all that follows from it.
+struct Waiting {
+    task: TaskId,
+    request: Request,
+    changes: Vec<Change>,
+    told: Vec<(u32, Outgoing)>,
+}
+
+impl LedgerDriver {
+    pub(super) fn new(settings: Settings) -> Self {
+        Self {
+            settings: Arc::new(settings),
+            ledger: Ledger::default(),
+            relay: Relay::default(),
+            disk: Disk::default(),
+            told: 0,
+        }
+    }
+
+    /// Lets the machine hear an event.
+    fn hear(
+        &mut self,
+        request: &Request,
+        willing: bool,
+        settings: &Settings,
+        run: &mut dyn Runtime,
+    ) -> Vec<Change> {
+        let Some(event) = request.event() else {
+            return Vec::new();
+        };
+        let mut topics = settings.topics.iter();
+        let Some(meaning) = topics.position(|topic| *topic == event.topic()) else {
+            return Vec::new();
+        };
+        let number = run
+            .sequences()
+            .number(settings.node, request.request, event.0);
+        let event = (meaning as Meaning, number);
+        let (rule, all) = (settings.rule, &settings.transitions);
+        self.ledger.hear(request.request, event, willing, rule, all)
+    }
+
+    /// The events that tell of changes.
+    fn tell(&mut self, request: &Request, changes: &[Change]) -> Vec<(u32, Outgoing)> {
+        let told = &self.settings.told;
+        let program = |change: &Change| told.iter().position(|told| told == change);
+        let programs: Vec<_> = changes.iter().filter_map(program).collect();
+        let outgoing = |program: usize| {
+            self.told += 1;
+            let event = Outgoing {
+                program: program as u16,
+                request: *request,
+            };
+            (self.told, event)
+        };
+        programs.into_iter().map(outgoing).collect()
+    }
+
+    fn forget(&mut self, event: Option<u32>, run: &mut dyn Runtime) {
+        if let Some(event) = event {
+            self.disk.append(Record::Relayed(event));
+            begin_sync(&mut self.disk, run);
+        }
+        self.report(run);
+    }
+
+    /// The durable outgoing events that the disk does not mark as relayed.
+    fn outbox(&self) -> BTreeMap<u32, Outgoing> {
+        let mut waiting = BTreeMap::new();
+        for record in self.disk.durable() {
+            match record {
+                Record::Heard { told, .. } => waiting.extend(told.iter().copied()),
+                Record::Relayed(event) => {
+                    waiting.remove(event);
+                }
+            }
+        }
+        waiting
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.report(&[(ReportName::Taken, self.ledger.taken())]);
+        if self.settings.rule == Rule::Sequence {
+            run.report(&[(ReportName::Buffered, self.ledger.buffered())]);
+        }
+    }
+}
+
+impl Driver for LedgerDriver {
+    /// All that was heard is heard again, and what was not told is told.
+    fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        for topic in &self.settings.subscribed {
+            run.sequences().follow(self.settings.node, topic.0);
+        }
+        for record in self.disk.durable().to_vec() {
+            if let Record::Heard {
+                request,
+                willing,
+                settings,
+                ..
+            } = record
+            {
+                self.hear(&request, willing, &settings, run);
+            }
+        }
+        for (number, event) in self.outbox() {
+            self.relay.add(number, event, self.settings.poll, run);
+        }
+        self.report(run);
+    }
+
+    fn deferred_requests(&self) -> Vec<u32> {
+        let events = self.outbox().into_values();
+        events.map(|event| event.request.request).collect()
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        let key = DrawKey::ordinal(u64::from(request.request));
+        let willing = !run.draw(Purpose::Refusal, key).chance(self.settings.refuse);
+        let settings = Arc::clone(&self.settings);
+        let changes = self.hear(request, willing, &settings, run);
+        let told = self.tell(request, &changes);
+        self.disk.append(Record::Heard {
+            request: *request,
+            willing,
+            settings,
+            told: told.clone(),
+        });
+        // It cannot be durable yet.
+        self.disk.wait(Waiting {
+            task,
+            request: *request,
+            changes,
+            told,
+        });
+        begin_sync(&mut self.disk, run);
+        self.report(run);
+    }
+
+    /// The relay has told an event, or has not.
+    fn finished(&mut self, _: u16, _: &Request, outcome: Outcome, _: u32, run: &mut dyn Runtime) {
+        let told = self.relay.finished(outcome, self.settings.poll, run);
+        self.forget(told, run);
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        self.relay.timer(key, self.settings.poll, run);
+    }
+
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        self.disk.end_sync();
+        while let Some(ready) = self.disk.next_ready() {
+            for change in ready.changes {
+                let order = ready.request.request;
+                run.observe(Observed::Order { order, change });
+            }
+            for (number, event) in ready.told {
+                self.relay.add(number, event, self.settings.poll, run);
+            }
+            run.reply(ready.task, Outcome::Success, 0);
+        }
+        begin_sync(&mut self.disk, run);
+    }
+
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.disk.crash();
+        self.ledger = Ledger::default();
+        self.relay.crash();
+        self.report(run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.disk = Disk::default();
+    }
+
+    fn records(&self) -> u64 {
+        self.disk.records()
+    }
+
+    fn leads(&self) -> Option<u64> {
+        Some(0)
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.settings = Arc::new(settings.clone());
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! Orders: whether all ledgers agree on each in the end, and what was taken on the way for orders that came to nothing.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::listed;
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Derived, Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    quantiles,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::Change;
+
+use super::plan::Settings;
+use crate::node_kinds::broker::is_pending;
+
+/// Orders, as ledgers have them.
+pub(in crate::node_kinds) const ORDERS: Observer = Observer {
+    metrics: &[
+        MetricDefinition {
+            id: "order_p99",
+            name: "Order settled p99",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: None,
+            text: "99 in 100 orders of the measured window were settled at most this long after the user had sent them: no ledger changed anything after that, and all agree.",
+            applies: has_ledgers,
+            measure: p99,
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "phantoms",
+            name: "Phantom deductions",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: None,
+            text: "Orders of the measured window for which a ledger still has something taken at the end of the run although another one refused.",
+            applies: has_ledgers,
+            measure: |facts| Some(count(facts, Order::is_phantom)),
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "phantoms_passing",
+            name: "Passing deductions",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: None,
+            text: "Orders of the measured window for which a ledger took something and gave it back, because another one refused. Meanwhile others found less than there was.",
+            applies: has_ledgers,
+            measure: |facts| Some(count(facts, Order::is_passing)),
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "orders_torn",
+            name: "Orders half done",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: None,
+            text: "Orders of the measured window on which the ledgers do not agree at the end of the run: some have something taken for them, others have less or nothing. Orders with pending events do not count.",
+            applies: has_ledgers,
+            measure: |facts| Some(count(facts, |order| !order.is_whole())),
+            note: no_note,
+        },
+    ],
+    verdicts: &[VerdictDefinition {
+        id: "orders-whole",
+        name: "Each order is done or undone",
+        applies: has_ledgers,
+        check,
+    }],
+    ..Observer::NONE
+};
+
+fn ledgers(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+    plan.nodes_with::<Settings>().map(|(node, _)| node)
+}
+
+/// True if there are ledgers that may disagree.
+fn has_ledgers(plan: &Plan) -> bool {
+    ledgers(plan).nth(1).is_some()
+}
+
+/// An order, as one ledger has it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct Share {
+    taken: u32,
+    was_taken: bool,
+    is_refused: bool,
+    /// Time of the last change.
+    at: Instant,
+}
+
+impl Share {
+    fn apply(&mut self, change: Change, at: Instant) {
+        match change {
+            Change::Taken => {
+                self.taken += 1;
+                self.was_taken = true;
+            }
+            Change::Refused => self.is_refused = true,
+            Change::Returned => self.taken -= 1,
+            Change::Entered(_) => return,
+        }
+        self.at = at;
+    }
+}
+
+/// An order, ledger by ledger.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Order(Vec<Share>);
+
+impl Order {
+    fn is_whole(&self) -> bool {
+        self.0.iter().all(|share| share.taken == self.0[0].taken)
+    }
+
+    fn is_refused(&self) -> bool {
+        self.0.iter().any(|share| share.is_refused)
+    }
+
+    fn is_phantom(&self) -> bool {
+        self.is_refused() && self.0.iter().any(|share| share.taken > 0)
+    }
+
+    fn is_passing(&self) -> bool {
+        self.is_refused()
+            && self
+                .0
+                .iter()
+                .any(|share| share.was_taken && share.taken == 0)
+    }
+}
+
+/// The orders of the measured window by request, and the number left out because they are half done with events still pending.
+struct Orders(BTreeMap<u32, Order>, usize);
+
+impl Derived for Orders {
+    fn of(facts: &Facts<'_>) -> Self {
+        let (from, to) = facts.window();
+        let operations = &facts.recording.operations;
+        let is_measured = |order: u32| (from..to).contains(&operations[order as usize].arrived);
+        let ledgers: Vec<_> = ledgers(facts.plan).map(|node| node.first).collect();
+        let mut orders = BTreeMap::new();
+        for seen in &facts.recording.observations {
+            let Observed::Order { order, change } = seen.what else {
+                continue;
+            };
+            let place = ledgers.iter().position(|first| *first == seen.process);
+            let Some(place) = place.filter(|_| is_measured(order)) else {
+                continue;
+            };
+            let fresh = || Order(vec![Share::default(); ledgers.len()]);
+            let share = &mut orders.entry(order).or_insert_with(fresh).0[place];
+            share.apply(change, seen.at);
+        }
+        // An order that has only changed its state is neither done nor undone.
+        orders.retain(|_, order| order.0.iter().any(|share| *share != Share::default()));
+        let (is_pending, all) = (is_pending(facts), orders.len());
+        orders.retain(|number, order| order.is_whole() || !is_pending(*number));
+        let pending = all - orders.len();
+        Self(orders, pending)
+    }
+}
+
+fn count(facts: &Facts<'_>, which: impl Fn(&Order) -> bool) -> f64 {
+    let orders = facts.get::<Orders>();
+    let found = orders.0.values().filter(|order| which(order));
+    found.count() as f64
+}
+
+fn p99(facts: &Facts<'_>) -> Option<f64> {
+    let operations = &facts.recording.operations;
+    let orders = facts.get::<Orders>();
+    let whole = orders.0.iter().filter(|(_, order)| order.is_whole());
+    let took = |(number, order): (&u32, &Order)| {
+        let last = order.0.iter().map(|share| share.at).max();
+        Some(last? - operations[*number as usize].arrived)
+    };
+    let mut spans: Vec<_> = whole.filter_map(took).collect();
+    let [p99] = quantiles(&mut spans, [0.99]);
+    p99.map(Span::as_secs)
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    let orders = facts.get::<Orders>();
+    let torn = orders.0.iter().filter(|(_, order)| !order.is_whole());
+    let torn: Vec<_> = torn.collect();
+    let done = orders.0.values();
+    let done = done.filter(|order| order.is_whole() && order.0[0].taken > 0);
+    let says = match torn.len() {
+        0 => format!(
+            "Of {} orders {} are done and the others undone, and all ledgers agree.",
+            orders.0.len(),
+            done.count()
+        ),
+        count => format!(
+            "The ledgers do not agree on {count} of {} orders.",
+            orders.0.len()
+        ),
+    };
+    let evidence = torn.first().map(|(number, order)| {
+        let ledgers: Vec<_> = ledgers(facts.plan).collect();
+        let shares = facts.plan.nodes_with::<Settings>().zip(&order.0);
+        let says = shares.map(|((node, own), share)| {
+            let states = states(facts, node.first, own, **number);
+            format!("{} {} ({states})", node.label, words(share))
+        });
+        let last = order.0.iter().map(|share| share.at).max();
+        Evidence {
+            at: last.unwrap_or_default().as_secs(),
+            requests: torn.iter().take(20).map(|(order, _)| **order).collect(),
+            processes: ledgers.iter().map(|node| node.first).collect(),
+            says: format!("Order {number}: {}.", says.collect::<Vec<_>>().join(", ")),
+        }
+    });
+    Judgement::checked(orders.0.len(), "orders", says, evidence)
+        .unless_unfinished(orders.1, "orders")
+        .of_final_state(facts)
+}
+
+/// The states that an order went through at a ledger: they show where its events crossed.
+fn states(facts: &Facts<'_>, process: u32, own: &Settings, number: u32) -> String {
+    let all = facts.recording.observations.iter();
+    let entered = all.filter_map(|seen| match seen.what {
+        Observed::Order {
+            order,
+            change: Change::Entered(state),
+        } if order == number && seen.process == process => Some(state),
+        _ => None,
+    });
+    let states = std::iter::once(0).chain(entered);
+    listed(states.map(|state| own.states[usize::from(state)].as_str()))
+}
+
+/// An order at a ledger, in a few words.
+fn words(share: &Share) -> String {
+    let at = share.at.as_secs();
+    match (share.taken, share.is_refused, share.was_taken) {
+        (0, true, _) => format!("refused at {at:.3} s"),
+        (0, false, true) => format!("gave back at {at:.3} s"),
+        (0, false, false) => "has taken nothing".to_owned(),
+        (taken, ..) => format!("has {taken} taken since {at:.3} s"),
+    }
+}

@@ -1,0 +1,199 @@
+//! The state machine of a ledger's orders: from names to numbers, and what can be wrong with it.
+
+use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_machines::events;
+
+use super::params::{Effect, Ledger, Rule, Transition};
+use crate::node_kinds::contract::Site;
+
+/// The most states: a guard has a bit for each.
+const STATES: usize = 32;
+
+/// The most transitions.
+const TRANSITIONS: usize = 100;
+
+/// States of the usual order, for which `takes`, `confirms` and `returns` are short.
+const USUAL: [&str; 5] = ["new", "created", "confirmed", "settled", "cancelled"];
+
+/// A state machine in numbers, with the names that they stand for.
+pub(super) struct States<'a> {
+    pub(super) names: Vec<&'a str>,
+    /// The topic of each meaning.
+    pub(super) topics: Vec<&'a str>,
+    pub(super) transitions: Vec<events::Transition>,
+}
+
+impl<'a> States<'a> {
+    /// The machine of a ledger whose names are checked.
+    pub(super) fn of(ledger: &'a Ledger) -> Self {
+        let mut own = Self {
+            names: names(&ledger.states),
+            topics: Vec::new(),
+            transitions: Vec::new(),
+        };
+        for one in &ledger.transitions {
+            own.add(&one.on, &names(&one.from), &one.into, one.does);
+        }
+        if let Some(takes) = &ledger.takes {
+            own.add_usual(takes, ledger);
+        }
+        own
+    }
+
+    /// The rule `state` drops what it has no transition for, so it gets transitions for events that come early.
+    fn add_usual(&mut self, takes: &'a str, ledger: &'a Ledger) {
+        self.names = USUAL.to_vec();
+        let [new, created, confirmed, settled, cancelled] = USUAL;
+        let drops = ledger.rule == Rule::State;
+        match &ledger.confirms {
+            Some(confirms) if drops => {
+                self.add(takes, &[new], created, Effect::Nothing);
+                self.add(confirms, &[new], confirmed, Effect::Nothing);
+                self.add(takes, &[confirmed], settled, Effect::Take);
+                self.add(confirms, &[created], settled, Effect::Take);
+            }
+            Some(confirms) => {
+                self.add(takes, &[new], created, Effect::Take);
+                self.add(confirms, &[created], settled, Effect::Nothing);
+            }
+            None => self.add(takes, &[new], created, Effect::Take),
+        }
+        let from = if drops { &USUAL[..] } else { &USUAL[1..] };
+        for returns in &ledger.returns {
+            self.add(returns, from, cancelled, Effect::Return);
+        }
+    }
+
+    fn add(&mut self, on: &'a str, from: &[&str], into: &str, does: Effect) {
+        if !self.topics.contains(&on) {
+            self.topics.push(on);
+        }
+        self.transitions.push(events::Transition {
+            on: place(&self.topics, on),
+            from: from.iter().fold(0, |all, state| all | self.bit(state)),
+            into: place(&self.names, into),
+            does: match does {
+                Effect::Nothing => None,
+                Effect::Take => Some(events::Effect::Take),
+                Effect::Return => Some(events::Effect::Return),
+            },
+        });
+    }
+
+    fn bit(&self, state: &str) -> u32 {
+        1 << place(&self.names, state)
+    }
+
+    /// The states that an order can get into, a bit for each.
+    fn reachable(&self) -> u32 {
+        let further = |known: u32, one: &events::Transition| {
+            known | u32::from(one.from & known != 0) << one.into
+        };
+        // No shortest way is longer than there are states.
+        (0..STATES).fold(1, |known, _| self.transitions.iter().fold(known, further))
+    }
+
+    /// Why the guard of a transition can never hold in one of its states, if it cannot.
+    fn never(&self, index: usize, state: &str, reachable: u32) -> Option<String> {
+        let (bit, on) = (self.bit(state), self.transitions[index].on);
+        let (found, first) = (shorten(state), shorten(self.names[0]));
+        if reachable & bit == 0 {
+            let all = self.names.iter().copied();
+            let known = listed(all.filter(|name| reachable & self.bit(name) != 0));
+            return Some(format!(
+                "found a guard that can never hold: no events lead from {first} to {found}; allowed are {known}"
+            ));
+        }
+        let mut before = self.transitions[..index].iter();
+        let other = before.position(|one| one.on == on && one.from & bit != 0)?;
+        Some(format!(
+            "found {found}, in which transition {other} is for the same event; allowed is one transition for an event in a state"
+        ))
+    }
+}
+
+fn names(all: &[String]) -> Vec<&str> {
+    all.iter().map(String::as_str).collect()
+}
+
+fn place(names: &[&str], name: &str) -> u8 {
+    names.iter().take_while(|own| **own != name).count() as u8
+}
+
+/// Reports a name that is not among those that are known.
+pub(super) fn check_name(what: &str, name: &str, known: &[&str], path: &Path, issues: &mut Issues) {
+    if !known.contains(&name) {
+        let (found, known) = (shorten(name), listed(known.iter().copied()));
+        let problem = format!("found the {what} \"{found}\", allowed is one of {known}");
+        issues.add(path, problem);
+    }
+}
+
+fn check_length(found: usize, most: usize, path: &Path, issues: &mut Issues) {
+    if found == 0 || found > most {
+        issues.add(
+            path,
+            format!("found a list of {found}, allowed are 1 to {most}"),
+        );
+    }
+}
+
+impl Transition {
+    fn check(&self, site: Site<'_>, states: &[&str], path: &Path, issues: &mut Issues) {
+        check_name("topic", &self.on, &site.topics(), &path.child("on"), issues);
+        check_name("state", &self.into, states, &path.child("into"), issues);
+        let path = path.child("from");
+        if self.from.is_empty() {
+            let problem =
+                "found a guard that can never hold: it names no state; allowed is one at least";
+            issues.add(&path, problem);
+        }
+        for state in &self.from {
+            check_name("state", state, states, &path, issues);
+        }
+    }
+}
+
+impl Ledger {
+    /// Reports what is wrong with the states and transitions that it declares. Each stage relies on the one before.
+    pub(super) fn check_states(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        let before = issues.0.len();
+        self.check_lists(path, issues);
+        if issues.0.len() > before {
+            return;
+        }
+        let (states, path) = (names(&self.states), path.child("transitions"));
+        for (index, one) in self.transitions.iter().enumerate() {
+            one.check(site, &states, &path.child(&index.to_string()), issues);
+        }
+        if issues.is_empty() {
+            self.check_guards(&path, issues);
+        }
+    }
+
+    fn check_lists(&self, path: &Path, issues: &mut Issues) {
+        let (states, transitions) = (path.child("states"), path.child("transitions"));
+        check_length(self.states.len(), STATES, &states, issues);
+        check_length(self.transitions.len(), TRANSITIONS, &transitions, issues);
+        for (index, name) in self.states.iter().enumerate().take(STATES) {
+            if self.states[..index].contains(name) {
+                let found = shorten(name);
+                issues.add(
+                    &states,
+                    format!("found {found} twice, allowed is each once"),
+                );
+            }
+        }
+    }
+
+    fn check_guards(&self, path: &Path, issues: &mut Issues) {
+        let states = States::of(self);
+        let reachable = states.reachable();
+        for (index, one) in self.transitions.iter().enumerate() {
+            let never = |state: &String| states.never(index, state, reachable);
+            if let Some(problem) = one.from.iter().find_map(never) {
+                issues.add(&path.child(&index.to_string()).child("from"), problem);
+            }
+        }
+    }
+}

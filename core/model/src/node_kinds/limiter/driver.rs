@@ -1,0 +1,98 @@
+//! The process of a limiter: it says yes, no, or yes a little later.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::resilience::{Grant, RateLimiter};
+
+use super::plan::Settings;
+
+/// The limits, by key if each has its own, and those who wait for their turn.
+pub(super) struct LimiterDriver {
+    settings: Settings,
+    limits: BTreeMap<u32, RateLimiter>,
+    /// By the setting of their timers.
+    waiting: BTreeMap<u32, TaskId>,
+    timers: u32,
+}
+
+/// Longest time that a request waits here: callers do not say how long they would wait.
+const PATIENCE: Span = Span(u64::MAX);
+
+impl LimiterDriver {
+    pub(super) fn new(settings: Settings) -> Self {
+        Self {
+            settings,
+            limits: BTreeMap::new(),
+            waiting: BTreeMap::new(),
+            timers: 0,
+        }
+    }
+
+    fn ask(&mut self, key: u32, run: &dyn Runtime) -> Grant {
+        let Settings { limit, per_key } = self.settings;
+        let key = if per_key { key } else { 0 };
+        let own = self.limits.entry(key);
+        let own = own.or_insert_with(|| RateLimiter::new(limit));
+        own.take(run.local_now(), PATIENCE)
+    }
+
+    fn reply_after(&mut self, task: TaskId, wait: Span, run: &mut dyn Runtime) {
+        self.timers += 1;
+        let setting = self.timers;
+        self.waiting.insert(setting, task);
+        run.park(task);
+        run.wake_after(wait, TimerKey { timer: 0, setting });
+    }
+}
+
+impl Driver for LimiterDriver {
+    fn recover(&mut self, _: u32, _: &mut dyn Runtime) {}
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        match self.ask(request.key, run) {
+            Grant::Now => run.reply(task, Outcome::Success, 0),
+            Grant::After(wait) => self.reply_after(task, wait, run),
+            Grant::Denied(wait) => {
+                // When to come back, in milliseconds.
+                let hint = wait.as_millis().ceil() as u32;
+                run.reply(task, Outcome::TooManyRequests, hint);
+            }
+        }
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if let Some(task) = self.waiting.remove(&key.setting) {
+            run.reply(task, Outcome::Success, 0);
+        }
+    }
+
+    fn synced(&mut self, _: &mut dyn Runtime) {}
+
+    /// Counts are in memory: all begin anew.
+    fn crash(&mut self, _: &mut dyn Runtime) {
+        self.limits.clear();
+        self.waiting.clear();
+    }
+
+    fn lose_disk(&mut self) {}
+
+    fn records(&self) -> u64 {
+        0
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.settings = *settings;
+            for own in self.limits.values_mut() {
+                own.configure(settings.limit);
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! Locks: how long they are waited for, which owners do not give them back, and who writes without having them any more.
+
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note, quantiles,
+    share,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{LeaseChange, Observed};
+
+use super::plan::Settings;
+
+/// Lock services.
+pub(in crate::node_kinds) const LOCKS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "mutual-exclusion",
+        name: "Mutual exclusion",
+        applies: has_locks,
+        check: exclusion,
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 2] = [
+    MetricDefinition {
+        id: "lock_wait",
+        name: "Lock wait p99",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "99 in 100 locks that were granted in the measured window had been waited for at most this long, from the moment at which the lock service knew of it.",
+        applies: has_locks,
+        measure: |facts| {
+            let changes = changes(facts);
+            let mut waits: Vec<_> = changes
+                .filter_map(|change| match change {
+                    LeaseChange::Granted { waited } => Some(waited),
+                    LeaseChange::Returned | LeaseChange::Expired => None,
+                })
+                .collect();
+            let [p99] = quantiles(&mut waits, [0.99]);
+            p99.map(Span::as_secs)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "expired_leases",
+        name: "Leases that ran out",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Share of the leases that ended in the measured window whose owners had not given the lock back in time: they had crashed, or were slow.",
+        applies: has_locks,
+        measure: |facts| {
+            let ends = |wanted: &[LeaseChange]| {
+                let ends = changes(facts).filter(|change| wanted.contains(change));
+                ends.count() as u64
+            };
+            share(
+                ends(&[LeaseChange::Expired]),
+                ends(&[LeaseChange::Expired, LeaseChange::Returned]),
+            )
+        },
+        note: no_note,
+    },
+];
+
+fn has_locks(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+/// Changes of locks in the measured window.
+fn changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a> {
+    let (from, to) = facts.window();
+    let all = facts.recording.observations.iter();
+    let measured = all.filter(move |seen| (from..to).contains(&seen.at));
+    measured.filter_map(|seen| match seen.what {
+        Observed::Lease { change, .. } => Some(change),
+        _ => None,
+    })
+}
+
+/// Only what is written can show that two owners were at work at once.
+fn exclusion(facts: &Facts<'_>) -> Judgement {
+    let all = facts.recording.observations.iter();
+    let outdated = |wanted: bool| {
+        all.clone().filter_map(move |seen| match seen.what {
+            Observed::Outdated {
+                request,
+                newer,
+                refused,
+            } if refused == wanted => Some((seen, request, newer)),
+            _ => None,
+        })
+    };
+    let [refused, written] = [true, false].map(|wanted| outdated(wanted).count());
+    let print = |count: usize| Unit::Count.print(count as f64);
+    let leases = all.clone().filter_map(|seen| match seen.what {
+        Observed::Lease { change, .. } => Some(change),
+        _ => None,
+    });
+    let is_transaction = |seen: &Observation| matches!(seen.what, Observed::Transaction { .. });
+    if leases.clone().any(|change| change == LeaseChange::Expired)
+        && !all.clone().any(is_transaction)
+    {
+        let says = "A lease expired, so two owners may have overlapped. Only transactions at a database can show that, and this run has none.";
+        return Judgement::inconclusive(says.to_owned());
+    }
+    let says = match (written, refused) {
+        (0, 0) => "Nobody wrote after somebody else had got the lock.".to_owned(),
+        (0, _) => format!(
+            "Nobody wrote after somebody else had got the lock. Refused by their tokens: {}.",
+            print(refused)
+        ),
+        (_, _) => format!(
+            "Writes under a lock that somebody else had got by then: {}.",
+            print(written)
+        ),
+    };
+    let evidence = outdated(false)
+        .next()
+        .map(|(seen, request, newer)| Evidence {
+            at: seen.at.as_secs(),
+            requests: vec![request, newer],
+            processes: vec![seen.process],
+            says: if request == newer {
+                format!("Two calls of request {request} were at work at once: the older wrote under a lock that the newer had got since.")
+            } else {
+                format!("Request {request} wrote under a lock that request {newer} had got since.")
+            },
+        });
+    Judgement::checked(leases.count(), "granted locks", says, evidence)
+}
+
+fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    match observation.what {
+        Observed::Lease {
+            request,
+            change: LeaseChange::Expired,
+        } => Some((format!("ends the lease of request {request}"), true)),
+        Observed::Outdated {
+            request,
+            refused: false,
+            ..
+        } => Some((
+            format!("writes for request {request}, whose lock is somebody else's"),
+            true,
+        )),
+        _ => None,
+    }
+}

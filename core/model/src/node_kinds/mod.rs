@@ -1,0 +1,75 @@
+//! Kinds of nodes, a folder each: parameters, checks, plan, process, and observers.
+//!
+//! A kind is registered twice: as a variant of [`Kind`], which gives it its word in scenarios, and here.
+//! Everybody else calls [`of`] for the kind of a node, and reads [`OBSERVERS`] for metrics, verdicts and words.
+
+pub mod balancer;
+pub mod broker;
+pub mod cache;
+pub mod client;
+pub mod cluster;
+pub(crate) mod compile;
+#[doc(hidden)]
+pub mod contract;
+pub mod database;
+pub mod event_store;
+pub mod ledger;
+pub mod limiter;
+pub mod locks;
+pub mod registry;
+pub mod router;
+pub mod saga;
+pub mod service;
+pub mod store;
+pub mod table;
+mod two_phase;
+
+use netsplit_engine::observer::Observer;
+
+use crate::node_kinds::contract::NodeKind;
+use crate::scenario::{Kind, Node};
+
+/// Observers of all kinds.
+pub const OBSERVERS: &[Observer] = &[
+    saga::observer::SAGAS,
+    cache::CACHES,
+    database::DATABASES,
+    locks::LOCKS,
+    router::ROUTERS,
+    two_phase::TRANSACTIONS,
+    broker::EVENTS,
+    broker::GROUPS,
+    broker::TRANSFORMS,
+    broker::REPLICAS,
+    table::ROWS,
+    ledger::ORDERS,
+    event_store::ENTITIES,
+    event_store::PROJECTIONS,
+    service::STARTS,
+    cluster::CLUSTERS,
+    registry::REGISTRIES,
+];
+
+/// The kind of a node.
+pub fn of(node: &Node) -> &dyn NodeKind {
+    match &node.kind {
+        Kind::Client(node) => node,
+        Kind::Balancer(node) => node,
+        Kind::Broker(node) => node,
+        Kind::Cache(node) => node,
+        Kind::Table(node) => node,
+        Kind::Ledger(node) => node,
+        Kind::Limiter(node) => node,
+        Kind::Router(node) => node,
+        Kind::Service(node) => node,
+        Kind::Store(node) => node,
+        Kind::Orchestrator(node) => node,
+        Kind::Participant(node) => node,
+        Kind::Database(node) => node,
+        Kind::Locks(node) => node,
+        Kind::EventStore(node) => node,
+        Kind::Projection(node) => node,
+        Kind::Cluster(node) => node,
+        Kind::Registry(node) => node,
+    }
+}

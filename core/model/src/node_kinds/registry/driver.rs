@@ -1,0 +1,143 @@
+//! The process of a registry: who is listed.
+
+use std::convert::Infallible;
+use std::ops::Range;
+
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{Observed, Outcome, ReportName};
+use netsplit_machines::detection::{FixedTimeout, Listener, Opinion, Output, Wake};
+use netsplit_machines::traffic::Listing;
+
+use super::plan::Settings;
+
+/// The list.
+pub(super) struct RegistryDriver {
+    /// The processes of each service that registers here, with the index of its node.
+    services: Vec<(u32, Range<u32>)>,
+    /// All these processes.
+    processes: Vec<u32>,
+    /// It listens for the heartbeats of all of them, by their places in that list.
+    listener: Listener<FixedTimeout>,
+    /// Crashes so far.
+    life: u32,
+}
+
+/// Bits of a timer that say its reason; those above say in which life it was set.
+const REASON: u32 = 16;
+
+impl RegistryDriver {
+    pub(super) fn new(settings: &Settings) -> Self {
+        let services = settings.services.clone();
+        let processes: Vec<_> = services.iter().flat_map(|own| own.1.clone()).collect();
+        Self {
+            listener: Listener::new(Span::ZERO, settings.ttl, processes.len() as u32),
+            services,
+            processes,
+            life: 0,
+        }
+    }
+
+    /// The processes of a service that are listed, by their places among those of the service.
+    fn listing(&self, service: u32) -> Listing {
+        let own = self.services.iter().find(|own| own.0 == service);
+        let places = own.map_or(0..0, |own| own.1.clone()).zip(0..);
+        let listed = places.filter(|(process, _)| self.lists(*process));
+        listed.map(|(_, place)| place).collect()
+    }
+
+    fn lists(&self, process: u32) -> bool {
+        let place = self.processes.binary_search(&process);
+        place.is_ok_and(|place| self.listener.opinion(place as u32) == Opinion::Up)
+    }
+
+    fn perform(&mut self, doing: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
+        for output in doing {
+            match output {
+                Output::Wake { wake, min, max } => {
+                    let key = TimerKey {
+                        timer: self.life << REASON | wake.reason,
+                        setting: wake.setting,
+                    };
+                    run.set_timer(key, min, max);
+                }
+                Output::Thinks { of, opinion } => {
+                    let of = self.processes[of as usize];
+                    run.observe(Observed::Thinks { of, opinion });
+                    self.report(run);
+                }
+                Output::Send { message, .. } => match message {},
+            }
+        }
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        let listed = self
+            .processes
+            .iter()
+            .filter(|process| self.lists(**process));
+        run.report(&[(ReportName::Listed, listed.count() as u64)]);
+    }
+}
+
+impl Driver for RegistryDriver {
+    /// The list is on disk. Every process on it has its whole time to live again.
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        self.life = life;
+        let mut doing = Vec::new();
+        let all = 0..self.processes.len() as u32;
+        self.listener.go_on(run.local_now(), all, &mut doing);
+        self.perform(doing, run);
+        self.report(run);
+    }
+
+    /// A write is a heartbeat of the process that is its key; a read asks for the list of the service that is its key.
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        if !request.verb.mutates() {
+            return run.reply(task, Outcome::Success, self.listing(request.key).0);
+        }
+        run.reply(task, Outcome::Success, 0);
+        if let Ok(place) = self.processes.binary_search(&request.key) {
+            let mut doing = Vec::new();
+            self.listener
+                .heard(run.local_now(), place as u32, &mut doing);
+            self.perform(doing, run);
+        }
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        // What was set before a crash is void.
+        if key.timer >> REASON == self.life {
+            let wake = Wake {
+                reason: key.timer & ((1 << REASON) - 1),
+                setting: key.setting,
+            };
+            let mut doing = Vec::new();
+            self.listener.woken(run.local_now(), wake, &mut doing);
+            self.perform(doing, run);
+        }
+    }
+
+    fn synced(&mut self, _: &mut dyn Runtime) {}
+
+    /// Its timers run on, but are void from now on: who is down drops nobody.
+    fn crash(&mut self, _: &mut dyn Runtime) {
+        self.life += 1;
+    }
+
+    fn lose_disk(&mut self) {}
+
+    fn records(&self) -> u64 {
+        0
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.listener.configure(Span::ZERO, settings.ttl);
+        }
+    }
+}

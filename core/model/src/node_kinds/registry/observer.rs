@@ -1,0 +1,266 @@
+//! Registries: how long they list who is down, and what that costs their callers.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::summary::Better;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Derived, Facts, MetricDefinition, Observer, Shown, TimelineDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::detection::Opinion;
+
+use super::plan::Settings;
+
+/// Registries.
+pub(in crate::node_kinds) const REGISTRIES: Observer = Observer {
+    metrics: &METRICS,
+    timelines: &[TimelineDefinition {
+        applies: has_registries,
+        find: timelines,
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 4] = [
+    MetricDefinition {
+        id: "misdirected",
+        name: "Requests to the dead",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Attempts in the measured window that went to a process that was down, because the caller had it from a registry.",
+        applies: has_registries,
+        measure: |facts| Some(count(facts, &facts.get::<Lists>().misdirected)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "delisted",
+        name: "Until off the list",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Mean time from the crash of a process that registers until the registry listed it no more, of the crashes in the measured window. One that was still listed at the end counts with the time until then; one that was back before does not count.",
+        applies: has_registries,
+        measure: |facts| mean_time(facts, |crash| crash.delisted),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "forgotten",
+        name: "Until nobody calls it",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Mean time from the crash of a process that registers until the last attempt that went there while it was down, of the crashes in the measured window. Beyond the time until it was off the list, callers had it from old lists.",
+        applies: has_registries,
+        measure: |facts| mean_time(facts, |crash| Some(crash.last_call)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "wrongly_delisted",
+        name: "Wrongly delisted",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Times in the measured window that a registry dropped a process that was up, because its heartbeats did not come in time.",
+        applies: has_registries,
+        measure: |facts| Some(count(facts, &facts.get::<Lists>().mistakes)),
+        note: no_note,
+    },
+];
+
+fn has_registries(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+/// A crash of a process that registers.
+#[derive(Clone, Copy, Debug)]
+struct Crash {
+    at: Instant,
+    /// Time at which it was dropped from the list.
+    delisted: Option<Instant>,
+    /// Time of the last attempt that went there; of its crash, if none did.
+    last_call: Instant,
+    /// Time at which it was back.
+    over: Option<Instant>,
+}
+
+/// How a process is, and what its registry says.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct State {
+    is_down: bool,
+    is_unlisted: bool,
+}
+
+/// Crashes and listings of the processes that register.
+#[derive(Default)]
+struct Lists {
+    crashes: Vec<Crash>,
+    misdirected: Vec<Instant>,
+    /// Times at which a process that was up was dropped.
+    mistakes: Vec<Instant>,
+    /// Changes of state of each process.
+    states: BTreeMap<u32, Vec<(Instant, State)>>,
+}
+
+impl Derived for Lists {
+    fn of(facts: &Facts<'_>) -> Self {
+        let registries = facts.plan.nodes_with::<Settings>();
+        let services = registries.flat_map(|(_, own)| &own.services);
+        let processes = services.flat_map(|(_, processes)| processes.clone());
+        let mut known = processes
+            .map(|process| (process, Known::default()))
+            .collect();
+        let mut lists = Self::default();
+        for seen in &facts.recording.observations {
+            lists.observe(seen, &mut known);
+        }
+        lists
+    }
+}
+
+/// A process that registers.
+#[derive(Clone, Copy, Debug, Default)]
+struct Known {
+    state: State,
+    /// Its crash, while it is down.
+    crash: Option<usize>,
+}
+
+impl Lists {
+    fn observe(&mut self, seen: &Observation, known: &mut BTreeMap<u32, Known>) {
+        match seen.what {
+            Observed::Thinks { of, opinion } => {
+                if let Some(own) = known.get_mut(&of) {
+                    let is_gone = opinion == Opinion::Failed;
+                    if of == seen.process {
+                        self.comes_or_goes(seen.at, is_gone, own);
+                    } else {
+                        self.is_listed(seen.at, !is_gone, own);
+                    }
+                    let states = self.states.entry(of).or_default();
+                    states.push((seen.at, own.state));
+                }
+            }
+            Observed::Misdirected { callee } => {
+                self.misdirected.push(seen.at);
+                if let Some(crash) = known.get(&callee).and_then(|own| own.crash) {
+                    self.crashes[crash].last_call = seen.at;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn comes_or_goes(&mut self, at: Instant, is_gone: bool, own: &mut Known) {
+        own.state.is_down = is_gone;
+        if is_gone {
+            own.crash = Some(self.crashes.len());
+            self.crashes.push(Crash {
+                at,
+                delisted: own.state.is_unlisted.then_some(at),
+                last_call: at,
+                over: None,
+            });
+        } else if let Some(crash) = own.crash.take() {
+            self.crashes[crash].over = Some(at);
+        }
+    }
+
+    fn is_listed(&mut self, at: Instant, is_listed: bool, own: &mut Known) {
+        own.state.is_unlisted = !is_listed;
+        match own.crash {
+            _ if is_listed => {}
+            Some(crash) => {
+                self.crashes[crash].delisted.get_or_insert(at);
+            }
+            None => self.mistakes.push(at),
+        }
+    }
+}
+
+fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let lists = facts.get::<Lists>();
+    let measured = lists.crashes.iter();
+    let measured = measured.filter(|crash| (from..to).contains(&crash.at));
+    let times = measured.filter_map(|crash| match (until(crash), crash.over) {
+        (Some(until), _) => Some(until - crash.at),
+        (None, None) => Some(facts.recording.end - crash.at),
+        (None, Some(_)) => None,
+    });
+    let times: Vec<_> = times.map(netsplit_base::time::Span::as_secs).collect();
+    (!times.is_empty()).then(|| times.iter().sum::<f64>() / times.len() as f64)
+}
+
+/// Number of these moments that are in the measured window.
+fn count(facts: &Facts<'_>, moments: &[Instant]) -> f64 {
+    let (from, to) = facts.window();
+    let measured = moments.iter().filter(|at| (from..to).contains(at));
+    measured.count() as f64
+}
+
+/// State timelines of the processes that register: down or up, listed or not.
+fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let of = |(node, settings): (&netsplit_base::topology::NodeShape, &Settings)| {
+        let lists = facts.get::<Lists>();
+        let services = settings.services.iter();
+        let processes = services.flat_map(|(_, processes)| processes.clone());
+        StateTimeline {
+            id: format!("listed-{}", node.name),
+            title: format!("Listed by {}", node.label),
+            definition: "When a process that registers was down and still listed, or up and not."
+                .to_owned(),
+            rows: processes
+                .map(|process| row(facts, &lists, process))
+                .collect(),
+        }
+    };
+    facts.plan.nodes_with::<Settings>().map(of).collect()
+}
+
+fn row(facts: &Facts<'_>, lists: &Lists, process: u32) -> StateTimelineRow {
+    let changes = lists.states.get(&process).into_iter().flatten().copied();
+    let end = (facts.recording.end, State::default());
+    let mut since = (Instant::ZERO, State::default());
+    let spans = changes.chain([end]).filter_map(|next| {
+        let before = std::mem::replace(&mut since, next);
+        span(before, next.0)
+    });
+    StateTimelineRow {
+        label: facts.plan.process_label(process).to_owned(),
+        spans: spans.collect(),
+    }
+}
+
+fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
+    let (says, tone) = match (state.is_down, state.is_unlisted) {
+        (false, false) => return None,
+        (false, true) => ("up, and not listed", Tone::Busy),
+        (true, false) => ("down, and still listed", Tone::Bad),
+        (true, true) => ("down, and not listed", Tone::Good),
+    };
+    (from < to).then(|| StateTimelineSpan {
+        from: from.as_secs(),
+        to: to.as_secs(),
+        says: says.to_owned(),
+        tone,
+    })
+}
+
+fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Misdirected { callee } = seen.what else {
+        return None;
+    };
+    let name = facts.plan.process_label(callee);
+    Some((format!("calls {name}, which is down and on its list"), true))
+}

@@ -1,0 +1,80 @@
+//! A registry in a plan.
+
+use std::any::Any;
+use std::ops::Range;
+use std::sync::Arc;
+
+use netsplit_base::params::Issues;
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+
+use super::driver::RegistryDriver;
+use super::params::Registry;
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, pool};
+
+/// The live values of a registry.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Settings {
+    /// Time for which a process is listed after its last heartbeat.
+    pub(super) ttl: Span,
+    /// The processes of each service that registers here, with the index of its node.
+    pub(super) services: Vec<(u32, Range<u32>)>,
+}
+
+impl NodeKind for Registry {
+    fn traits(&self) -> Traits {
+        Traits {
+            is_registry: true,
+            refuses_calls: Some(
+                "it only lists processes, for calls that say so: {\"discovery\": {\"registry\": its name}}",
+            ),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::one(&self.zone, self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, _: &str) -> String {
+        format!("registry, TTL {}", self.ttl)
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
+        let nodes = (0..).zip(&resolver.shape.topology.nodes);
+        let site = &resolver.site;
+        let services = nodes.filter(|(_, node)| site.registers(&node.name, site.name));
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            handlers: NodeSettings::handled_by(&program),
+            machine: Some(Arc::new(Settings {
+                ttl: self.ttl,
+                services: services
+                    .map(|(index, node)| (index, node.processes()))
+                    .collect(),
+            })),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl MachineSettings for Settings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(RegistryDriver::new(self))
+    }
+
+    /// It answers at once.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,461 @@
+//! The process of a router: requests pass through it, and keys move by calls of its own.
+
+mod pairs;
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{
+    Driver, Errand, MachineSettings, Reach, Runtime, TaskId, TimerKey, begin_sync,
+};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb};
+use netsplit_machines::traffic::{Asked, Directory, Move};
+use netsplit_machines::transactions::pairs::{Pairs, Part, Record};
+
+use super::settings::RouterSettings;
+use super::timer::Timer;
+use super::transfers::Transfers;
+
+/// A router, its directory, and the calls that it has under way.
+pub(super) struct RouterDriver {
+    settings: RouterSettings,
+    directory: Directory<Visit>,
+    pairs: Pairs<Passed>,
+    /// Writes of transactions that wait to be made again, by the setting of their timers.
+    failed: BTreeMap<u32, Visit>,
+    /// The place of each key, as the disk has it.
+    noted: Vec<u16>,
+    disk: Disk<Note, Note>,
+    transfers: Transfers,
+    /// Purpose of each call, by its number.
+    calls: BTreeMap<u32, Aim>,
+    /// Queries to several shards that have not all answered.
+    queries: BTreeMap<TaskId, Query>,
+    /// Calls so far.
+    numbers: u32,
+    /// Settings of its timer so far; `runs` while it is set.
+    timer: u32,
+    runs: bool,
+    /// True if other settings hold since keys were placed last.
+    is_outdated: bool,
+    salt: u64,
+}
+
+/// A request that passes through.
+#[derive(Clone, Copy)]
+struct Passed {
+    task: TaskId,
+    verb: Verb,
+    key: u32,
+    value: u32,
+    reach: Reach,
+    /// Its number at the locks, if it shares one.
+    ticket: Option<u32>,
+}
+
+/// Something that goes to the shard of a key.
+#[derive(Clone, Copy)]
+enum Visit {
+    Request(Passed),
+    /// A call of a transaction.
+    Part(Part, Errand),
+}
+
+/// Record on the disk.
+#[derive(Clone, Copy)]
+enum Note {
+    Moved(Move),
+    /// The state of a transaction, with the ticket that it had then.
+    Pair(Record, u32),
+}
+
+/// Purpose of a call.
+#[derive(Clone, Copy)]
+enum Aim {
+    /// To answer a request.
+    Pass(Passed),
+    /// To read or write a key of a transaction.
+    Part(Part, Errand),
+    /// To answer a query together with others; `has_key` for the shard that has its key.
+    Query { task: TaskId, has_key: bool },
+    /// To read a key that moves.
+    Read(Move),
+    /// To read what this value will replace at its new shard.
+    Look(Move, u32),
+    /// To write it at its new shard.
+    Write(Move),
+}
+
+/// A query to several shards.
+#[derive(Clone, Copy)]
+struct Query {
+    request: Passed,
+    /// Shards that have not answered.
+    left: u32,
+    failure: Option<Outcome>,
+    value: u32,
+}
+
+impl RouterDriver {
+    pub(super) fn new(settings: RouterSettings) -> Self {
+        Self {
+            settings,
+            directory: Directory::new(Vec::new()),
+            pairs: Pairs::default(),
+            failed: BTreeMap::new(),
+            noted: Vec::new(),
+            disk: Disk::default(),
+            transfers: Transfers::default(),
+            calls: BTreeMap::new(),
+            queries: BTreeMap::new(),
+            numbers: 0,
+            timer: 0,
+            runs: false,
+            is_outdated: false,
+            salt: 0,
+        }
+    }
+
+    fn ask(&mut self, visit: Visit, run: &mut dyn Runtime) {
+        let (Visit::Request(Passed { key, .. }) | Visit::Part(Part { key, .. }, _)) = visit;
+        match (self.directory.ask(key, visit), visit) {
+            (Asked::At(shard), Visit::Request(request)) if request.reach == Reach::All => {
+                self.query(request, shard, run);
+            }
+            (Asked::At(shard), Visit::Request(request)) => {
+                self.call(shard, Aim::Pass(request), request.errand(), run);
+            }
+            (Asked::At(shard), Visit::Part(part, errand)) => {
+                self.call(shard, Aim::Part(part, errand), errand, run);
+            }
+            (Asked::Unknown, Visit::Request(request)) => {
+                run.reply(request.task, Outcome::NotFound, 0);
+            }
+            // No transaction begins on a key that does not exist.
+            (Asked::Waits, _) | (Asked::Unknown, Visit::Part(..)) => {}
+        }
+    }
+
+    /// Asks every shard that has keys.
+    fn query(&mut self, request: Passed, owner: u16, run: &mut dyn Runtime) {
+        let task = request.task;
+        let shards: Vec<_> = self.directory.shards().collect();
+        let query = Query {
+            request,
+            left: shards.len() as u32,
+            failure: None,
+            value: 0,
+        };
+        self.queries.insert(task, query);
+        for shard in shards {
+            let has_key = shard == owner;
+            self.call(shard, Aim::Query { task, has_key }, request.errand(), run);
+        }
+    }
+
+    /// Calls a shard, which gives the errand its number and its route.
+    fn call(&mut self, shard: u16, aim: Aim, errand: Errand, run: &mut dyn Runtime) {
+        self.numbers += 1;
+        self.calls.insert(self.numbers, aim);
+        run.call(&Errand {
+            number: self.numbers,
+            route: self.settings.routes[shard as usize],
+            ..errand
+        });
+    }
+
+    /// A request for a key has ended, and a move may have waited for that.
+    fn done(&mut self, key: u32, run: &mut dyn Runtime) {
+        if let Some(next) = self.directory.done(key) {
+            self.begin(next, run);
+        }
+    }
+
+    /// One of the shards that a query has asked has answered.
+    fn answered(
+        &mut self,
+        task: TaskId,
+        has_key: bool,
+        answer: (Outcome, u32),
+        run: &mut dyn Runtime,
+    ) {
+        let Some(query) = self.queries.get_mut(&task) else {
+            return;
+        };
+        let (outcome, value) = answer;
+        query.left -= 1;
+        if !outcome.is_success() {
+            query.failure = Some(outcome);
+        }
+        if has_key {
+            query.value = value;
+        }
+        if query.left == 0 {
+            let Query {
+                request,
+                failure,
+                value,
+                ..
+            } = *query;
+            self.queries.remove(&task);
+            run.reply(task, failure.unwrap_or(Outcome::Success), value);
+            self.leave(request, run);
+        }
+    }
+
+    fn begin(&mut self, next: Move, run: &mut dyn Runtime) {
+        if next.from == next.to {
+            return self.arrive(next, run);
+        }
+        self.copy(next.from, Aim::Read(next), (next.key, 0), run);
+    }
+
+    /// Reads a key that moves, or writes its value.
+    fn copy(&mut self, shard: u16, aim: Aim, (key, value): (u32, u32), run: &mut dyn Runtime) {
+        let verb = if value == 0 { Verb::Read } else { Verb::Write };
+        if verb.mutates() {
+            run.observe(Observed::Copied { key, to: shard });
+        }
+        let errand = Errand {
+            number: 0,
+            route: 0,
+            task: None,
+            writer: None,
+            verb,
+            key,
+            value,
+        };
+        self.call(shard, aim, errand, run);
+    }
+
+    /// The value of a key has reached its new shard. A key without a value is only looked up there.
+    fn deliver(&mut self, next: Move, value: u32, run: &mut dyn Runtime) {
+        if value != 0 && self.settings.second_key(next.key).is_some() {
+            self.copy(next.to, Aim::Look(next, value), (next.key, 0), run);
+        } else {
+            self.copy(next.to, Aim::Write(next), (next.key, value), run);
+        }
+    }
+
+    fn copied(&mut self, next: Move, run: &mut dyn Runtime) {
+        self.disk.append(Note::Moved(next));
+        self.disk.wait(Note::Moved(next));
+        begin_sync(&mut self.disk, run);
+    }
+
+    fn moved(&mut self, arrived: Move, run: &mut dyn Runtime) {
+        let Move { key, from, to } = arrived;
+        self.noted[key as usize] = to;
+        run.observe(Observed::Moved { key, from, to });
+        self.arrive(arrived, run);
+    }
+
+    fn arrive(&mut self, arrived: Move, run: &mut dyn Runtime) {
+        let waiting = self.directory.arrive(arrived);
+        self.settle(run);
+        self.ask_again(waiting, run);
+    }
+
+    fn ask_again(&mut self, waiting: Vec<Visit>, run: &mut dyn Runtime) {
+        for request in waiting {
+            self.ask(request, run);
+        }
+        self.start_moving(Span::ZERO, run);
+    }
+
+    /// Keys should be where the settings say.
+    fn place(&mut self, run: &mut dyn Runtime) {
+        let places = self.settings.places(self.salt);
+        let mut counts = vec![0; self.settings.routes.len()];
+        for place in &places {
+            counts[*place as usize] += 1;
+        }
+        for (shard, keys) in (0..).zip(counts) {
+            run.observe(Observed::Placed { shard, keys });
+        }
+        self.is_outdated = false;
+        self.directory.want(places);
+        self.settle(run);
+        self.start_moving(Span::ZERO, run);
+        self.report(run);
+    }
+
+    /// Notes that every key is where it should be, if that is so.
+    fn settle(&self, run: &mut dyn Runtime) {
+        if self.directory.misplaced() == 0 {
+            run.observe(Observed::Settled);
+        }
+    }
+
+    /// Lets the next key move after a while, if one must.
+    fn start_moving(&mut self, least: Span, run: &mut dyn Runtime) {
+        if self.directory.is_unsettled() && !self.runs {
+            self.runs = true;
+            self.timer += 1;
+            let key = Timer::Pace.key(self.timer);
+            run.wake_after(self.settings.gap.max(least), key);
+        }
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.report(&[(ReportName::Misplaced, u64::from(self.directory.misplaced()))]);
+    }
+}
+
+/// A shard's answer, as the router passes it on: any failure behind it is an error.
+fn passed_on(outcome: Outcome) -> Outcome {
+    if outcome.is_success() || outcome.is_of_asker() {
+        outcome
+    } else {
+        Outcome::Error
+    }
+}
+
+impl Driver for RouterDriver {
+    /// Takes the places of keys from its disk; at first all are where they should be.
+    fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        let draw = run.lasting_draw(Purpose::Placement, DrawKey::ordinal(0));
+        self.salt = u64::from(draw.below(u32::MAX));
+        if self.noted.is_empty() {
+            self.noted = self.settings.places(self.salt);
+        }
+        self.directory = Directory::new(self.noted.clone());
+        self.place(run);
+        self.recover_pairs(run);
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        self.pass_on(task, Reach::One, request, run);
+    }
+
+    fn pass_on(&mut self, task: TaskId, reach: Reach, request: &Request, run: &mut dyn Runtime) {
+        self.admit(Passed::new(task, request, reach), request.request, run);
+    }
+
+    fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
+        let Some(aim) = self.calls.remove(&number) else {
+            return;
+        };
+        match aim {
+            Aim::Pass(request) => {
+                run.reply(request.task, passed_on(outcome), value);
+                self.leave(request, run);
+            }
+            Aim::Part(part, errand) => self.part_ended(part, errand, (outcome, value), run),
+            Aim::Query { task, has_key } => {
+                self.answered(task, has_key, (passed_on(outcome), value), run);
+            }
+            Aim::Read(next) | Aim::Look(next, _) | Aim::Write(next)
+                if outcome != Outcome::Success =>
+            {
+                let waiting = self.directory.stay(next.key);
+                self.ask_again(waiting, run);
+            }
+            Aim::Read(next) if self.settings.transfer > Span::ZERO => {
+                self.transfers
+                    .add((next, value), self.settings.transfer, run);
+            }
+            Aim::Read(next) => self.deliver(next, value, run),
+            Aim::Look(next, own) => self.replace(next, value, own, run),
+            Aim::Write(next) => self.copied(next, run),
+        }
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    /// The data of a key has reached its new shard, a write is made again, or the next key moves.
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if let Some((next, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
+            return self.deliver(next, value, run);
+        }
+        if key == Timer::Again.key(key.setting)
+            && let Some(write) = self.failed.remove(&key.setting)
+        {
+            return self.ask(write, run);
+        }
+        if key != Timer::Pace.key(self.timer) || !self.runs {
+            return;
+        }
+        self.runs = false;
+        if let Some(next) = self.directory.choose() {
+            self.begin(next, run);
+        }
+        self.start_moving(self.settings.transfer, run);
+        self.report(run);
+    }
+
+    /// The disk has noted the new places of copied keys, or decisions: they hold from now on.
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        self.disk.end_sync();
+        while let Some(note) = self.disk.next_ready() {
+            match note {
+                Note::Moved(arrived) => self.moved(arrived, run),
+                Note::Pair(Record::Committed(pair, _), ticket) => self.commit(pair, ticket, run),
+                Note::Pair(Record::Ended(_), _) => {}
+            }
+        }
+        begin_sync(&mut self.disk, run);
+        self.report(run);
+    }
+
+    fn crash(&mut self, _: &mut dyn Runtime) {
+        self.disk.crash();
+        self.transfers.crash();
+        self.calls.clear();
+        self.failed.clear();
+        self.queries.clear();
+        self.runs = false;
+    }
+
+    fn lose_disk(&mut self) {
+        self.disk = Disk::default();
+        self.noted.clear();
+    }
+
+    fn records(&self) -> u64 {
+        self.disk.records()
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<RouterSettings>() {
+            self.is_outdated |= self.settings != *settings;
+            self.settings = settings.clone();
+        }
+    }
+
+    fn configured(&mut self, run: &mut dyn Runtime) {
+        if self.is_outdated {
+            self.place(run);
+        }
+    }
+}
+
+impl Passed {
+    fn new(task: TaskId, request: &Request, reach: Reach) -> Self {
+        Self {
+            task,
+            verb: request.verb,
+            key: request.key,
+            value: request.value,
+            reach,
+            ticket: None,
+        }
+    }
+
+    /// The call that passes it on.
+    fn errand(self) -> Errand {
+        Errand {
+            number: 0,
+            route: 0,
+            task: Some(self.task),
+            writer: None,
+            verb: self.verb,
+            key: self.key,
+            value: self.value,
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! Transactions of a router, see [`netsplit_machines::transactions::pairs`]. Each of their calls asks the directory anew, so a key may move between them.
+
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Errand, Reach, Runtime, begin_sync};
+use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
+use netsplit_machines::traffic::Move;
+use netsplit_machines::transactions::pairs::{Output, Pair, Pairs, Part, Record, Work};
+
+use super::{Aim, Note, Passed, RouterDriver, Timer, Visit};
+
+/// Time after which a write of a transaction that has failed is made again.
+const PAUSE: Span = Span::from_millis(100);
+
+impl RouterDriver {
+    /// A request arrives. Without transactions there are no locks.
+    pub(super) fn admit(&mut self, passed: Passed, request: u32, run: &mut dyn Runtime) {
+        let Some(second) = self.settings.second_key(passed.key) else {
+            return self.ask(Visit::Request(passed), run);
+        };
+        let keys = [passed.key, second];
+        let work = match passed.reach {
+            Reach::One | Reach::All => Work::Single(passed.key),
+            Reach::Two if passed.verb.mutates() => Work::Write(Pair { request, keys }),
+            Reach::Two => Work::Read(Pair { request, keys }),
+        };
+        self.step(run, |pairs, out| pairs.begin(passed, work, out));
+    }
+
+    /// A request for one key has its answer.
+    pub(super) fn leave(&mut self, request: Passed, run: &mut dyn Runtime) {
+        self.done(request.key, run);
+        if let Some(ticket) = request.ticket {
+            self.step(run, |pairs, out| pairs.leave(ticket, out));
+        }
+    }
+
+    pub(super) fn recover_pairs(&mut self, run: &mut dyn Runtime) {
+        let records = self.disk.durable().iter().filter_map(|note| match note {
+            Note::Pair(record, _) => Some(*record),
+            Note::Moved(_) => None,
+        });
+        let log: Vec<_> = records.collect();
+        self.step(run, |pairs, out| *pairs = Pairs::recover(&log, out));
+    }
+
+    /// A decision is on disk.
+    pub(super) fn commit(
+        &mut self,
+        Pair { request, keys }: Pair,
+        ticket: u32,
+        run: &mut dyn Runtime,
+    ) {
+        let apart = self.noted[keys[0] as usize] != self.noted[keys[1] as usize];
+        run.observe(Observed::Paired {
+            request,
+            keys,
+            apart,
+        });
+        self.step(run, |pairs, out| pairs.durable(ticket, out));
+    }
+
+    /// A call of a transaction has ended. After a conflict the key has its value from an earlier attempt, or a newer one.
+    pub(super) fn part_ended(
+        &mut self,
+        part: Part,
+        errand: Errand,
+        (outcome, value): (Outcome, u32),
+        run: &mut dyn Runtime,
+    ) {
+        self.done(part.key, run);
+        if !errand.verb.mutates() {
+            let value = (outcome == Outcome::Success).then_some(value);
+            self.step(run, |pairs, out| pairs.read(part, value, out));
+        } else if matches!(outcome, Outcome::Success | Outcome::Conflict) {
+            self.step(run, |pairs, out| pairs.written(part.ticket, out));
+        } else {
+            self.numbers += 1;
+            self.failed.insert(self.numbers, Visit::Part(part, errand));
+            run.wake_after(PAUSE, Timer::Again.key(self.numbers));
+        }
+    }
+
+    /// Writes a key that moves by compare-and-set: a plain copy that has timed out could arrive late, and undo half of a transaction.
+    pub(super) fn replace(&mut self, next: Move, found: u32, value: u32, run: &mut dyn Runtime) {
+        if found == value {
+            return self.copied(next, run);
+        }
+        let Move { key, to, .. } = next;
+        run.observe(Observed::Copied { key, to });
+        let errand = swap(value - written_by(0), key, found);
+        self.call(to, Aim::Write(next), errand, run);
+    }
+
+    fn step(
+        &mut self,
+        run: &mut dyn Runtime,
+        input: impl FnOnce(&mut Pairs<Passed>, &mut Vec<Output<Passed>>),
+    ) {
+        let mut out = Vec::new();
+        input(&mut self.pairs, &mut out);
+        for output in out {
+            self.perform(output, run);
+        }
+    }
+
+    fn perform(&mut self, output: Output<Passed>, run: &mut dyn Runtime) {
+        match output {
+            Output::Admit(request, ticket) => {
+                let ticket = Some(ticket);
+                self.ask(Visit::Request(Passed { ticket, ..request }), run);
+            }
+            Output::Read(request, part) => self.ask(read(request, part), run),
+            Output::Found(Pair { request, keys }, values) => {
+                for (key, value) in keys.into_iter().zip(values) {
+                    run.observe(Observed::Found {
+                        request,
+                        key,
+                        value,
+                    });
+                }
+            }
+            Output::Persist(record, ticket) => self.persist(record, ticket, run),
+            Output::Swap(pair, part, expected) => {
+                let errand = swap(pair.request, part.key, expected);
+                self.ask(Visit::Part(part, errand), run);
+            }
+            Output::Reply(request, Some(value)) => run.reply(request.task, Outcome::Success, value),
+            Output::Reply(request, None) => run.reply(request.task, Outcome::Error, 0),
+        }
+    }
+
+    /// The end of a transaction needs no sync of its own: if it is lost, the writes are repeated.
+    fn persist(&mut self, record: Record, ticket: u32, run: &mut dyn Runtime) {
+        let note = Note::Pair(record, ticket);
+        self.disk.append(note);
+        if let Record::Committed(..) = record {
+            self.disk.wait(note);
+            begin_sync(&mut self.disk, run);
+        }
+    }
+}
+
+fn read(request: Passed, part: Part) -> Visit {
+    let errand = Errand {
+        verb: Verb::Read,
+        key: part.key,
+        value: 0,
+        ..request.errand()
+    };
+    Visit::Part(part, errand)
+}
+
+/// A write of a request's value in place of an expected one. It has no task, for it must outlast the deadline of that request.
+fn swap(request: u32, key: u32, expected: u32) -> Errand {
+    Errand {
+        number: 0,
+        route: 0,
+        task: None,
+        writer: Some(request),
+        verb: Verb::CompareAndSet,
+        key,
+        value: expected,
+    }
+}

@@ -1,0 +1,104 @@
+//! The shards of a router under each other: how many keys each has, and how many are to come or to go.
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Observed;
+
+use super::super::settings::RouterSettings;
+
+/// The shards of a router.
+#[derive(Debug)]
+struct Shards {
+    process: u32,
+    router: RouterSettings,
+}
+
+/// The shards of a node, if it is a router.
+pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    let router: &RouterSettings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
+    Some(Box::new(Shards {
+        process: plan.shape.topology.nodes[node as usize].first,
+        router: router.clone(),
+    }))
+}
+
+/// Keys of a shard: those that it has, and those that it is to have.
+#[derive(Clone, Copy, Default)]
+struct Keys {
+    has: i64,
+    wanted: i64,
+}
+
+impl Shards {
+    /// The keys of each shard at a moment.
+    fn keys(&self, moment: &Moment<'_>) -> Vec<Keys> {
+        let mut shards = vec![Keys::default(); self.router.routes.len()];
+        let all = moment.recording.observations.iter();
+        let known = all.take_while(|seen| seen.at <= moment.at);
+        // The first that is said of a shard is what it has at the start.
+        let mut heard_of = vec![false; shards.len()];
+        for seen in known.filter(|seen| seen.process == self.process) {
+            match seen.what {
+                Observed::Placed { shard, keys } => {
+                    let own = &mut shards[shard as usize];
+                    own.wanted = i64::from(keys);
+                    if !std::mem::replace(&mut heard_of[shard as usize], true) {
+                        own.has = own.wanted;
+                    }
+                }
+                Observed::Moved { from, to, .. } => {
+                    shards[from as usize].has -= 1;
+                    shards[to as usize].has += 1;
+                }
+                _ => {}
+            }
+        }
+        shards
+    }
+}
+
+impl NodeTable for Shards {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let row = |(place, keys): (u16, Keys)| StateTableRow {
+            label: self.router.shard(moment.plan, place).label.clone(),
+            cells: cells(keys),
+        };
+        StateTable {
+            title: "Shards".to_owned(),
+            help: "How many keys each shard has, and how many are still to come (+) or to go (-)."
+                .to_owned(),
+            rows: (0..).zip(self.keys(moment)).map(row).collect(),
+        }
+    }
+}
+
+fn cells(keys: Keys) -> Vec<Cell> {
+    let count = |keys: i64| Unit::Count.print(keys as f64);
+    let has = count(keys.has);
+    let change = keys.wanted - keys.has;
+    let (text, says) = match change {
+        0 => (String::new(), "no key is to move".to_owned()),
+        1.. => (
+            format!("+{}", count(change)),
+            format!("{} keys are to come", count(change)),
+        ),
+        _ => (count(change), format!("{} keys are to go", count(-change))),
+    };
+    vec![
+        Cell {
+            says: format!("{has} keys"),
+            text: has,
+            group: 0,
+            tone: Tone::Plain,
+        },
+        Cell {
+            text,
+            says,
+            group: 1,
+            tone: if change == 0 { Tone::Plain } else { Tone::Busy },
+        },
+    ]
+}

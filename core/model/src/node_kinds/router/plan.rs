@@ -1,0 +1,232 @@
+//! A router in a plan.
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_engine::driver::Reach;
+use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+
+use super::params::{Division, Router};
+use super::settings::{RouterSettings, region};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::scenario::Deed;
+
+/// The most shards of a router.
+const SHARDS: usize = 50;
+
+impl NodeKind for Router {
+    fn traits(&self) -> Traits {
+        Traits {
+            is_store: true,
+            keeps_writes: true,
+            pairs_keys: !self.pairs.is_empty(),
+            cannot_compare: Some("it passes on reads and writes only"),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::one(&self.zone, self.price)
+    }
+
+    fn detail(&self, _: &str) -> String {
+        format!("{} shards by {}", self.in_use(), self.by.word())
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        self.shards.clone()
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        self.check_shards(site, &path.child("shards"), issues);
+        self.check_ranges(path, issues);
+        for (field, types) in [
+            ("everywhere", &self.everywhere),
+            ("neighbours", &self.neighbours),
+        ] {
+            check_types(site, types, &path.child(field), issues);
+            check_reads(site, types, &path.child(field), issues);
+            self.check_unpaired(field, types, &path.child("pairs"), issues);
+        }
+        if !self.pairs.is_empty() {
+            check_types(site, &self.pairs, &path.child("pairs"), issues);
+            self.check_distance(path, issues);
+            self.check_compares(site, &path.child("shards"), issues);
+        }
+        if self.by == Division::Region && issues.is_empty() && !self.has_shard_at_home(site) {
+            let home = shorten(region(&self.zone));
+            let problem =
+                format!("found no shard in use that is in {home}, allowed is one at least");
+            issues.add(&path.child("by"), problem);
+        }
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let settings = RouterSettings::new(resolver, self);
+        let pass = |reach| {
+            let routes = settings.routes.clone();
+            Program::of(vec![Op::Pass { routes, reach }])
+        };
+        let everywhere = self.everywhere.iter().map(|name| (name, Reach::All));
+        let near = if self.by == Division::Range {
+            Reach::One
+        } else {
+            Reach::All
+        };
+        let neighbours = self.neighbours.iter().map(|name| (name, near));
+        let pairs = self.pairs.iter().map(|name| (name, Reach::Two));
+        let types = everywhere.chain(neighbours).chain(pairs);
+        let types = types.map(|(name, reach)| (resolver.kind_of(name), pass(reach)));
+        Ok(NodeSettings {
+            handlers: NodeSettings::handled_by(&pass(Reach::One)).with_types(types.collect()),
+            machine: Some(Arc::new(settings.clone())),
+            fsync: Some(self.fsync.sampler()),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl Router {
+    /// Number of shards in use, the first ones.
+    pub(super) fn in_use(&self) -> usize {
+        match self.active {
+            Some(active) => active as usize,
+            None if self.has_borders() => self.borders.len() + 1,
+            None => self.shards.len(),
+        }
+    }
+
+    fn has_borders(&self) -> bool {
+        self.by == Division::Range && !self.borders.is_empty()
+    }
+
+    fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        let found = self.shards.len();
+        if found == 0 || found > SHARDS {
+            issues.add(
+                path,
+                format!("found a list of {found}, allowed are 1 to {SHARDS} stores"),
+            );
+        }
+        let names: Vec<_> = self.shards.iter().map(String::as_str).collect();
+        site.check_calls(&names, path, issues);
+        for (place, name) in names.iter().enumerate() {
+            let path = path.child(&place.to_string());
+            let traits = site.traits_of(name);
+            if traits.is_some_and(|traits| !traits.is_store) {
+                let name = shorten(name);
+                issues.add(
+                    &path,
+                    format!("found {name}, which keeps no keys, allowed is a store"),
+                );
+            }
+            if names[..place].contains(name) {
+                issues.add(
+                    &path,
+                    format!("found {} twice, allowed is each once", shorten(name)),
+                );
+            }
+        }
+    }
+
+    fn check_ranges(&self, path: &Path, issues: &mut Issues) {
+        let shards = self.shards.len();
+        let active = self.in_use();
+        if active > shards {
+            let problem =
+                format!("found {active}, allowed are 1 to {shards}, as many as there are shards");
+            issues.add(&path.child("active"), problem);
+        }
+        if !self.has_borders() {
+            return;
+        }
+        let path = path.child("borders");
+        let found = self.borders.len();
+        if found + 1 != active {
+            let problem = format!(
+                "found {found} for {active} shards in use, allowed is one less than shards"
+            );
+            issues.add(&path, problem);
+        }
+        let all = [0].iter().chain(&self.borders).chain([&self.keys]);
+        if !all.is_sorted_by(|one, next| one < next) {
+            let keys = self.keys;
+            issues.add(
+                &path,
+                format!("found keys out of order, allowed are rising ones between 0 and {keys}"),
+            );
+        }
+    }
+
+    fn check_unpaired(&self, field: &str, types: &[String], path: &Path, issues: &mut Issues) {
+        for name in types.iter().filter(|name| self.pairs.contains(name)) {
+            let name = shorten(name);
+            issues.add(
+                path,
+                format!("found {name}, which is in `{field}` too, allowed is one of the two lists"),
+            );
+        }
+    }
+
+    fn check_distance(&self, path: &Path, issues: &mut Issues) {
+        let most = self.keys - 1;
+        if most == 0 {
+            issues.add(
+                &path.child("keys"),
+                "found 1, allowed are 2 or more with `pairs`",
+            );
+        } else if let Some(found) = self.distance.filter(|found| *found > most) {
+            let problem = format!("found {found}, allowed are 1 to {most}, less than `keys`");
+            issues.add(&path.child("distance"), problem);
+        }
+    }
+
+    fn check_compares(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        for (place, name) in self.shards.iter().enumerate() {
+            if site
+                .traits_of(name)
+                .is_some_and(|traits| traits.cannot_compare.is_some())
+            {
+                let problem = format!(
+                    "found {}, which has no compare-and-set, allowed with `pairs` is a store that has, such as a single one or Raft",
+                    shorten(name)
+                );
+                issues.add(&path.child(&place.to_string()), problem);
+            }
+        }
+    }
+
+    fn has_shard_at_home(&self, site: Site<'_>) -> bool {
+        let home = region(&self.zone);
+        let mut shards = self.shards.iter().take(self.in_use());
+        shards.any(|name| {
+            let zones = site.zones_of(name);
+            !zones.is_empty() && zones.iter().all(|zone| region(zone) == home)
+        })
+    }
+}
+
+/// Reports types that are not there.
+fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+    let types = &site.scenario.requests;
+    for name in names.iter().filter(|name| !types.contains_key(*name)) {
+        let (found, known) = (shorten(name), listed(types.keys().map(String::as_str)));
+        issues.add(
+            path,
+            format!("found \"{found}\", allowed are the names in `requests`: {known}"),
+        );
+    }
+}
+
+/// Reports types that write: what is asked of all shards must not change them.
+fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+    let types = &site.scenario.requests;
+    let writes = |name: &&String| types.get(*name).is_some_and(|one| one.does != Deed::Read);
+    for name in names.iter().filter(writes) {
+        let found = shorten(name);
+        issues.add(
+            path,
+            format!("found {found}, which writes, allowed are types that read"),
+        );
+    }
+}

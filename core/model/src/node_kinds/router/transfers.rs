@@ -1,0 +1,53 @@
+//! The data of keys on its way between shards. All share one bandwidth, so one is sent after the other.
+
+use std::collections::VecDeque;
+
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Runtime, TimerKey};
+use netsplit_machines::traffic::Move;
+
+use super::timer::Timer;
+
+/// Keys that were read at their old shards and have not reached the new ones.
+#[derive(Default)]
+pub(super) struct Transfers {
+    /// Each with its value. The first is being sent.
+    queue: VecDeque<(Move, u32)>,
+    /// Transfers that have begun, of all lives.
+    begun: u32,
+}
+
+impl Transfers {
+    pub(super) fn add(&mut self, data: (Move, u32), takes: Span, run: &mut dyn Runtime) {
+        self.queue.push_back(data);
+        if self.queue.len() == 1 {
+            self.begin(takes, run);
+        }
+    }
+
+    /// The key that has arrived, if that is what a timer says.
+    pub(super) fn arrived(
+        &mut self,
+        key: TimerKey,
+        takes: Span,
+        run: &mut dyn Runtime,
+    ) -> Option<(Move, u32)> {
+        if key != Timer::Transfer.key(self.begun) {
+            return None;
+        }
+        let arrived = self.queue.pop_front();
+        if !self.queue.is_empty() {
+            self.begin(takes, run);
+        }
+        arrived
+    }
+
+    pub(super) fn crash(&mut self) {
+        self.queue.clear();
+    }
+
+    fn begin(&mut self, takes: Span, run: &mut dyn Runtime) {
+        self.begun += 1;
+        run.wake_after(takes, Timer::Transfer.key(self.begun));
+    }
+}

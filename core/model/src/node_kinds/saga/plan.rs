@@ -1,0 +1,332 @@
+//! Both sides of a saga in a plan.
+
+use std::collections::BTreeSet;
+use std::slice;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::vocabulary::MessageKind;
+
+use super::params::{Moves, Orchestrator, Participant, Protocol, SagaStep};
+use super::settings;
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, pool};
+use crate::node_kinds::two_phase::{self, CoordinatorSettings};
+use crate::scenario::{Kind, Scenario};
+
+/// The most steps of a saga.
+const STEPS: usize = 20;
+
+/// Why calls to participants have no policies.
+const REPEATS: &str = "an orchestrator repeats its orders by its own timeout and attempts";
+
+/// Why calls between participants have none.
+const SETTLES: &str = "participants settle what their coordinator has left, by its timeout";
+
+impl NodeKind for Orchestrator {
+    fn traits(&self) -> Traits {
+        Traits {
+            keeps_writes: true,
+            // A request has one saga.
+            remembers_requests: true,
+            is_led: true,
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::of(self.copies, slice::from_ref(&self.zone), self.price)
+    }
+
+    fn peer_messages(&self) -> &'static [MessageKind] {
+        if self.copies > 1 {
+            &[
+                MessageKind::Vote,
+                MessageKind::Granted,
+                MessageKind::Denied,
+                MessageKind::Heartbeat,
+                MessageKind::Entries,
+                MessageKind::Acknowledge,
+                MessageKind::Mismatch,
+            ]
+        } else {
+            &[]
+        }
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, processes: &str) -> String {
+        match self.protocol {
+            Protocol::Saga => format!("orchestrator, {} steps", self.steps.len()),
+            Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
+                format!("{processes}coordinator, {} parts", self.steps.len())
+            }
+        }
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        self.participants().map(str::to_owned).collect()
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        check_steps(site.scenario, &self.steps, &path.child("steps"), issues);
+        if self.copies > 1 && self.protocol != Protocol::TwoPhase {
+            let (found, protocol) = (self.copies, self.protocol.word());
+            let problem = format!(
+                "found {found} for the protocol {protocol}, allowed is 1; only the protocol two-phase has copies"
+            );
+            issues.add(&path.child("copies"), problem);
+        }
+        for (name, is_set) in [("limit", self.limit.is_some()), ("at_once", self.at_once)] {
+            if is_set && self.protocol != Protocol::Saga {
+                let protocol = self.protocol.word();
+                let problem =
+                    format!("found it for the protocol {protocol}, allowed is the protocol saga");
+                issues.add(&path.child(name), problem);
+            }
+        }
+        self.check_shards(site, &path.child("shards"), issues);
+        let names: BTreeSet<&str> = self.participants().collect();
+        for participant in names {
+            site.check_no_policies(participant, REPEATS, issues);
+            self.check_protocol(site, participant, &path.child("protocol"), issues);
+        }
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            handlers: NodeSettings::handled_by(&program),
+            machine: Some(match self.protocol {
+                Protocol::Saga => Arc::new(settings::orchestrator(resolver, self)),
+                Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
+                    Arc::new(CoordinatorSettings::new(resolver, self))
+                }
+            }),
+            fsync: Some(self.fsync.sampler()),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl NodeKind for Participant {
+    fn traits(&self) -> Traits {
+        Traits {
+            refuses_calls: Some("it takes orders from orchestrators only"),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::one(&self.zone, self.price)
+    }
+
+    fn detail(&self, _: &str) -> String {
+        "participant".to_owned()
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Act,
+            MessageKind::Compensate,
+            MessageKind::Acted,
+            MessageKind::Refused,
+            MessageKind::Compensated,
+            MessageKind::Prepare,
+            MessageKind::Promise,
+            MessageKind::Commit,
+            MessageKind::Abort,
+            MessageKind::Inquiry,
+            MessageKind::Acknowledge,
+            MessageKind::PreCommit,
+        ]
+    }
+
+    fn callees(&self, site: Site<'_>) -> Vec<String> {
+        let own = self.call.iter().chain(&self.store).map(String::as_str);
+        peers(site).chain(own).map(str::to_owned).collect()
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        for peer in peers(site) {
+            site.check_no_policies(peer, SETTLES, issues);
+        }
+        if let Some(service) = &self.call {
+            check_behind(site, service, "service", &path.child("call"), issues);
+        }
+        if let Some(store) = &self.store {
+            check_behind(site, store, "store", &path.child("store"), issues);
+            check_unshared(site, store, &path.child("store"), issues);
+        }
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let coordinators: Vec<_> = orchestrators(resolver.scenario, resolver.name).collect();
+        let mut promising = coordinators.iter();
+        let promises = promising.find(|(_, own)| own.protocol != Protocol::Saga);
+        Ok(NodeSettings {
+            machine: Some(match promises {
+                None => Arc::new(settings::participant(self)),
+                Some((_, coordinator)) => Arc::new(two_phase::ParticipantSettings::new(
+                    resolver,
+                    self,
+                    coordinator,
+                    &coordinators,
+                )),
+            }),
+            fsync: Some(self.fsync.sampler()),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl Orchestrator {
+    /// All whom it may order from.
+    fn participants(&self) -> impl Iterator<Item = &str> {
+        let named = self.steps.iter().map(SagaStep::participant);
+        named.chain(self.shards.iter().map(String::as_str))
+    }
+
+    fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        if self.shards.is_empty() {
+            return;
+        }
+        if self.protocol != Protocol::TwoPhase {
+            let protocol = self.protocol.word();
+            let problem = format!(
+                "found them for the protocol {protocol}, allowed is the protocol two-phase"
+            );
+            issues.add(path, problem);
+        }
+        let mut names = BTreeSet::new();
+        for (place, name) in self.shards.iter().enumerate() {
+            let path = path.child(&place.to_string());
+            check_kind(site.scenario, name, "participant", &path, issues);
+            if !names.insert(name.as_str()) {
+                issues.add(
+                    &path,
+                    format!("found {} twice, allowed is each once", shorten(name)),
+                );
+            }
+        }
+        if !self
+            .steps
+            .iter()
+            .any(|step| names.contains(step.participant()))
+        {
+            issues.add(
+                path,
+                "found none that a step names, allowed is one at least",
+            );
+        }
+    }
+
+    /// A participant keeps its promises by one protocol: two would not see each other's locks.
+    fn check_protocol(&self, site: Site<'_>, participant: &str, path: &Path, issues: &mut Issues) {
+        let others = orchestrators(site.scenario, participant);
+        let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
+        if let Some((other, _)) = others.next() {
+            let (own, participant, other) =
+                (self.protocol.word(), shorten(participant), shorten(other));
+            let problem = format!(
+                "found {own}, but {other} orders from {participant} by another protocol; allowed is the same for both"
+            );
+            issues.add(path, problem);
+        }
+    }
+}
+
+/// Those that a participant may have to settle a transaction with. One route joins two of them, from the one whose name comes first.
+fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
+    let all = orchestrators(site.scenario, site.name);
+    let settles = all.filter(|(_, own)| own.protocol.has_peers());
+    let peers = settles.flat_map(|(_, own)| own.steps.iter().map(SagaStep::participant));
+    peers.filter(move |peer| *peer > site.name)
+}
+
+/// Reports a node behind a participant that is of another kind, or that would never be called.
+fn check_behind(site: Site<'_>, name: &str, kind: &str, path: &Path, issues: &mut Issues) {
+    check_kind(site.scenario, name, kind, path, issues);
+    if orchestrators(site.scenario, site.name).any(|(_, own)| own.protocol == Protocol::Saga) {
+        let problem =
+            "found it for the protocol saga, allowed are two-phase, cooperative and three-phase";
+        issues.add(path, problem);
+    }
+}
+
+/// Whoever else called the store of a participant would write over its log.
+fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
+    if let Some(other) = site.callers_of(store).find(|name| *name != site.name) {
+        let (found, other) = (shorten(store), shorten(other));
+        let problem =
+            format!("found {found}, which {other} calls too; allowed is a store of its own");
+        issues.add(path, problem);
+    }
+}
+
+/// The orchestrators that order from a participant, by name.
+fn orchestrators<'a>(
+    scenario: &'a Scenario,
+    participant: &'a str,
+) -> impl Iterator<Item = (&'a str, &'a Orchestrator)> {
+    let all = scenario
+        .nodes
+        .iter()
+        .filter_map(|(name, node)| match &node.kind {
+            Kind::Orchestrator(own) => Some((name.as_str(), own)),
+            _ => None,
+        });
+    all.filter(move |(_, own)| own.participants().any(|name| name == participant))
+}
+
+fn check_steps(scenario: &Scenario, steps: &[SagaStep], path: &Path, issues: &mut Issues) {
+    if steps.is_empty() || steps.len() > STEPS {
+        let found = steps.len();
+        issues.add(
+            path,
+            format!("found a list of {found}, allowed are 2 to {STEPS} steps"),
+        );
+        return;
+    }
+    for (index, step) in steps.iter().enumerate() {
+        let path = path.child(&index.to_string());
+        check_kind(scenario, step.participant(), "participant", &path, issues);
+    }
+    let count = |moves| steps.iter().filter(|step| step.moves() == moves).count();
+    let (debits, credits) = (count(Moves::Debit), count(Moves::Credit));
+    if debits != credits {
+        issues.add(
+            path,
+            format!(
+                "found {debits} debits and {credits} credits, allowed are as many of each: a saga moves money and makes none"
+            ),
+        );
+    }
+}
+
+/// Reports a name that is not that of a node of this kind.
+fn check_kind(scenario: &Scenario, name: &str, kind: &str, path: &Path, issues: &mut Issues) {
+    let nodes = scenario.nodes.iter();
+    let known: Vec<_> = nodes
+        .filter(|(_, node)| node.kind.word() == kind)
+        .map(|(name, _)| name.as_str())
+        .collect();
+    let allowed = if known.is_empty() {
+        format!("allowed is a {kind}, but there is none")
+    } else {
+        format!("allowed is a {kind}: {}", listed(known))
+    };
+    let found = shorten(name);
+    match scenario.nodes.get(name) {
+        Some(node) if node.kind.word() == kind => {}
+        Some(other) => {
+            let kind = other.kind.word();
+            issues.add(path, format!("found the {kind} {found}, {allowed}"));
+        }
+        None => issues.add(path, format!("found \"{found}\", {allowed}")),
+    }
+}

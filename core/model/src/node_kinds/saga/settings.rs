@@ -1,0 +1,51 @@
+//! Resolves the parameters of both sides of a saga to their live values.
+
+use netsplit_engine::protocols::saga::{OrchestratorSettings, OrderPlan, ParticipantSettings};
+use netsplit_machines::transactions::saga;
+
+use super::params::{Orchestrator, Participant, SagaStep};
+use crate::node_kinds::contract::Resolver;
+use crate::scenario::Kind;
+
+pub(super) fn orchestrator(resolver: &Resolver<'_>, node: &Orchestrator) -> OrchestratorSettings {
+    let steps = node.steps.iter();
+    OrchestratorSettings {
+        node: resolver.node,
+        patience: saga::SagaSettings {
+            timeout: node.timeout,
+            longest: node.longest,
+            attempts: node.attempts,
+            compensations: node.compensations,
+        },
+        limit: node.limit,
+        at_once: node.at_once,
+        steps: steps
+            .filter_map(|step| order_plan(resolver, step))
+            .collect(),
+        amount: node.amount,
+    }
+}
+
+pub(in crate::node_kinds) fn order_plan(
+    resolver: &Resolver<'_>,
+    step: &SagaStep,
+) -> Option<OrderPlan> {
+    let name = step.participant();
+    let Kind::Participant(participant) = &resolver.scenario.nodes.get(name)?.kind else {
+        return None;
+    };
+    Some(OrderPlan {
+        route: resolver.shape.route(resolver.node, name)?,
+        moves: step.moves(),
+        accounts: participant.accounts,
+    })
+}
+
+pub(super) fn participant(node: &Participant) -> ParticipantSettings {
+    ParticipantSettings {
+        accounts: node.accounts,
+        balance: node.balance,
+        refuse: node.refuse.0,
+        work: node.work.sampler(),
+    }
+}

@@ -1,0 +1,268 @@
+//! Starts of processes: how long they took, who serves, and who was restarted again and again.
+
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
+    VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, StartupChange};
+
+/// Processes that are asked whether they are ready.
+pub(in crate::node_kinds) const STARTS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "no-crash-loop",
+        name: "Nobody is in a crash loop",
+        applies: has_probes,
+        check: no_crash_loop,
+    }],
+    charts: &[ChartDefinition {
+        id: "serving",
+        title: "Processes that serve",
+        unit: Unit::Count,
+        applies: has_probes,
+        lines: |facts| {
+            let serving = |(seen, change)| (seen, i64::from(change == StartupChange::Done));
+            facts.levels(changes(facts).map(serving))
+        },
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 4] = [
+    MetricDefinition {
+        id: "serving",
+        name: "Serving at the end",
+        unit: Unit::Count,
+        better: Better::Higher,
+        shown: Shown::First,
+        line: None,
+        text: "Processes with a startup probe that serve when the run ends: they run, and have been found ready.",
+        applies: has_probes,
+        measure: |facts| Some(facts.get::<Starts>().serving as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "started",
+        name: "Processes started",
+        unit: Unit::Count,
+        better: Better::Higher,
+        shown: Shown::First,
+        line: None,
+        text: "How often a process with a startup probe was started and found ready, over the whole run. Those that served when it began do not count.",
+        applies: has_probes,
+        measure: |facts| {
+            let starts = facts.get::<Starts>();
+            let ready = starts.all.iter().filter(|start| start.ready.is_some());
+            Some(ready.count() as f64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "longest_start",
+        name: "Longest start",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "The longest time from the start of a process until it was found ready, with all restarts by its probe. One that is not ready at the end counts until then.",
+        applies: has_probes,
+        measure: longest_start,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "restarts",
+        name: "Restarts",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "How often a process was restarted over the whole run because its startup probe had found it not ready too often.",
+        applies: has_probes,
+        measure: |facts| {
+            let starts = facts.get::<Starts>();
+            let given_up = starts.all.iter().map(|start| start.given_up.len());
+            Some(given_up.sum::<usize>() as f64)
+        },
+        note: no_note,
+    },
+];
+
+/// How a process came up, with all that it took.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Start {
+    process: u32,
+    begun: Instant,
+    /// Times at which its probe had it restarted.
+    given_up: Vec<Instant>,
+    ready: Option<Instant>,
+    /// True if something else stopped it before it was ready.
+    is_broken_off: bool,
+}
+
+/// The starts of all processes, in the order in which they began.
+#[derive(Default)]
+struct Starts {
+    all: Vec<Start>,
+    /// Processes that serve at the end.
+    serving: usize,
+}
+
+impl Derived for Starts {
+    fn of(facts: &Facts<'_>) -> Self {
+        let processes = facts.plan.shape.processes.len();
+        let noted = changes(facts).map(|(seen, change)| (seen.process, seen.at, change));
+        starts(processes, noted)
+    }
+}
+
+/// Puts together what was noted of each process.
+fn starts(processes: usize, noted: impl Iterator<Item = (u32, Instant, StartupChange)>) -> Starts {
+    let mut made = Starts::default();
+    let mut serves = vec![false; processes];
+    let mut present: Vec<Option<usize>> = vec![None; processes];
+    for (process, at, change) in noted {
+        let place = process as usize;
+        serves[place] = change == StartupChange::Done;
+        match (change, present[place]) {
+            (StartupChange::Begun, None) => {
+                present[place] = Some(made.all.len());
+                made.all.push(Start {
+                    process,
+                    begun: at,
+                    given_up: Vec::new(),
+                    ready: None,
+                    is_broken_off: false,
+                });
+            }
+            (StartupChange::Done, Some(own)) => {
+                made.all[own].ready = Some(at);
+                present[place] = None;
+            }
+            (StartupChange::GivenUp, Some(own)) => made.all[own].given_up.push(at),
+            // It is stopped because it was given up, and will be started again.
+            (StartupChange::Stopped, Some(own)) if made.all[own].given_up.last() == Some(&at) => {}
+            (StartupChange::Stopped, Some(own)) => {
+                made.all[own].is_broken_off = true;
+                present[place] = None;
+            }
+            (StartupChange::Begun, Some(_)) | (_, None) => {}
+        }
+    }
+    made.serving = serves.into_iter().filter(|serves| *serves).count();
+    made
+}
+
+fn has_probes(plan: &Plan) -> bool {
+    let mut nodes = plan.settings[0].nodes.iter();
+    nodes.any(|node| node.startup.is_some())
+}
+
+fn changes<'a>(
+    facts: &Facts<'a>,
+) -> impl Iterator<Item = (&'a Observation, StartupChange)> + use<'a> {
+    let all = facts.recording.observations.iter();
+    all.filter_map(|seen| match seen.what {
+        Observed::Startup(change) => Some((seen, change)),
+        _ => None,
+    })
+}
+
+fn longest_start(facts: &Facts<'_>) -> Option<f64> {
+    let starts = facts.get::<Starts>();
+    let whole = starts.all.iter().filter(|start| !start.is_broken_off);
+    let took = whole.map(|start| start.ready.unwrap_or(facts.recording.end) - start.begun);
+    took.max().map(Span::as_secs)
+}
+
+/// A process is in a crash loop once it was restarted twice without having served.
+fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
+    let starts = facts.get::<Starts>();
+    let looping = starts.all.iter().filter(|start| start.given_up.len() > 1);
+    let looping: Vec<_> = looping.collect();
+    let says = match looping.len() {
+        0 => format!(
+            "Of {} starts of processes none needed a second restart.",
+            starts.all.len()
+        ),
+        count => format!(
+            "{count} of {} starts of processes needed more than one restart.",
+            starts.all.len()
+        ),
+    };
+    let evidence = looping.first().map(|start| Evidence {
+        at: start.given_up[1].as_secs(),
+        requests: Vec::new(),
+        processes: vec![start.process],
+        says: format!(
+            "It was started at {:.1} s, and restarted {} times without having served.",
+            start.begun.as_secs(),
+            start.given_up.len()
+        ),
+    });
+    let ready = starts.all.iter().filter(|start| start.ready.is_some());
+    let starting = starts
+        .all
+        .iter()
+        .filter(|start| start.ready.is_none() && !start.is_broken_off);
+    Judgement::checked(
+        ready.count(),
+        "completed starts of a process",
+        says,
+        evidence,
+    )
+    .unless_unfinished(starting.count(), "starts")
+}
+
+fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    match seen.what {
+        Observed::Startup(change @ (StartupChange::Done | StartupChange::GivenUp)) => {
+            Some((change.word().to_owned(), change == StartupChange::GivenUp))
+        }
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_start_lasts_until_the_process_serves_whatever_its_probe_does() {
+        use StartupChange::{Begun, Done, GivenUp, Stopped};
+        let noted = [
+            (0, 0, Done),
+            (1, 0, Done),
+            (1, 2, Stopped),
+            (1, 3, Begun),
+            (2, 4, Begun),
+            (1, 5, GivenUp),
+            (1, 5, Stopped),
+            (1, 6, Begun),
+            (2, 7, Stopped),
+            (1, 9, Done),
+        ];
+        let noted = noted.map(|(process, at, change)| (process, Instant(at), change));
+        let made = starts(3, noted.into_iter());
+        let first = Start {
+            process: 1,
+            begun: Instant(3),
+            given_up: vec![Instant(5)],
+            ready: Some(Instant(9)),
+            is_broken_off: false,
+        };
+        let second = Start {
+            process: 2,
+            begun: Instant(4),
+            given_up: Vec::new(),
+            ready: None,
+            is_broken_off: true,
+        };
+        assert_eq!((made.all, made.serving), (vec![first, second], 2));
+    }
+}

@@ -1,0 +1,137 @@
+//! A service in a plan.
+
+use crate::node_kinds::compile::compile;
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::{Handlers, NodeSettings, StartupSettings, Traits};
+use netsplit_engine::vocabulary::Verb;
+use netsplit_machines::resilience::ProbeSettings;
+use netsplit_machines::traffic::Pace;
+
+use super::params::{Service, Startup};
+use super::{handlers, registration};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, pool, slots};
+use crate::scenario::{Accepts, Deed, Step};
+
+impl Service {
+    /// How its work slows down, if it does.
+    fn pace(&self) -> Option<Pace> {
+        let (strain, new) = (self.strain.as_ref(), self.warm_up.as_ref());
+        (strain.is_some() || new.is_some()).then(|| Pace {
+            linear: strain.map_or(0.0, |own| own.linear),
+            quadratic: strain.map_or(0.0, |own| own.quadratic),
+            warm_up: new.map_or(Span::ZERO, |own| own.lasts),
+            cold: new.map_or(1.0, |own| own.factor),
+        })
+    }
+
+    /// The steps for an operation of that name: its own, or those for any.
+    fn steps(&self, operation: &str) -> &[Step] {
+        let own = self.handlers.get(operation);
+        own.or_else(|| self.handlers.get("any"))
+            .map_or(&[], Vec::as_slice)
+    }
+}
+
+fn startup(own: &Startup) -> StartupSettings {
+    StartupSettings {
+        takes: own.takes.sampler(),
+        probe: ProbeSettings {
+            delay: own.delay,
+            period: own.period,
+            failures: own.failures,
+            back_off: own.back_off,
+            longest: own.longest,
+        },
+    }
+}
+
+impl NodeKind for Service {
+    fn traits(&self) -> Traits {
+        Traits {
+            takes_events: true,
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::of(self.replicas, &self.zones, self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn accepts(&self) -> Option<&Accepts> {
+        self.connections.as_ref()
+    }
+
+    fn detail(&self, processes: &str) -> String {
+        let each = if self.replicas == 1 { "" } else { " each" };
+        format!("{processes}{}{each}", slots(self.concurrency))
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        let steps = self.handlers.values().flatten();
+        let callees = steps.flat_map(Step::callees);
+        callees
+            .chain(self.registers_at())
+            .map(str::to_owned)
+            .collect()
+    }
+
+    fn handlers(&self) -> Option<&BTreeMap<String, Vec<Step>>> {
+        Some(&self.handlers)
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        handlers::check(self, site, path, issues);
+        if let Some(registers) = &self.registers {
+            registration::check(registers, site, &path.child("registers"), issues);
+        }
+    }
+
+    fn registers_at(&self) -> Option<&str> {
+        self.registers.as_ref().map(|own| own.at.as_str())
+    }
+
+    fn writes_to(&self, _: Site<'_>, callee: &str) -> bool {
+        let sets = self.handlers.values().flatten();
+        let mut sets = sets.flat_map(handlers::flat);
+        let mut writing = self.steps("write").iter().flat_map(handlers::flat);
+        writing.any(|step| !matches!(step, Step::Read(_)) && handlers::calls(step, callee))
+            || sets.any(|step| match step {
+                Step::CompareAndSet(store) => store == callee,
+                Step::Transaction(own) => own.at == callee,
+                _ => false,
+            })
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let program = |operation: &str, writes: bool| {
+            let steps = self.steps(operation);
+            compile(resolver, steps, writes)
+        };
+        let (read, write) = (program("read", false), program("write", true));
+        let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
+        let types = resolver.scenario.requests.iter();
+        let own = types.filter(|(name, _)| self.handlers.contains_key(*name));
+        let types = own.map(|(name, one)| {
+            let writes = one.does == Deed::Write;
+            (resolver.kind_of(name), program(name, writes))
+        });
+        let topics = resolver.shape.topics.iter();
+        let topics = topics.filter(|name| self.handlers.contains_key(*name));
+        let events = topics.map(|name| (resolver.shape.topic(name), program(name, true)));
+        Ok(NodeSettings {
+            pool: pool(self.concurrency, self.queue, &self.queueing),
+            pace: self.pace(),
+            startup: self.startup.as_ref().map(startup),
+            handlers: Handlers::each(by_verb).with_types(types.chain(events).collect()),
+            machine: registration::machine(self.registers.as_ref(), resolver),
+            ..NodeSettings::default()
+        })
+    }
+}

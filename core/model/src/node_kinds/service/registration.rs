@@ -1,0 +1,160 @@
+//! Registration: each process of a service tells a registry, or the broker of its group, that it is up, again and again.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
+use netsplit_machines::detection::Opinion;
+
+use super::params::Registers;
+use crate::node_kinds::contract::{Resolver, Site};
+
+/// The live values of a service that registers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct Registration {
+    /// The route to the registry.
+    route: u16,
+    /// Time between two heartbeats.
+    every: Span,
+    /// Index of the first process of the service.
+    first: u32,
+}
+
+/// Reports a registry that is none.
+pub(super) fn check(own: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    if !site
+        .traits_of(&own.at)
+        .is_some_and(|traits| traits.is_registry || traits.has_groups)
+    {
+        let found = shorten(&own.at);
+        let problem = format!(
+            "found \"{found}\", allowed is a node of kind registry, or a broker with a group"
+        );
+        issues.add(&path.child("at"), problem);
+    }
+}
+
+/// Machine of the processes of a service, if they register.
+pub(super) fn machine(
+    own: Option<&Registers>,
+    resolver: &Resolver<'_>,
+) -> Option<Arc<dyn MachineSettings>> {
+    let own = own?;
+    Some(Arc::new(Registration {
+        route: resolver.shape.route(resolver.node, &own.at)?,
+        every: own.every,
+        first: resolver.shape.topology.nodes[resolver.node as usize].first,
+    }))
+}
+
+/// A process that registers.
+struct Registrant {
+    settings: Registration,
+    /// Its index.
+    process: u32,
+    /// Crashes so far.
+    life: u32,
+    beats: u32,
+}
+
+impl Registrant {
+    /// Wakes it within this time.
+    fn wake(&self, min: Span, max: Span, run: &mut dyn Runtime) {
+        let key = TimerKey {
+            timer: self.life,
+            setting: self.beats,
+        };
+        run.set_timer(key, min, max);
+    }
+
+    /// It is up again, or gone: nobody knows that better.
+    fn observe(&self, opinion: Opinion, run: &mut dyn Runtime) {
+        let of = self.process;
+        run.observe(Observed::Thinks { of, opinion });
+    }
+}
+
+impl Driver for Registrant {
+    /// At first it is listed already, and goes on at a moment of its own. After a restart it waits until it is ready.
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        self.life = life;
+        if life == 0 {
+            self.wake(Span::ZERO, self.settings.every, run);
+        }
+    }
+
+    /// Registers at once.
+    fn ready(&mut self, run: &mut dyn Runtime) {
+        self.observe(Opinion::Up, run);
+        self.wake(Span::ZERO, Span::ZERO, run);
+    }
+
+    /// Requests are for the handlers.
+    fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
+        run.reply(task, Outcome::Error, 0);
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if key.timer != self.life {
+            return;
+        }
+        self.beats += 1;
+        run.call(&Errand {
+            number: self.beats,
+            route: self.settings.route,
+            task: None,
+            writer: None,
+            verb: Verb::Write,
+            key: self.process,
+            value: 0,
+        });
+        self.wake(self.settings.every, self.settings.every, run);
+    }
+
+    fn synced(&mut self, _: &mut dyn Runtime) {}
+
+    /// Its timer runs on, but is void from now on: who is down says nothing.
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.life += 1;
+        self.observe(Opinion::Failed, run);
+    }
+
+    fn lose_disk(&mut self) {}
+
+    fn records(&self) -> u64 {
+        0
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref() {
+            self.settings = *settings;
+        }
+    }
+}
+
+impl MachineSettings for Registration {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Registrant {
+            settings: *self,
+            process: self.first + number,
+            life: 0,
+            beats: 0,
+        })
+    }
+
+    /// No request has to do with it.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

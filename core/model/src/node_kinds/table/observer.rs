@@ -1,0 +1,168 @@
+//! Rows and events: whether each row has the event that tells of it, and each event its row.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Derived, Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::{Observed, written_by};
+use netsplit_machines::events::EventChange;
+
+use super::plan::Settings;
+
+/// Rows and the events that tell of them.
+pub(in crate::node_kinds) const ROWS: Observer = Observer {
+    metrics: &[
+        MetricDefinition {
+            id: "rows_untold",
+            name: "Rows without an event",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: None,
+            text: "Requests of the measured window that wrote a row for good and of which no event ever told.",
+            applies: has_both,
+            measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_untold) as f64),
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "events_phantom",
+            name: "Events without a row",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: None,
+            text: "Requests of the measured window of which an event told although they never wrote a row.",
+            applies: has_both,
+            measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_phantom) as f64),
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "events_repeated",
+            name: "Rows told twice",
+            unit: Unit::Count,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: None,
+            text: "Requests of the measured window for which a broker took more than one event.",
+            applies: has_both,
+            measure: |facts| Some(facts.get::<Pairs>().count(|pair| pair.events > 1) as f64),
+            note: no_note,
+        },
+    ],
+    verdicts: &[VerdictDefinition {
+        id: "rows-and-events",
+        name: "Each row has its event, and each event its row",
+        applies: has_both,
+        check,
+    }],
+    ..Observer::NONE
+};
+
+/// True if there are rows, and events that may tell of them.
+fn has_both(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some() && !plan.shape.topics.is_empty()
+}
+
+/// The row and the event of a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct Pair {
+    row: Option<Instant>,
+    event: Option<Instant>,
+    /// Number of its events.
+    events: u32,
+}
+
+impl Pair {
+    fn is_untold(&self) -> bool {
+        self.row.is_some() && self.event.is_none()
+    }
+
+    fn is_phantom(&self) -> bool {
+        self.row.is_none() && self.event.is_some()
+    }
+}
+
+/// Rows and events of the measured window by request, and the number of requests left out because their second half is still pending.
+struct Pairs(BTreeMap<u32, Pair>, usize);
+
+impl Pairs {
+    fn count(&self, which: impl Fn(&Pair) -> bool) -> usize {
+        self.0.values().filter(|pair| which(pair)).count()
+    }
+}
+
+impl Derived for Pairs {
+    fn of(facts: &Facts<'_>) -> Self {
+        let (from, to) = facts.window();
+        let operations = &facts.recording.operations;
+        let is_measured = |request: u32| (from..to).contains(&operations[request as usize].arrived);
+        let tables = facts.plan.nodes_with::<Settings>();
+        let tables: Vec<_> = tables.map(|(node, _)| node.processes()).collect();
+        let mut pairs: BTreeMap<_, Pair> = BTreeMap::new();
+        for seen in &facts.recording.observations {
+            let is_row = tables.iter().any(|own| own.contains(&seen.process));
+            match seen.what {
+                Observed::Stored { value, .. } if is_row => {
+                    let request = value - written_by(0);
+                    if is_measured(request) {
+                        pairs.entry(request).or_default().row.get_or_insert(seen.at);
+                    }
+                }
+                Observed::Event {
+                    change: EventChange::Published { request },
+                    ..
+                } if is_measured(request) => {
+                    let pair = pairs.entry(request).or_default();
+                    pair.event.get_or_insert(seen.at);
+                    pair.events += 1;
+                }
+                _ => {}
+            }
+        }
+        let (unfinished, all) = (&facts.recording.unfinished, pairs.len());
+        pairs.retain(|request, pair| {
+            pair.row.is_some() && pair.event.is_some() || !unfinished.has(*request)
+        });
+        let pending = all - pairs.len();
+        Self(pairs, pending)
+    }
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    let pairs = facts.get::<Pairs>();
+    let torn = pairs.0.iter();
+    let torn = torn.filter(|(_, pair)| pair.is_untold() || pair.is_phantom());
+    let torn: Vec<_> = torn.collect();
+    let says = match torn.len() {
+        0 => format!(
+            "Each of {} requests that wrote a row was told of by an event, and no other was.",
+            pairs.0.len()
+        ),
+        count => format!(
+            "Of {} requests that left something behind, {count} left a row without an event, or an event without a row.",
+            pairs.0.len()
+        ),
+    };
+    let evidence = torn.first().map(|(request, pair)| {
+        let at = pair.row.or(pair.event).unwrap_or_default().as_secs();
+        let says = if pair.is_untold() {
+            format!("Request {request} wrote its row at {at:.3} s, and no event tells of it.")
+        } else {
+            format!("An event told of request {request} at {at:.3} s, and there is no row.")
+        };
+        Evidence {
+            at,
+            requests: torn.iter().take(20).map(|(request, _)| **request).collect(),
+            processes: Vec::new(),
+            says,
+        }
+    });
+    Judgement::checked(pairs.0.len(), "rows or events", says, evidence)
+        .unless_unfinished(pairs.1, "writes")
+        .of_final_state(facts)
+}

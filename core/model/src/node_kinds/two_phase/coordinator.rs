@@ -1,0 +1,426 @@
+//! The process of a coordinator: requests in, orders out.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use netsplit_base::machine::Output;
+use netsplit_engine::driver::{
+    Driver, MachineSettings, Runtime, TaskId, TimerKey, Way, begin_sync,
+};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::protocols::saga::waiting::{Waiting, part};
+use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, Outcome, ReportName};
+use netsplit_machines::transactions::saga::Command;
+use netsplit_machines::transactions::two_phase::{
+    Answer, Coordinator, CoordinatorInput, CoordinatorOutput, CoordinatorRecord, Decision, Key,
+    Order, Phase,
+};
+
+use super::alarms::Alarms;
+use super::group::{GroupLog, Turn};
+use super::settings::CoordinatorSettings;
+
+pub(super) type Done = CoordinatorOutput<Command, TaskId>;
+
+/// Number of its own timers, beyond those of a group.
+const OWN_TIMER: u32 = 3;
+
+/// Where decisions are written down.
+enum Log {
+    /// On the disk of the only process.
+    Disk(Disk<CoordinatorRecord<Command>, Waiting<Done>>),
+    /// On those of several, one of which leads.
+    Group(Box<GroupLog>),
+}
+
+impl Log {
+    /// Writes what waits for the disk of the only process. A group does so itself.
+    fn begin_sync(&mut self, run: &mut dyn Runtime) {
+        if let Self::Disk(disk) = self {
+            begin_sync(disk, run);
+        }
+    }
+}
+
+/// A coordinator, its disk, and its timers.
+pub(super) struct CoordinatorDriver {
+    settings: CoordinatorSettings,
+    machine: Coordinator<Command, TaskId>,
+    /// Its number among the processes of the coordinator.
+    number: u32,
+    log: Log,
+    timers: Alarms<u64>,
+    /// Requests that it has taken and not answered.
+    requests: BTreeSet<TaskId>,
+    /// The route of each order that is not answered yet.
+    unanswered: BTreeMap<Key, u16>,
+    under_way: BTreeSet<u64>,
+}
+
+/// Tells which shard has each part of a transaction that has just begun.
+fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runtime) {
+    for (part, (route, _)) in (0..).zip(parts) {
+        let route = *route as u16;
+        let change = CommitmentChange::Routed { part, route };
+        run.observe(Observed::Commitment {
+            transaction,
+            change,
+        });
+    }
+}
+
+impl CoordinatorDriver {
+    /// The process of that number.
+    pub(super) fn new(settings: CoordinatorSettings, number: u32) -> Self {
+        let copies = settings.copies;
+        let (log, timer) = if copies > 1 {
+            let group = GroupLog::new(number, copies);
+            (Log::Group(Box::new(group)), OWN_TIMER)
+        } else {
+            (Log::Disk(Disk::default()), 0)
+        };
+        Self {
+            number,
+            log,
+            requests: BTreeSet::new(),
+            machine: Coordinator::recover(settings.patience, 0, &[], &mut Vec::new()),
+            settings,
+            timers: Alarms::new(timer),
+            unanswered: BTreeMap::new(),
+            under_way: BTreeSet::new(),
+        }
+    }
+
+    /// Lets the machine act on what concerns a transaction, and does what it says.
+    fn step(
+        &mut self,
+        transaction: u64,
+        input: CoordinatorInput<Command, TaskId>,
+        run: &mut dyn Runtime,
+    ) {
+        let before = self.machine.phase(transaction);
+        let mut doing = Vec::new();
+        self.machine.configure(self.settings.patience);
+        self.machine.step(input, &mut doing);
+        let after = self.machine.phase(transaction);
+        let moved = after.filter(|_| before != after);
+        let mut news = moved.and_then(|moved| self.news(transaction, moved, run));
+        if !doing
+            .iter()
+            .any(|output| matches!(output, Output::Persist(_)))
+            && let Some(fact) = news.take()
+        {
+            run.observe(fact);
+        }
+        self.perform(doing, news, run);
+    }
+
+    /// A transaction is in another phase: what others should know of it.
+    fn news(
+        &mut self,
+        transaction: u64,
+        (life, phase): (u32, Phase),
+        run: &mut dyn Runtime,
+    ) -> Option<Observed> {
+        self.count(transaction, phase);
+        let change = match phase {
+            Phase::Voting => CommitmentChange::Begun { life: life as u16 },
+            Phase::Committing => CommitmentChange::Decided(Decision::Committed),
+            Phase::Ended(Decision::Aborted) => CommitmentChange::Decided(Decision::Aborted),
+            Phase::Ended(Decision::Committed) => {
+                let letters = run.conversation(transaction).map(|own| own.letters);
+                let messages = letters.map_or(0, |letters| letters.iter().sum());
+                CommitmentChange::Ended { messages }
+            }
+            Phase::PreCommitting | Phase::Asking => return None,
+        };
+        Some(Observed::Commitment {
+            transaction,
+            change,
+        })
+    }
+
+    /// Notes whether a transaction is under way.
+    fn count(&mut self, transaction: u64, phase: Phase) {
+        match phase {
+            Phase::Voting | Phase::PreCommitting | Phase::Committing | Phase::Asking => {
+                self.under_way.insert(transaction)
+            }
+            Phase::Ended(_) => self.under_way.remove(&transaction),
+        };
+    }
+
+    fn perform(&mut self, doing: Vec<Done>, mut news: Option<Observed>, run: &mut dyn Runtime) {
+        let now = match &mut self.log {
+            Log::Disk(disk) => part(disk, doing, |_| news.take()),
+            Log::Group(log) => log.part(doing, news, run),
+        };
+        for output in now {
+            self.perform_one(&output, run);
+        }
+        self.log.begin_sync(run);
+        run.report(&[(ReportName::Transactions, self.under_way.len() as u64)]);
+    }
+
+    fn perform_one(&mut self, output: &Done, run: &mut dyn Runtime) {
+        match *output {
+            Output::Send { to, message } => self.give_order(to as u16, message, run),
+            Output::SetTimer { timer, min, max } => {
+                let key = self.timers.set(timer);
+                run.set_timer(key, min, max);
+            }
+            Output::CancelTimer(transaction) => self.timers.cancel(transaction),
+            Output::Reply { request, answer } => {
+                let outcome = match answer {
+                    Decision::Committed => Outcome::Success,
+                    Decision::Aborted => Outcome::Aborted,
+                };
+                self.requests.remove(&request);
+                run.reply(request, outcome, 0);
+            }
+            Output::Persist(_) => {}
+        }
+    }
+
+    fn give_order(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
+        let key = order.key();
+        let again = self.end_order(key, Outcome::Timeout, run);
+        let kind = match order {
+            Order::Prepare { .. } => MessageKind::Prepare,
+            Order::Commit(_) => MessageKind::Commit,
+            Order::Abort(_) => MessageKind::Abort,
+            Order::PreCommit(_) => MessageKind::PreCommit,
+            Order::Inquire(_) => MessageKind::Inquiry,
+        };
+        // Nobody answers to an abort.
+        if kind != MessageKind::Abort {
+            run.attempt(route, !again);
+            self.unanswered.insert(key, route);
+        }
+        let way = Way {
+            route,
+            back: false,
+            caller: self.number,
+        };
+        let letter = run.letters().post(order);
+        run.converse(key.transaction, way, kind, letter);
+    }
+
+    /// The order for a part that was under way has ended, if there was one.
+    fn end_order(&mut self, key: Key, outcome: Outcome, run: &mut dyn Runtime) -> bool {
+        let route = self.unanswered.remove(&key);
+        if let Some(route) = route {
+            run.attempt_ended(route, outcome);
+        }
+        route.is_some()
+    }
+}
+
+/// Its life, here or on another process.
+impl CoordinatorDriver {
+    /// Transactions that its log has as committed go on; all others were aborted.
+    fn go_on(&mut self, life: u32, log: &[CoordinatorRecord<Command>], run: &mut dyn Runtime) {
+        let mut doing = Vec::new();
+        self.machine = Coordinator::recover(self.settings.patience, life, log, &mut doing);
+        let phases: Vec<_> = self.machine.phases().collect();
+        for (transaction, _, phase) in phases {
+            self.count(transaction, phase);
+            if let Log::Group(_) = self.log {
+                // Who decided it may be gone since, before it knew that it had.
+                let change = CommitmentChange::Decided(Decision::Committed);
+                run.observe(Observed::Commitment {
+                    transaction,
+                    change,
+                });
+            }
+        }
+        self.perform(doing, None, run);
+    }
+
+    /// Does what waited for the log of a group, and takes or leaves its place as that one elects.
+    fn follow_group(&mut self, run: &mut dyn Runtime) {
+        while let Log::Group(log) = &mut self.log
+            && let Some(turn) = log.turn()
+        {
+            match turn {
+                Turn::Serves(term, decided) => self.go_on(term as u32, &decided, run),
+                Turn::Deposed => self.step_down(run),
+            }
+        }
+        while let Log::Group(log) = &mut self.log
+            && let Some(ready) = log.next_ready()
+        {
+            self.take_ready(ready, run);
+        }
+    }
+
+    fn take_ready(&mut self, ready: Waiting<Done>, run: &mut dyn Runtime) {
+        match ready {
+            Waiting::Fact(fact) => run.observe(fact),
+            Waiting::Output(output) => self.perform_one(&output, run),
+        }
+    }
+
+    /// Another process is the coordinator. Nobody here knows what will become of what was under way.
+    fn step_down(&mut self, run: &mut dyn Runtime) {
+        for request in std::mem::take(&mut self.requests) {
+            run.reply(request, Outcome::Deposed, 0);
+        }
+        self.forget(run);
+    }
+
+    /// Drops all that is in memory.
+    fn forget(&mut self, run: &mut dyn Runtime) {
+        self.timers.clear();
+        self.under_way.clear();
+        self.requests.clear();
+        for route in std::mem::take(&mut self.unanswered).into_values() {
+            run.attempt_ended(route, Outcome::Refused);
+        }
+        run.report(&[(ReportName::Transactions, 0)]);
+    }
+}
+
+impl Driver for CoordinatorDriver {
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        match &mut self.log {
+            Log::Disk(disk) => {
+                let log = disk.durable().to_vec();
+                self.go_on(life, &log, run);
+            }
+            Log::Group(log) => {
+                log.replica.recover(life, run);
+                self.follow_group(run);
+            }
+        }
+    }
+
+    /// A request that changes something asks for a transaction, a read for how many are under way.
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        if let Log::Group(log) = &self.log
+            && !log.serves()
+        {
+            return run.reply(task, Outcome::NotLeader, log.hint());
+        }
+        if !request.verb.mutates() {
+            let under_way = self.under_way.len() as u32;
+            return run.reply(task, Outcome::Success, under_way);
+        }
+        let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
+        run.begin_conversation(transaction, request.fortune, request.traced);
+        self.requests.insert(task);
+        let parts = self.settings.parts_of(request);
+        let is_new = self.machine.phase(transaction).is_none();
+        let begin = CoordinatorInput::Begin {
+            request: task,
+            transaction,
+            parts: Arc::clone(&parts),
+            phases: self.settings.phases,
+        };
+        self.step(transaction, begin, run);
+        if is_new && !self.settings.shards.is_empty() {
+            observe_routes(transaction, &parts, run);
+        }
+        self.follow_group(run);
+    }
+
+    /// A participant answers or asks, or another process of the coordinator says something.
+    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        let answer = run.letters().open::<Answer>(letter);
+        if let Log::Group(log) = &mut self.log {
+            if answer.is_none() {
+                log.replica.receive(from, packet, letter, run);
+                return self.follow_group(run);
+            }
+            if !log.serves() {
+                return;
+            }
+        }
+        let Some(answer) = answer else {
+            return;
+        };
+        let key = answer.key();
+        match answer {
+            Answer::Yes(_) | Answer::Done(_) | Answer::Ready(_) => {
+                self.end_order(key, Outcome::Success, run)
+            }
+            Answer::No(_) => self.end_order(key, Outcome::Error, run),
+            Answer::Ask(_) => false,
+        };
+        let from = u32::from(run.route_of(packet));
+        self.step(
+            key.transaction,
+            CoordinatorInput::Received { from, answer },
+            run,
+        );
+        self.follow_group(run);
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if let Log::Group(log) = &mut self.log
+            && key.timer != OWN_TIMER
+        {
+            log.replica.timer(key, run);
+            return self.follow_group(run);
+        }
+        if let Some(transaction) = self.timers.ran_out(key) {
+            self.step(transaction, CoordinatorInput::TimedOut(transaction), run);
+            self.follow_group(run);
+        }
+    }
+
+    /// The effects that waited for the disk take place.
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        match &mut self.log {
+            Log::Disk(disk) => {
+                disk.end_sync();
+                let ready: Vec<_> = std::iter::from_fn(|| disk.next_ready()).collect();
+                for ready in ready {
+                    self.take_ready(ready, run);
+                }
+                self.log.begin_sync(run);
+            }
+            Log::Group(log) => {
+                log.replica.synced(run);
+                self.follow_group(run);
+            }
+        }
+    }
+
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        match &mut self.log {
+            Log::Disk(disk) => disk.crash(),
+            Log::Group(log) => log.crash(run),
+        }
+        self.forget(run);
+    }
+
+    fn lose_disk(&mut self) {
+        match &mut self.log {
+            Log::Disk(disk) => *disk = Disk::default(),
+            Log::Group(log) => log.replica.lose_disk(),
+        }
+    }
+
+    fn records(&self) -> u64 {
+        match &self.log {
+            Log::Disk(disk) => disk.records(),
+            Log::Group(log) => log.replica.records(),
+        }
+    }
+
+    fn leads(&self) -> Option<u64> {
+        match &self.log {
+            Log::Disk(_) => Some(0),
+            Log::Group(log) => log.replica.leads(),
+        }
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<CoordinatorSettings>() {
+            self.settings = settings.clone();
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! Transactions as the disks know them at a moment.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{CommitmentChange, Observed};
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
+
+use super::coordinator;
+use crate::node_kinds::saga::OrderPlan;
+
+/// A transaction at a moment: what a coordinator that has crashed left undecided and began again is another one.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Transaction {
+    /// Its number.
+    pub(super) number: u64,
+    /// The process of its coordinator.
+    pub(super) process: u32,
+    /// Start time.
+    pub(super) begun: Instant,
+    /// The decision, if its coordinator has made one.
+    pub(super) decision: Option<Decision>,
+    pub(super) parts: Vec<Part>,
+    /// Times in which parts were in doubt before they were lost.
+    pub(super) earlier: Vec<Doubt>,
+}
+
+/// A part of a transaction at a moment.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Part {
+    /// The process of its participant.
+    pub(super) participant: u32,
+    /// Time of the promise.
+    pub(super) promised: Option<Instant>,
+    /// Time since which it knows that everybody has promised.
+    pub(super) ready: Option<Instant>,
+    /// Its outcome after that, and the time of it.
+    pub(super) end: Option<(Turn, Instant)>,
+    /// Time since which its participant knows nothing of it, although it had promised.
+    pub(super) lost: Option<Instant>,
+}
+
+impl Part {
+    /// A part of which its participant knows nothing.
+    fn at(participant: u32) -> Self {
+        Self {
+            participant,
+            promised: None,
+            ready: None,
+            end: None,
+            lost: None,
+        }
+    }
+
+    /// Its time in doubt, which lasts until then if it has no outcome.
+    fn doubt(&self, until: Instant) -> Option<Doubt> {
+        Some(Doubt {
+            since: self.promised?,
+            until: self.end.map_or(until, |(_, at)| at),
+        })
+    }
+}
+
+/// A time between promise and decision.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Doubt {
+    pub(super) since: Instant,
+    /// [`Instant::NEVER`] if it lasts.
+    pub(super) until: Instant,
+}
+
+impl Transaction {
+    /// The request of a client that it is for.
+    pub(super) fn request(&self) -> u32 {
+        self.number as u32
+    }
+
+    /// The times in which a part was in doubt.
+    pub(super) fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
+        let parts = self.parts.iter();
+        let doubts = parts.filter_map(|part| part.doubt(Instant::NEVER));
+        doubts.chain(self.earlier.iter().copied())
+    }
+
+    /// True if that has become of some part.
+    pub(super) fn has(&self, turn: Turn) -> bool {
+        let mut ends = self.parts.iter().filter_map(|part| part.end);
+        ends.any(|(end, _)| end == turn)
+    }
+
+    fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
+        let parts = coordinator(plan, process).map_or(&[][..], |own| &own.parts);
+        let part = |order: &OrderPlan| Part::at(plan.participant(*order));
+        Self {
+            number,
+            process,
+            begun: at,
+            decision: None,
+            parts: parts.iter().map(part).collect(),
+            earlier: Vec::new(),
+        }
+    }
+
+    fn lose(&mut self, at: Instant, part: u16) {
+        if let Some(part) = self.parts.get_mut(part as usize) {
+            self.earlier.extend(part.doubt(at));
+            *part = Part::at(part.participant);
+            part.lost = Some(at);
+        }
+    }
+
+    fn take(&mut self, at: Instant, part: u16, turn: Turn) {
+        let Some(part) = self.parts.get_mut(part as usize) else {
+            return;
+        };
+        // Any record of a part has all that was promised.
+        if part.lost.take().is_some() {
+            part.promised = Some(at);
+        }
+        match turn {
+            // A record that is written again says nothing new.
+            Turn::Prepared => {
+                part.promised.get_or_insert(at);
+                part.ready = None;
+            }
+            Turn::PreCommitted => {
+                part.ready.get_or_insert(at);
+            }
+            Turn::Committed | Turn::Aborted => {
+                part.end.get_or_insert((turn, at));
+            }
+        }
+    }
+}
+
+/// Every transaction that had begun at a moment, by its number and the life of its coordinator.
+pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Transaction> {
+    let mut all: BTreeMap<(u64, u16), Transaction> = BTreeMap::new();
+    let observations = &recording.observations;
+    let known = observations.partition_point(|observation| observation.at <= until);
+    // The life that began each transaction last.
+    let mut lives: BTreeMap<u64, u16> = BTreeMap::new();
+    for Observation { at, process, what } in observations[..known].iter().copied() {
+        let Observed::Commitment {
+            transaction,
+            change,
+        } = what
+        else {
+            continue;
+        };
+        match change {
+            CommitmentChange::Begun { life } => {
+                lives.insert(transaction, life);
+                let begun = Transaction::begin(plan, at, process, transaction);
+                all.insert((transaction, life), begun);
+            }
+            CommitmentChange::Decided(decision) => {
+                let life = lives.get(&transaction).copied().unwrap_or_default();
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    own.decision = Some(decision);
+                }
+            }
+            CommitmentChange::Part { life, part, turn } => {
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    own.take(at, part, turn);
+                }
+            }
+            CommitmentChange::Routed { part, route } => {
+                let life = lives.get(&transaction).copied().unwrap_or_default();
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    let shard = plan.shape.routes[route as usize].to;
+                    own.parts[part as usize].participant =
+                        plan.shape.topology.nodes[shard as usize].first;
+                }
+            }
+            CommitmentChange::Lost { life, part } => {
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    own.lose(at, part);
+                }
+            }
+            CommitmentChange::Ended { .. } => {}
+        }
+    }
+    all.into_values().collect()
+}

@@ -1,0 +1,181 @@
+//! Promise of two-phase commit: a transaction is carried out by all or by none. It does not promise that nobody stays in doubt, which is
+//! judged apart.
+
+use netsplit_base::summary::Evidence;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::Plan;
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
+
+use super::fold::{Part, Transaction};
+use super::{All, has_transactions};
+
+pub(super) const VERDICTS: [VerdictDefinition; 2] = [
+    VerdictDefinition {
+        id: "atomic",
+        name: "All or nothing",
+        applies: has_transactions,
+        check: |facts| atomic(facts.plan, &facts.get::<All>().0),
+    },
+    VerdictDefinition {
+        id: "nobody-in-doubt",
+        name: "Nobody is left in doubt",
+        applies: has_transactions,
+        check: nobody_in_doubt,
+    },
+];
+
+/// True if one part was carried out that another one has forgotten or never promised, or that was decided against.
+fn is_torn(one: &Transaction) -> bool {
+    let missing = |part: &Part| part.promised.is_none();
+    one.has(Turn::Committed)
+        && (one.has(Turn::Aborted)
+            || one.parts.iter().any(missing)
+            || one.decision == Some(Decision::Aborted))
+}
+
+/// Evidence that a transaction is committed and a part of it lost, if that is so.
+fn loss(plan: &Plan, one: &Transaction) -> Option<Evidence> {
+    let mut parts = one.parts.iter();
+    let (at, participant) = parts.find_map(|part| Some((part.lost?, part.participant)))?;
+    let says = format!(
+        "The transaction of request {} is committed, but {} has lost its part: its store did not return what it had confirmed.",
+        one.request(),
+        label(plan, participant)
+    );
+    (one.decision == Some(Decision::Committed)).then(|| evidence(one, at, says))
+}
+
+fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
+    let mut losses = all.iter().filter_map(|one| loss(plan, one));
+    if let Some(first) = losses.next() {
+        let (count, all) = (losses.count() + 1, all.len());
+        let says = format!("A part that was committed is lost in {count} of {all} transactions.");
+        return Judgement::failed(says, first);
+    }
+    let torn = all.iter().find(|one| is_torn(one));
+    let decided = |decision| all.iter().filter(move |one| one.decision == Some(decision));
+    let says = format!(
+        "Of {} transactions {} were carried out by all participants, and {} by none; {} are undecided.",
+        all.len(),
+        decided(Decision::Committed).count(),
+        decided(Decision::Aborted).count(),
+        all.iter().filter(|one| one.decision.is_none()).count(),
+    );
+    let evidence = torn.map(|one| {
+        let is_done = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
+        let done = one.parts.iter().filter(is_done);
+        let names: Vec<_> = done.map(|part| label(plan, part.participant)).collect();
+        let says = format!(
+            "Of the transaction of request {} only {} carried out its part.",
+            one.request(),
+            names.join(", ")
+        );
+        evidence(one, one.begun, says)
+    });
+    // Participants may decide without their coordinator.
+    let is_decided = |one: &&Transaction| {
+        one.decision.is_some() || one.parts.iter().any(|part| part.end.is_some())
+    };
+    let count = all.iter().filter(is_decided).count();
+    Judgement::checked(count, "decided transactions", says, evidence)
+}
+
+fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
+    let all = facts.get::<All>();
+    // What has just been promised is on its way.
+    let patience = |one: &Transaction| {
+        super::coordinator(facts.plan, one.process).map(|own| own.patience.timeout)
+    };
+    let in_doubt = |one: &Transaction| {
+        let mut doubts = one.doubts();
+        let waits = doubts.find(|doubt| doubt.until == Instant::NEVER)?;
+        (Some(waits.span(facts)) > patience(one)).then_some(waits.since)
+    };
+    let left: Vec<_> = all
+        .0
+        .iter()
+        .filter_map(|one| Some((one, in_doubt(one)?)))
+        .collect();
+    let says = match left.len() {
+        0 => "At the end no participant has waited for a decision for longer than the timeout."
+            .to_owned(),
+        count => {
+            format!("{count} transactions are in doubt at the end, and their accounts locked.")
+        }
+    };
+    let evidence = left.first().map(|(one, since)| {
+        let says = format!(
+            "The transaction of request {} has been in doubt since {:.3} s: only {} knows the decision.",
+            one.request(),
+            since.as_secs(),
+            label(facts.plan, one.process)
+        );
+        evidence(one, *since, says)
+    });
+    let parts = all.0.iter().flat_map(|one| &one.parts);
+    let prepared = parts.filter(|part| part.promised.is_some()).count();
+    Judgement::checked(prepared, "prepared transactions", says, evidence).of_final_state(facts)
+}
+
+fn label(plan: &Plan, process: u32) -> String {
+    let node = plan.shape.processes[process as usize].node;
+    plan.shape.topology.nodes[node as usize].label.clone()
+}
+
+fn evidence(one: &Transaction, at: Instant, says: String) -> Evidence {
+    let participants = one.parts.iter().map(|part| part.participant);
+    Evidence {
+        at: at.as_secs(),
+        requests: vec![one.request()],
+        processes: std::iter::once(one.process).chain(participants).collect(),
+        says,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn part(promised: bool, end: Option<Turn>) -> Part {
+        Part {
+            participant: 0,
+            promised: promised.then_some(Instant(1)),
+            ready: None,
+            lost: None,
+            end: end.map(|turn| (turn, Instant(2))),
+        }
+    }
+
+    fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
+        Transaction {
+            number: 7,
+            process: 2,
+            begun: Instant(0),
+            decision,
+            parts: parts.to_vec(),
+            earlier: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn what_one_has_carried_out_the_other_must_have_promised_at_least() {
+        use Turn::{Aborted, Committed};
+        let (yes, no) = (Some(Decision::Committed), Some(Decision::Aborted));
+        let [done, forgotten] = [Committed, Aborted].map(|turn| part(true, Some(turn)));
+        let (promised, refused) = (part(true, None), part(false, None));
+        for (decision, parts, torn) in [
+            (yes, [done, done], false),
+            (yes, [done, promised], false),
+            (yes, [done, forgotten], true),
+            (yes, [done, refused], true),
+            (no, [forgotten, refused], false),
+            (no, [promised, refused], false),
+            (no, [done, promised], true),
+            (None, [promised, promised], false),
+        ] {
+            let one = transaction(decision, parts);
+            assert_eq!(is_torn(&one), torn, "{one:?}");
+        }
+    }
+}

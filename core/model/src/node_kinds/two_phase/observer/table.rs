@@ -1,0 +1,114 @@
+//! The transactions of a coordinator under each other, a cell for each part.
+
+use std::cmp::Reverse;
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
+
+use super::coordinator;
+use super::fold::{Part, Transaction, transactions};
+
+/// So many transactions are shown.
+const ROWS: usize = 10;
+
+/// The transactions of a coordinator.
+#[derive(Debug)]
+struct Transactions {
+    process: u32,
+}
+
+/// The transactions of a node, if it is a coordinator.
+pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    let process = plan.shape.topology.nodes.get(node as usize)?.first;
+    coordinator(plan, process)?;
+    Some(Box::new(Transactions { process }))
+}
+
+impl NodeTable for Transactions {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let mut own = transactions(moment.plan, moment.recording, moment.at);
+        own.retain(|one| one.process == self.process);
+        // What somebody is in doubt about comes first, the oldest on top; then what began last.
+        sort::by_key(&mut own, |one| {
+            let waits = is_in_doubt(one);
+            let order = if waits {
+                one.begun.0
+            } else {
+                u64::MAX - one.begun.0
+            };
+            (Reverse(waits), order)
+        });
+        own.truncate(ROWS);
+        StateTable {
+            title: "Transactions".to_owned(),
+            help: "A row is a transaction, a cell a part: P it is promised and its account locked, R it is ready, because everybody has \
+                   promised, C it is carried out, A it is forgotten, L it is lost. What is in doubt comes first, the oldest on top; then what began last."
+                .to_owned(),
+            rows: own.iter().map(|one| row(moment, one)).collect(),
+        }
+    }
+}
+
+fn is_in_doubt(one: &Transaction) -> bool {
+    let mut doubts = one.doubts();
+    doubts.any(|doubt| doubt.until == Instant::NEVER)
+}
+
+fn row(moment: &Moment<'_>, one: &Transaction) -> StateTableRow {
+    let parts = (0..).zip(&one.parts);
+    let cells = parts.map(|(index, part)| part_cell(moment, index, part));
+    StateTableRow {
+        label: format!("request {}", one.request()),
+        cells: cells.chain([decision(one)]).collect(),
+    }
+}
+
+fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
+    let place = moment.name(part.participant);
+    let at = |at: Instant| format!("{:.3} s", at.as_secs());
+    let (text, says, tone) = match (part.end, part.ready.or(part.promised)) {
+        (Some((Turn::Committed, when)), _) => {
+            ("C", format!("carried out at {}", at(when)), Tone::Good)
+        }
+        (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => {
+            ("A", format!("forgotten at {}", at(when)), Tone::Plain)
+        }
+        (None, Some(when)) if part.ready.is_some() => (
+            "R",
+            format!("ready since {}: everybody has promised", at(when)),
+            Tone::Busy,
+        ),
+        (None, Some(when)) => (
+            "P",
+            format!("promised at {}, and its account is locked", at(when)),
+            Tone::Busy,
+        ),
+        (None, None) if part.lost.is_some() => ("L", "lost by its store".to_owned(), Tone::Bad),
+        (None, None) => ("", "not promised".to_owned(), Tone::Plain),
+    };
+    Cell {
+        text: text.to_owned(),
+        says: format!("part {} at {place}: {says}", index + 1),
+        group: index,
+        tone,
+    }
+}
+
+fn decision(one: &Transaction) -> Cell {
+    let (text, says, tone) = match one.decision {
+        Some(Decision::Committed) => ("committed", "to be carried out", Tone::Good),
+        Some(Decision::Aborted) => ("aborted", "to be forgotten", Tone::Plain),
+        None => ("open", "not decided", Tone::Busy),
+    };
+    Cell {
+        text: text.to_owned(),
+        says: says.to_owned(),
+        group: u32::MAX,
+        tone,
+    }
+}

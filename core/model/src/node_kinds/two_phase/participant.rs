@@ -1,0 +1,395 @@
+//! The process of a participant: orders in, work, disk, answers out; and what participants say to each other.
+
+use std::collections::VecDeque;
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::machine::Output;
+use netsplit_base::time::Instant;
+use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey, Way};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::protocols::saga::waiting::{Waiting, part};
+use netsplit_engine::vocabulary::{MessageKind, Outcome, ReportName, Verb, written_by};
+use netsplit_machines::transactions::saga::Command;
+use netsplit_machines::transactions::two_phase::{
+    Answer, BranchRecord, Decision, Key, Order, Participant, ParticipantInput, ParticipantMessage,
+    ParticipantOutput, PeerMessage, PeerWord,
+};
+
+use super::alarms::Alarms;
+use super::settings::ParticipantSettings;
+use super::stored::{AGAIN, Completed, StoredLog, fact};
+
+/// The timer of a piece of work; those of parts in doubt have another number.
+const WORK: u32 = 0;
+const DOUBT: u32 = 1;
+
+/// A participant, its disk, and the orders that it works on.
+pub(super) struct ParticipantDriver {
+    settings: ParticipantSettings,
+    machine: Participant,
+    disk: Disk<BranchRecord, Waiting<ParticipantOutput>>,
+    /// Its log, if that is in a store.
+    stored: Option<StoredLog>,
+    /// True while it reads that log, and so does not know what it has promised.
+    is_reading: bool,
+    /// For each part that is in doubt: it asks again when that runs out.
+    doubts: Alarms<Key>,
+    working: Vec<Taken>,
+    /// Orders taken so far.
+    taken: u32,
+    /// Messages from one part of a transaction to another one at the same participant.
+    own: VecDeque<PeerMessage>,
+}
+
+/// An order that is worked on.
+#[derive(Clone, Copy)]
+struct Taken {
+    number: u32,
+    arrived: Instant,
+    from: Caller,
+    order: Order<Command>,
+}
+
+/// The process that an order comes from: its route, and its number among those of the coordinator.
+#[derive(Clone, Copy)]
+struct Caller {
+    route: u16,
+    process: u32,
+}
+
+impl Caller {
+    /// Both in one number, as the machine has it.
+    fn number(self) -> u32 {
+        self.process << 16 | u32::from(self.route)
+    }
+
+    fn of(number: u32) -> Self {
+        Self {
+            route: number as u16,
+            process: number >> 16,
+        }
+    }
+}
+
+impl ParticipantDriver {
+    pub(super) fn new(settings: ParticipantSettings) -> Self {
+        Self {
+            stored: settings.store.map(StoredLog::new),
+            is_reading: false,
+            settings,
+            machine: Participant::default(),
+            disk: Disk::default(),
+            doubts: Alarms::new(DOUBT),
+            working: Vec::new(),
+            taken: 0,
+            own: VecDeque::new(),
+        }
+    }
+
+    /// Its accounts are as they were opened, and then as the log says; what it has promised is locked again.
+    fn replay(&mut self, run: &mut dyn Runtime) {
+        let balance = i64::from(self.settings.balance);
+        let opened: Vec<_> = (0..self.settings.accounts)
+            .map(|account| (account, balance))
+            .collect();
+        let mut doing = Vec::new();
+        let log = self.disk.durable();
+        let returned = self.stored.as_mut().map(|own| own.returned(log, run));
+        let log = returned.as_deref().unwrap_or(log);
+        self.machine = Participant::recover(self.settings.patience, &opened, log, &mut doing);
+        self.is_reading = false;
+        self.perform(doing, run);
+        self.hear_itself(run);
+    }
+
+    /// Begins to make records durable, if there are any and that is not under way.
+    fn sync(&mut self, run: &mut dyn Runtime) {
+        if self.disk.begin_sync() {
+            match &mut self.stored {
+                Some(stored) => stored.write(&self.disk, run),
+                None => run.sync(),
+            }
+        }
+    }
+
+    /// The place of an order among those that are worked on. Work that was lost in a crash is not there any more.
+    fn place(&self, number: u32) -> Option<usize> {
+        self.working
+            .binary_search_by_key(&number, |one| one.number)
+            .ok()
+    }
+
+    /// Its own work on an order is done. That of its service follows, if it has one.
+    fn worked(&mut self, place: usize, run: &mut dyn Runtime) {
+        let Taken { number, order, .. } = self.working[place];
+        match (self.settings.service, order) {
+            (Some(route), Order::Prepare { key, command, .. }) => run.call(&Errand {
+                number,
+                route,
+                task: None,
+                writer: None,
+                verb: Verb::Write,
+                key: command.change().0,
+                value: written_by(key.transaction as u32),
+            }),
+            _ => self.vote(place, true, run),
+        }
+    }
+
+    /// All work on an order has ended; `able` unless it has failed.
+    fn vote(&mut self, place: usize, able: bool, run: &mut dyn Runtime) {
+        let taken = self.working.remove(place);
+        run.left(taken.arrived);
+        run.note_load();
+        self.take(taken.from, taken.order, able, run);
+    }
+
+    fn take(&mut self, from: Caller, order: Order<Command>, able: bool, run: &mut dyn Runtime) {
+        let willing = able && self.is_willing(order.key(), run);
+        let from = from.number();
+        let input = ParticipantInput::Received {
+            from,
+            order,
+            willing,
+        };
+        self.step(input, run);
+    }
+
+    fn step(&mut self, input: ParticipantInput, run: &mut dyn Runtime) {
+        let mut doing = Vec::new();
+        self.machine.configure(self.settings.patience);
+        self.machine.step(input, &mut doing);
+        self.perform(doing, run);
+        self.hear_itself(run);
+    }
+
+    fn hear_itself(&mut self, run: &mut dyn Runtime) {
+        while let Some(message) = self.own.pop_front() {
+            let mut doing = Vec::new();
+            self.machine
+                .step(ParticipantInput::Heard(message), &mut doing);
+            self.perform(doing, run);
+        }
+    }
+
+    fn perform(&mut self, doing: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
+        for output in part(&mut self.disk, doing, |record| Some(fact(record))) {
+            self.perform_one(&output, run);
+        }
+        self.sync(run);
+        run.report(&[
+            (ReportName::Balance, self.machine.total().cast_unsigned()),
+            (ReportName::InDoubt, self.machine.in_doubt().len() as u64),
+        ]);
+    }
+
+    fn perform_one(&mut self, output: &ParticipantOutput, run: &mut dyn Runtime) {
+        match *output {
+            Output::Send { to, message } => match message {
+                ParticipantMessage::Answer(answer) => self.answer(Caller::of(to), answer, run),
+                ParticipantMessage::Peer(message) => self.tell_peer(message, run),
+            },
+            Output::SetTimer { timer, min, max } => {
+                let key = self.doubts.set(timer);
+                run.set_timer(key, min, max);
+            }
+            Output::CancelTimer(key) => self.doubts.cancel(key),
+            Output::Persist(_) | Output::Reply { .. } => {}
+        }
+    }
+
+    /// Answers who gave an order. Whoever of a coordinator's processes leads is asked for a decision.
+    fn answer(&self, to: Caller, message: Answer, run: &mut dyn Runtime) {
+        let mut callers = self.settings.callers.iter();
+        let all = callers.find(|(route, _)| *route == to.route);
+        if let (Answer::Ask(_), Some((_, processes))) = (message, all) {
+            for process in 0..*processes {
+                answer(Caller { process, ..to }, message, run);
+            }
+        } else {
+            answer(to, message, run);
+        }
+    }
+
+    fn tell_peer(&mut self, message: PeerMessage, run: &mut dyn Runtime) {
+        let coordinator = (message.key.transaction >> 32) as u16;
+        let peers = self.settings.peers.get(&coordinator);
+        let Some(way) = peers.and_then(|peers| peers.get(message.key.part as usize)) else {
+            return;
+        };
+        let Some(way) = way else {
+            return self.own.push_back(message);
+        };
+        let kind = match message.word {
+            PeerWord::Follow { ready: true, .. } => MessageKind::PreCommit,
+            PeerWord::Follow { ready: false, .. } => MessageKind::Prepare,
+            PeerWord::Follows => MessageKind::Acknowledge,
+            PeerWord::Decided(Decision::Committed) => MessageKind::Commit,
+            PeerWord::Decided(Decision::Aborted) => MessageKind::Abort,
+            PeerWord::Asks => MessageKind::Inquiry,
+        };
+        let letter = run.letters().post(message);
+        run.converse(message.key.transaction, *way, kind, letter);
+    }
+
+    /// True if the participant has nothing against a part: the same for each attempt of it.
+    fn is_willing(&self, key: Key, run: &mut dyn Runtime) -> bool {
+        let Some(conversation) = run.conversation(key.transaction) else {
+            return true;
+        };
+        let place = DrawKey::leg(conversation.fortune, 0, key.part as u16);
+        !run.draw(Purpose::Refusal, place)
+            .chance(self.settings.refuse)
+    }
+}
+
+fn answer(to: Caller, message: Answer, run: &mut dyn Runtime) {
+    let kind = match message {
+        Answer::Yes(_) => MessageKind::Promise,
+        Answer::No(_) => MessageKind::Refused,
+        Answer::Done(_) | Answer::Ready(_) => MessageKind::Acknowledge,
+        Answer::Ask(_) => MessageKind::Inquiry,
+    };
+    let way = Way {
+        route: to.route,
+        back: true,
+        caller: to.process,
+    };
+    let letter = run.letters().post(message);
+    run.converse(message.key().transaction, way, kind, letter);
+}
+
+impl Driver for ParticipantDriver {
+    fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        self.is_reading = self.stored.as_mut().is_some_and(|own| own.read(run));
+        if !self.is_reading {
+            self.replay(run);
+        }
+    }
+
+    /// It takes orders, not requests.
+    fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
+        run.reply(task, Outcome::Error, 0);
+    }
+
+    /// An order, or what another participant says. A promise takes work, the rest does not.
+    fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        if self.is_reading {
+            return run.letters().discard(letter);
+        }
+        if let Some(message) = run.letters().open::<PeerMessage>(letter) {
+            return self.step(ParticipantInput::Heard(message), run);
+        }
+        let Some(order) = run.letters().open::<Order<Command>>(letter) else {
+            return;
+        };
+        let from = Caller {
+            route: run.route_of(packet),
+            process,
+        };
+        let key = DrawKey::leg(packet.fortune, packet.attempt, 0);
+        // An order that meets an error is not carried out, and the coordinator will repeat it.
+        if run.errs(key) {
+            return;
+        }
+        match order {
+            Order::Commit(_) | Order::Abort(_) | Order::PreCommit(_) | Order::Inquire(_) => {
+                self.take(from, order, true, run);
+            }
+            Order::Prepare { .. } => {
+                let work = run.work(key, &self.settings.work);
+                self.taken += 1;
+                self.working.push(Taken {
+                    number: self.taken,
+                    arrived: run.now(),
+                    from,
+                    order,
+                });
+                let done = TimerKey {
+                    timer: WORK,
+                    setting: self.taken,
+                };
+                run.wake_after(work, done);
+                run.entered();
+                run.note_load();
+            }
+        }
+    }
+
+    /// A part has been in doubt for long, the store is to be called again, or the work on an order is done.
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        if key.timer == DOUBT {
+            if let Some(key) = self.doubts.ran_out(key) {
+                self.step(ParticipantInput::TimedOut(key), run);
+            }
+        } else if let (AGAIN, Some(stored)) = (key.timer, &mut self.stored) {
+            stored.call_again(key.setting, run);
+        } else if let Some(place) = self.place(key.setting) {
+            self.worked(place, run);
+        }
+    }
+
+    /// A call to its service has ended, or one to its store.
+    fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
+        if let Some(place) = self.place(number) {
+            return self.vote(place, outcome.is_success(), run);
+        }
+        let (stored, pause) = (self.stored.as_mut(), self.settings.patience.timeout);
+        match stored.and_then(|own| own.called(number, (outcome, value), pause, run)) {
+            Some(Completed::Write) => self.synced(run),
+            Some(Completed::Reading) => self.replay(run),
+            None => {}
+        }
+    }
+
+    /// The effects that waited for the disk take place.
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        self.disk.end_sync();
+        while let Some(ready) = self.disk.next_ready() {
+            match ready {
+                Waiting::Fact(fact) => run.observe(fact),
+                Waiting::Output(output) => self.perform_one(&output, run),
+            }
+        }
+        self.sync(run);
+        self.hear_itself(run);
+    }
+
+    /// The orders that it worked on are gone; its disk keeps what it has.
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.disk.crash();
+        self.stored.iter_mut().for_each(StoredLog::crash);
+        self.own.clear();
+        self.doubts.clear();
+        for taken in std::mem::take(&mut self.working) {
+            run.left(taken.arrived);
+        }
+        run.note_load();
+    }
+
+    fn lose_disk(&mut self) {
+        if self.stored.is_none() {
+            self.disk = Disk::default();
+        }
+    }
+
+    fn records(&self) -> u64 {
+        self.disk.records()
+    }
+
+    fn leads(&self) -> Option<u64> {
+        Some(0)
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<ParticipantSettings>() {
+            self.settings = settings.clone();
+        }
+    }
+
+    fn under_way(&self) -> Vec<Instant> {
+        self.working.iter().map(|taken| taken.arrived).collect()
+    }
+}

@@ -1,0 +1,209 @@
+//! The live values of both sides.
+
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use netsplit_base::luck::{Sampler, mixed};
+use netsplit_engine::driver::{Driver, MachineSettings, Way};
+use netsplit_engine::packet::Request;
+use netsplit_engine::plan::{Plan, Shape};
+use netsplit_machines::transactions::saga::Command;
+use netsplit_machines::transactions::two_phase::{Patience, Phases};
+
+use super::coordinator::CoordinatorDriver;
+use super::participant::ParticipantDriver;
+use crate::node_kinds::contract::Resolver;
+use crate::node_kinds::saga::OrderPlan;
+use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
+use crate::node_kinds::saga::settings::order_plan;
+
+/// The live values of a coordinator.
+#[derive(Clone, Debug)]
+pub(in crate::node_kinds) struct CoordinatorSettings {
+    /// Index of its node: the upper half of the numbers of its transactions.
+    pub(super) node: u16,
+    pub(super) patience: Patience,
+    /// Phases of a transaction.
+    pub(super) phases: Phases,
+    /// Parts of a transaction.
+    pub(super) parts: Vec<OrderPlan>,
+    /// Participants among which accounts are divided.
+    pub(super) shards: Vec<OrderPlan>,
+    /// Amount that each part takes or gives.
+    pub(super) amount: u32,
+    /// Processes that keep its log.
+    pub(super) copies: u32,
+}
+
+/// The live values of a participant.
+#[derive(Clone, Debug)]
+pub(in crate::node_kinds) struct ParticipantSettings {
+    pub(super) patience: Patience,
+    /// Number of accounts.
+    pub(super) accounts: u32,
+    /// Balance of each at the start.
+    pub(super) balance: u32,
+    /// Share of the transactions that it refuses.
+    pub(super) refuse: f64,
+    /// Work before a promise.
+    pub(super) work: Sampler,
+    /// The route to the service that it calls before a promise.
+    pub(super) service: Option<u16>,
+    /// The route to the store that has its log.
+    pub(super) store: Option<u16>,
+    /// Number of processes at the other end of each route that leads here.
+    pub(super) callers: Vec<(u16, u32)>,
+    /// For each coordinator whose transactions participants may settle among themselves, by its node: the way to who has each part. `None` is
+    /// the participant itself.
+    pub(super) peers: BTreeMap<u16, Vec<Option<Way>>>,
+}
+
+fn patience(node: &Orchestrator) -> Patience {
+    Patience {
+        timeout: node.timeout,
+        longest: node.longest,
+        attempts: node.attempts,
+    }
+}
+
+impl CoordinatorSettings {
+    pub(in crate::node_kinds) fn new(resolver: &Resolver<'_>, node: &Orchestrator) -> Self {
+        let parts = node.steps.iter();
+        let shard = |name: &String| order_plan(resolver, &SagaStep::Action(name.clone()));
+        Self {
+            node: resolver.node,
+            patience: patience(node),
+            phases: match node.protocol {
+                Protocol::Saga | Protocol::TwoPhase => Phases::Two,
+                Protocol::ThreePhase => Phases::Three,
+                Protocol::Cooperative => Phases::Cooperative,
+            },
+            parts: parts
+                .filter_map(|step| order_plan(resolver, step))
+                .collect(),
+            shards: node.shards.iter().filter_map(shard).collect(),
+            amount: node.amount,
+            copies: node.copies,
+        }
+    }
+
+    /// The parts of the transaction that a request asks for, each with the route to its participant.
+    pub(super) fn parts_of(&self, request: &Request) -> Arc<[(u32, Command)]> {
+        let part = |(order, place): (&OrderPlan, u64)| {
+            let sharded = self.at_shard(*order, request, place);
+            let (order, key) = sharded.unwrap_or((*order, request.key));
+            (u32::from(order.route), order.command(key, self.amount))
+        };
+        self.parts.iter().zip(0..).map(part).collect()
+    }
+
+    /// A part at the shard that has its account, with the number of the account there; `None` if it is for no shard.
+    fn at_shard(
+        &self,
+        order: OrderPlan,
+        request: &Request,
+        place: u64,
+    ) -> Option<(OrderPlan, u32)> {
+        self.shards.iter().find(|one| one.route == order.route)?;
+        // No draw of this process: whichever copy of the coordinator is asked, the request means the same accounts.
+        let other = mixed(request.fortune.as_u64() ^ place << 32 ^ u64::from(request.key));
+        let account = if place == 0 {
+            request.key
+        } else {
+            other as u32
+        };
+        let count = self.shards.len() as u32;
+        let (shard, moves) = (self.shards[(account % count) as usize], order.moves);
+        Some((OrderPlan { moves, ..shard }, account / count))
+    }
+}
+
+/// The way from one participant to another. One route joins the two, whoever of them it begins at.
+fn way(shape: &Shape, from: u16, to: &str) -> Option<Way> {
+    let name = &shape.topology.nodes[from as usize].name;
+    let there = shape.route(from, to);
+    let route = there.or_else(|| shape.route(shape.node(to)?, name))?;
+    Some(Way {
+        route,
+        back: there.is_none(),
+        caller: 0,
+    })
+}
+
+impl ParticipantSettings {
+    /// It asks for decisions as patiently as its coordinator asks for promises. `coordinators` are all that order from it, by name.
+    pub(in crate::node_kinds) fn new(
+        resolver: &Resolver<'_>,
+        node: &Participant,
+        coordinator: &Orchestrator,
+        coordinators: &[(&str, &Orchestrator)],
+    ) -> Self {
+        let shape = resolver.shape;
+        let peers = coordinators
+            .iter()
+            .filter(|(_, own)| own.protocol.has_peers());
+        let peers = peers.filter_map(|(name, own)| {
+            let participants = own.steps.iter().map(SagaStep::participant);
+            let ways = participants.map(|other| way(shape, resolver.node, other));
+            Some((shape.node(name)?, ways.collect()))
+        });
+        let routes = (0..).zip(&shape.routes);
+        let routes = routes.filter(|(_, route)| route.to == resolver.node);
+        let route = |name: &str| shape.route(resolver.node, name);
+        Self {
+            service: node.call.as_deref().and_then(route),
+            store: node.store.as_deref().and_then(route),
+            callers: routes
+                .map(|(index, route)| (index, shape.replicas(route.from)))
+                .collect(),
+            peers: peers.collect(),
+            patience: patience(coordinator),
+            accounts: node.accounts,
+            balance: node.balance,
+            refuse: node.refuse.0,
+            work: node.work.sampler(),
+        }
+    }
+}
+
+impl MachineSettings for CoordinatorSettings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(CoordinatorDriver::new(self.clone(), number))
+    }
+
+    /// Two syncs and a timer; for each part four messages, work and two syncs; for a third phase one sync, and two messages and a sync for each
+    /// part; for each further copy two entries, with a sync and an answer.
+    fn expected_events(&self) -> f64 {
+        let (all, each) = match self.phases {
+            Phases::Two | Phases::Cooperative => (3.0, 7.0),
+            Phases::Three => (4.0, 10.0),
+        };
+        all + each * self.parts.len() as f64 + 6.0 * f64::from(self.copies - 1)
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+impl MachineSettings for ParticipantSettings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(ParticipantDriver::new(self.clone()))
+    }
+
+    /// None: it takes orders, which their coordinator counts.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+/// The values of the coordinator that a process is, at the start of the run.
+pub(super) fn coordinator(plan: &Plan, process: u32) -> Option<&CoordinatorSettings> {
+    let node = plan.shape.processes[process as usize].node;
+    plan.settings[0].nodes[node as usize].machine_as()
+}

@@ -1,0 +1,191 @@
+//! The log of a participant in an ordinary store, of any mode of replication.
+//!
+//! ```text
+//! records --> write key 7 --> confirmed --> promise, or acknowledgement        in the place of a sync
+//! restart --> read every key --> replay what the store has returned             no orders meanwhile
+//! ```
+//!
+//! Records that wait together are a segment, which is the value of a key of its own. No key gets two values, so a write may be repeated, or
+//! arrive late. A value has no room for records: they stay in the participant's [`Disk`], and count only if the store returns their key. A
+//! segment that was not confirmed before a crash is never read, since nobody was told of it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Errand, Runtime, TimerKey};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, Verb, written_by};
+use netsplit_machines::transactions::two_phase::{BranchRecord, Key};
+
+/// The timer after which a call that has failed is made again.
+pub(super) const AGAIN: u32 = 2;
+
+/// Numbers of calls to the store are above this one, and the participant's other calls below.
+const FIRST_CALL: u32 = 1 << 31;
+
+/// Segments that are read at once.
+const READS: usize = 16;
+
+/// A log in a store, and the calls that write and read it.
+#[derive(Default)]
+pub(super) struct StoredLog {
+    route: u16,
+    /// Those that were confirmed, in the order of their keys.
+    segments: Vec<Segment>,
+    /// The records of the segment that is being written.
+    writing: Range<usize>,
+    /// Places of the segments that are still to be asked for.
+    unread: Range<usize>,
+    /// Calls that are under way or wait to be made again, by number.
+    calls: BTreeMap<u32, Errand>,
+    /// Calls so far, of all lives.
+    made: u32,
+}
+
+/// Records that were written together.
+struct Segment {
+    key: u32,
+    records: Range<usize>,
+    is_lost: bool,
+}
+
+/// The work that an answer of the store has completed.
+pub(super) enum Completed {
+    /// The segment is durable.
+    Write,
+    /// The store has answered for all segments.
+    Reading,
+}
+
+impl StoredLog {
+    pub(super) fn new(route: u16) -> Self {
+        Self {
+            route,
+            ..Self::default()
+        }
+    }
+
+    /// Writes the records that are not durable, on behalf of the request of the first.
+    pub(super) fn write<W>(&mut self, disk: &Disk<BranchRecord, W>, run: &mut dyn Runtime) {
+        self.writing = disk.durable().len()..disk.records() as usize;
+        let request = disk.fresh()[0].branch.key.transaction as u32;
+        self.call(Verb::Write, self.made, written_by(request), run);
+    }
+
+    /// Begins to read the log. Returns false if there is nothing to read.
+    pub(super) fn read(&mut self, run: &mut dyn Runtime) -> bool {
+        self.unread = 0..self.segments.len();
+        for _ in 0..READS {
+            self.read_next(run);
+        }
+        !self.calls.is_empty()
+    }
+
+    fn read_next(&mut self, run: &mut dyn Runtime) {
+        if let Some(place) = self.unread.next() {
+            self.call(Verb::Read, self.segments[place].key, 0, run);
+        }
+    }
+
+    fn call(&mut self, verb: Verb, key: u32, value: u32, run: &mut dyn Runtime) {
+        self.made += 1;
+        let errand = Errand {
+            number: FIRST_CALL + self.made,
+            route: self.route,
+            task: None,
+            writer: None,
+            verb,
+            key,
+            value,
+        };
+        self.calls.insert(errand.number, errand);
+        run.call(&errand);
+    }
+
+    /// A call has ended. One that has failed is made again after a pause: a participant cannot do without its log.
+    pub(super) fn called(
+        &mut self,
+        number: u32,
+        (outcome, value): (Outcome, u32),
+        pause: Span,
+        run: &mut dyn Runtime,
+    ) -> Option<Completed> {
+        if outcome != Outcome::Success {
+            let (timer, setting) = (AGAIN, number);
+            run.wake_after(pause, TimerKey { timer, setting });
+            return None;
+        }
+        let Errand { verb, key, .. } = self.calls.remove(&number)?;
+        if verb.mutates() {
+            self.segments.push(Segment {
+                key,
+                records: self.writing.clone(),
+                is_lost: false,
+            });
+            return Some(Completed::Write);
+        }
+        let place = self.segments.partition_point(|one| one.key < key);
+        self.segments[place].is_lost = value == 0;
+        self.read_next(run);
+        self.calls.is_empty().then_some(Completed::Reading)
+    }
+
+    /// The pause after a call is over.
+    pub(super) fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
+        if let Some(failed) = self.calls.remove(&number) {
+            self.call(failed.verb, failed.key, failed.value, run);
+        }
+    }
+
+    /// Those of all records that the store has returned. The others are gone for good, and it is observed what is left of their parts.
+    pub(super) fn returned(
+        &mut self,
+        all: &[BranchRecord],
+        run: &mut dyn Runtime,
+    ) -> Vec<BranchRecord> {
+        let (mut kept, mut damaged) = (Vec::new(), BTreeSet::new());
+        for segment in &self.segments {
+            for record in &all[segment.records.clone()] {
+                if !segment.is_lost {
+                    kept.push(*record);
+                } else if damaged.insert(record.branch.key) {
+                    run.observe(loss(record.branch.key));
+                }
+            }
+        }
+        self.segments.retain(|segment| !segment.is_lost);
+        for record in kept.iter().filter(|one| damaged.contains(&one.branch.key)) {
+            run.observe(fact(record));
+        }
+        kept
+    }
+
+    /// The process is gone, and its calls with it.
+    pub(super) fn crash(&mut self) {
+        self.calls.clear();
+    }
+}
+
+fn loss(key: Key) -> Observed {
+    Observed::Commitment {
+        transaction: key.transaction,
+        change: CommitmentChange::Lost {
+            life: key.life as u16,
+            part: key.part as u16,
+        },
+    }
+}
+
+/// The fact that a record makes known once it is durable.
+pub(super) fn fact(record: &BranchRecord) -> Observed {
+    let key = record.branch.key;
+    Observed::Commitment {
+        transaction: key.transaction,
+        change: CommitmentChange::Part {
+            life: key.life as u16,
+            part: key.part as u16,
+            turn: record.turn,
+        },
+    }
+}

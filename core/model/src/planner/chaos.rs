@@ -1,0 +1,128 @@
+//! Chaos: a fault that stands for many, drawn by a seed of its own.
+//!
+//! ```text
+//! app/1   ----x====------------x==-------       after Exp(every) something goes wrong, and lasts Exp(each)
+//! app/2   ---------------x=======--------       which of the kinds, is drawn too
+//! ```
+//!
+//! They are drawn before the run, so that they are faults like all others: each has its name, its mark on the timeline, and its line in the log.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::luck::{self, DrawKey, Luck, Purpose, Seed};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Shape;
+
+use super::target::{self, Found};
+use crate::scenario::{
+    Chaos, Crash, Cut, Errors, Fault, FaultKind, Latency, Mischief, Occasion, Pause, Scenario,
+    Scope, Slow,
+};
+
+/// The most faults that chaos may bring about in one process.
+const MOST: u64 = 1000;
+
+/// Every fault with its place in the scenario; behind each chaos stand those that it brings about. So a fault that is added at the end
+/// changes the number of no other.
+pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
+    let mut all = Vec::new();
+    for (index, fault) in scenario.faults.iter().enumerate() {
+        all.push((index, fault.clone()));
+        if let FaultKind::Chaos(chaos) = &fault.kind {
+            let until = scenario.duration;
+            let end = chaos
+                .lasts
+                .map_or(until, |lasts| until.min(fault.at() + lasts));
+            let drawn = drawn(chaos, (fault.at(), end), shape);
+            all.extend(drawn.into_iter().map(|fault| (index, fault)));
+        }
+    }
+    all
+}
+
+fn drawn(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fault> {
+    let found = |target: &String| match target::find(shape, target) {
+        Found::Processes(processes) => processes,
+        Found::Leader { .. } | Found::Vanished | Found::Unknown => Vec::new(),
+    };
+    // Whoever is named twice is hit once.
+    let all: BTreeSet<u32> = chaos.targets.iter().flat_map(found).collect();
+    let servers = all
+        .into_iter()
+        .filter(|process| !target::is_client(shape, *process));
+    let each = servers.flat_map(|process| of_process(chaos, (from, to), shape, process));
+    each.collect()
+}
+
+/// Faults of a process, one after the other.
+fn of_process(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape, process: u32) -> Vec<Fault> {
+    let luck = Luck::new(Seed(u64::from(chaos.seed)));
+    let entity = shape.processes[process as usize].entity;
+    let name = &shape.topology.processes[process as usize].name;
+    let mut number = 0;
+    let mut draw = || {
+        number += 1;
+        luck.draw(entity, Purpose::Chaos, DrawKey::ordinal(number))
+            .uniform()
+    };
+    let mut faults = Vec::new();
+    let mut now = from;
+    while (faults.len() as u64) < MOST && !chaos.kinds.is_empty() {
+        now = now + chaos.every.scaled(-luck::ln(draw()));
+        let lasts = chaos.each.scaled(-luck::ln(draw())) + Span(1);
+        let kind = chaos.kinds[(draw() * chaos.kinds.len() as f64) as usize % chaos.kinds.len()];
+        // All is over when the chaos is.
+        let lasts = lasts.min(to - now);
+        if now >= to || lasts == Span::ZERO {
+            break;
+        }
+        faults.push(Fault {
+            occasion: Occasion {
+                name: None,
+                at: now,
+            },
+            kind: mischief(kind, name.clone(), lasts),
+        });
+        now = now + lasts;
+    }
+    faults
+}
+
+fn mischief(kind: Mischief, target: String, lasts: Span) -> FaultKind {
+    let lasts = Some(lasts);
+    match kind {
+        Mischief::Crash => FaultKind::Crash(Crash {
+            lasts,
+            target,
+            scope: Scope::Process,
+        }),
+        Mischief::Host => FaultKind::Crash(Crash {
+            lasts,
+            target,
+            scope: Scope::Host,
+        }),
+        Mischief::Pause => FaultKind::Pause(Pause { lasts, target }),
+        Mischief::Slow => FaultKind::Slow(Slow {
+            lasts,
+            target,
+            factor: 10.0,
+        }),
+        Mischief::Errors => FaultKind::Errors(Errors {
+            lasts,
+            target,
+            share: netsplit_base::params::Share(0.5),
+        }),
+        Mischief::Latency => FaultKind::Latency(Latency {
+            lasts,
+            from: Some(vec![target]),
+            to: None,
+            add: Span::from_millis(200),
+        }),
+        Mischief::Cut => FaultKind::Cut(Cut {
+            lasts,
+            from: vec![target],
+            to: None,
+            one_way: false,
+        }),
+    }
+}

@@ -1,0 +1,323 @@
+//! Checks across several values: names that lead nowhere, calls in a circle, windows that are empty.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Field, Issues, Path, is_name, listed};
+use serde_json::Value;
+
+use super::calls;
+use crate::link::is_reserved;
+use crate::node_kinds;
+use crate::scenario::{Control, Scenario, kind_of, may_set};
+
+/// The most nodes that a scenario may have.
+const NODES: usize = 200;
+/// The most processes.
+const PROCESSES: u32 = 2000;
+/// The most faults.
+const FAULTS: usize = 1000;
+
+/// Reports everything that is wrong with a scenario whose values are each in range.
+pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
+    check_sizes(scenario, issues);
+    check_window(scenario, issues);
+    check_nodes(scenario, issues);
+    check_workload(scenario, issues);
+    check_pairs(scenario, issues);
+    super::policies::check(scenario, issues);
+    check_controls(scenario, issues);
+    if issues.is_empty() {
+        check_circles(scenario, issues);
+    }
+}
+
+fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
+    let nodes = Path::root().child("nodes");
+    if scenario.nodes.is_empty() || scenario.nodes.len() > NODES {
+        issues.add(
+            &nodes,
+            format!(
+                "found {} nodes, allowed are 1 to {NODES}",
+                scenario.nodes.len()
+            ),
+        );
+    }
+    let processes = scenario.nodes.values();
+    let processes: u32 = processes
+        .map(|node| node_kinds::of(node).hosting().processes())
+        .sum();
+    if processes > PROCESSES {
+        issues.add(
+            &nodes,
+            format!("found {processes} processes in all, allowed are {PROCESSES}"),
+        );
+    }
+    if scenario.faults.len() > FAULTS {
+        let found = scenario.faults.len();
+        issues.add(
+            &Path::root().child("faults"),
+            format!("found {found}, allowed are {FAULTS}"),
+        );
+    }
+}
+
+fn check_window(scenario: &Scenario, issues: &mut Issues) {
+    let unmeasured = scenario.warm_up + scenario.cool_down;
+    if unmeasured >= scenario.duration {
+        let problem = format!(
+            "found a run of {} of which {unmeasured} are warm-up and cool-down, allowed is a longer run",
+            scenario.duration
+        );
+        issues.add(&Path::root().child("duration"), problem);
+    }
+}
+
+fn check_nodes(scenario: &Scenario, issues: &mut Issues) {
+    for (name, node) in &scenario.nodes {
+        let path = Path::root().child("nodes").child(name);
+        check_name(name, &path, issues);
+        let kind = node_kinds::of(node);
+        check_zones(kind.hosting().zones, &path.child("zones"), issues);
+        kind.check(calls::site(scenario, name), &path, issues);
+    }
+}
+
+fn check_zones(zones: &[String], path: &Path, issues: &mut Issues) {
+    for zone in zones {
+        if zone.split('/').filter(|part| !part.is_empty()).count() != 2 {
+            let zone = netsplit_base::params::shorten(zone);
+            issues.add(
+                path,
+                format!("found \"{zone}\", allowed is region/zone, such as eu/a"),
+            );
+        }
+    }
+    if zones.is_empty() {
+        issues.add(path, "found no zone, allowed is at least one, such as eu/a");
+    }
+}
+
+fn check_name(name: &str, path: &Path, issues: &mut Issues) {
+    if !is_name(name) {
+        issues.add(
+            path,
+            "this is not a name; allowed are 1 to 40 of a-z, 0-9, - and _",
+        );
+    }
+}
+
+fn check_workload(scenario: &Scenario, issues: &mut Issues) {
+    let root = Path::root().child("workload");
+    for name in scenario.workload.keys() {
+        let node = scenario.nodes.get(name);
+        if !node.is_some_and(|node| node_kinds::of(node).traits().sends) {
+            issues.add(
+                &root.child(name),
+                "there is no client of that name in nodes",
+            );
+        }
+    }
+}
+
+/// Reports policies of calls that nobody makes, and that no control makes anybody make.
+///
+/// Apart from the rest, because interventions add no calls, and are checked without the controls.
+pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
+    let others = names(&calls::by_controls(scenario));
+    let named = scenario.calls.keys().filter(|name| !others.contains(name));
+    let path = Path::root().child("calls");
+    let known = [calls::all(scenario), calls::lookups(scenario)].concat();
+    check_known(named, &names(&known), &path, issues);
+}
+
+fn names(pairs: &[(String, String)]) -> Vec<String> {
+    let pairs = pairs.iter();
+    pairs
+        .map(|(caller, callee)| format!("{caller}->{callee}"))
+        .collect()
+}
+
+fn check_pairs(scenario: &Scenario, issues: &mut Issues) {
+    let peers = calls::peers(scenario).map(calls::peer_route);
+    let linked: Vec<_> = names(&calls::all(scenario))
+        .into_iter()
+        .chain(peers)
+        .collect();
+    check_known(
+        scenario.network.links.keys(),
+        &linked,
+        &Path::root().child("network").child("links"),
+        issues,
+    );
+    super::message_times::check(scenario, &linked, issues);
+    for pair in scenario.network.regions.keys() {
+        if pair.split('~').filter(|part| !part.is_empty()).count() != 2 {
+            let path = Path::root().child("network").child("regions").child(pair);
+            issues.add(
+                &path,
+                "this is not a pair of regions; allowed is such as eu~us",
+            );
+        }
+    }
+}
+
+fn check_known<'a>(
+    keys: impl Iterator<Item = &'a String>,
+    known: &[String],
+    path: &Path,
+    issues: &mut Issues,
+) {
+    for key in keys.filter(|key| !known.contains(key)) {
+        issues.add(
+            &path.child(key),
+            format!(
+                "nobody makes this call; allowed are {}",
+                listed(known.iter().map(String::as_str))
+            ),
+        );
+    }
+}
+
+/// Calls in a circle would never end: each waits for the next. Nobody waits for what a node does later.
+fn check_circles(scenario: &Scenario, issues: &mut Issues) {
+    let mut callees: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let waits = |name: &str| {
+        let node = scenario.nodes.get(name);
+        node.is_some_and(|node| !node_kinds::of(node).traits().calls_later)
+    };
+    let calls = calls::all(scenario).into_iter();
+    for (caller, callee) in calls.filter(|(caller, _)| waits(caller)) {
+        callees.entry(caller).or_default().push(callee);
+    }
+    let mut done = Vec::new();
+    for name in scenario.nodes.keys() {
+        let mut way = Vec::new();
+        if let Some(circle) = find_circle(name, &callees, &mut way, &mut done) {
+            issues.add(
+                &Path::root().child("nodes").child(name),
+                format!("calls go in a circle: {circle}"),
+            );
+            return;
+        }
+    }
+}
+
+fn find_circle(
+    name: &str,
+    callees: &BTreeMap<String, Vec<String>>,
+    way: &mut Vec<String>,
+    done: &mut Vec<String>,
+) -> Option<String> {
+    if let Some(start) = way.iter().position(|passed| passed == name) {
+        return Some(format!("{} -> {name}", way[start..].join(" -> ")));
+    }
+    if done.iter().any(|passed| passed == name) {
+        return None;
+    }
+    way.push(name.to_owned());
+    let next = callees.get(name).into_iter().flatten();
+    let circle = next
+        .into_iter()
+        .find_map(|callee| find_circle(callee, callees, way, done));
+    way.pop();
+    done.push(name.to_owned());
+    circle
+}
+
+fn check_controls(scenario: &Scenario, issues: &mut Issues) {
+    let mut names: Vec<&str> = Vec::new();
+    for (index, control) in scenario.controls.iter().enumerate() {
+        let path = Path::root().child("controls").child(&index.to_string());
+        check_name(&control.name, &path.child("name"), issues);
+        if is_reserved(&control.name) || names.contains(&control.name.as_str()) {
+            issues.add(
+                &path.child("name"),
+                format!("the name {} is taken", control.name),
+            );
+        }
+        names.push(&control.name);
+        check_control(scenario, control, &path, issues);
+    }
+}
+
+/// The ends and the step of a slider are values of its kind, the smaller end first.
+fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
+    let Some(kind) = kind_of(control, scenario) else {
+        return;
+    };
+    let magnitude = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
+    for (name, value) in [
+        ("from", &control.from),
+        ("to", &control.to),
+        ("step", &control.step),
+    ] {
+        if let Some(given) = value
+            && magnitude(value).is_none()
+        {
+            let text = given
+                .as_str()
+                .map_or_else(|| given.to_string(), str::to_owned);
+            let refused = kind.parse(&text).err();
+            let refused = refused.unwrap_or_else(|| "this is no value of the parameter".to_owned());
+            issues.add(&path.child(name), refused);
+        }
+    }
+    let [from, to, step] = [&control.from, &control.to, &control.step].map(magnitude);
+    if let Some((from, to)) = from.zip(to)
+        && from > to
+    {
+        let allowed = format!(
+            "found {}, allowed is at least {}",
+            kind.print(to),
+            kind.print(from)
+        );
+        issues.add(&path.child("to"), allowed);
+    }
+    if step.is_some_and(|step| step <= 0.0) {
+        issues.add(&path.child("step"), "allowed is more than nothing");
+    }
+}
+
+fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
+    let leads = |target: &str| {
+        scenario
+            .find(&target.split('.').collect::<Vec<_>>())
+            .is_some()
+    };
+    if control.path.is_none() == control.options.is_empty() {
+        issues.add(path, "a control has either a path or options");
+    }
+    if control.template.is_some() && control.default.is_none() {
+        issues.add(
+            &path.child("default"),
+            "a control with a template needs a default",
+        );
+    }
+    let own = control.path.iter().chain(&control.also);
+    let patched = control.options.iter().flat_map(|option| option.set.keys());
+    let lost = own
+        .filter(|target| !leads(target))
+        .chain(patched.filter(|target| !may_set(scenario, target)));
+    for target in lost {
+        let target = netsplit_base::params::shorten(target);
+        issues.add(
+            &path.child("path"),
+            format!("there is no parameter at {target}"),
+        );
+    }
+    check_range(scenario, control, path, issues);
+    if let Some(other) = &control.at_most
+        && !scenario
+            .controls
+            .iter()
+            .any(|control| control.name == *other)
+    {
+        issues.add(
+            &path.child("at_most"),
+            format!(
+                "there is no control {}",
+                netsplit_base::params::shorten(other)
+            ),
+        );
+    }
+}

@@ -1,0 +1,560 @@
+//! Faults with their moments and targets, and the settings that `set` interventions bring.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use netsplit_base::params::{Field, Issue, Issues, Path, is_item_name, shorten};
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::{
+    Change, DynamicTarget, Hits, LeaderTarget, Notice, Outages, PlannedFault, Rollout, Settings,
+    Shape, Sides, Turns, links_between,
+};
+
+use super::chaos;
+use super::target::{self, Found};
+use crate::node_kinds::contract::Tables;
+use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
+
+/// Maximum number of processes and links that all faults together hit: each is looked at when its fault begins and ends.
+const HITS: usize = 500_000;
+
+/// The most that all `set` interventions together read anew, in bytes: each brings the settings of a whole scenario.
+const READ_ANEW: usize = 20_000_000;
+
+/// Weight of a combination of route and distance among these bytes.
+const DISTANCE: usize = 100;
+
+/// Faults, resolved.
+pub(super) struct Resolved {
+    pub faults: Vec<PlannedFault>,
+    pub changes: Vec<(Instant, Change)>,
+    pub notices: Vec<Notice>,
+}
+
+/// Resolves every fault and adds the settings that `set` interventions bring.
+///
+/// # Errors
+/// If a target or path leads nowhere, or a value is not allowed.
+pub(super) fn resolve(
+    scenario: &Scenario,
+    shape: &Shape,
+    settings: &mut Vec<Arc<Settings>>,
+    tables: &mut Tables,
+) -> Result<Resolved, Issues> {
+    let mut hits = 0;
+    let mut issues = Issues::default();
+    check_names(scenario, &mut issues);
+    let mut resolved = Resolved {
+        faults: Vec::new(),
+        changes: Vec::new(),
+        notices: Vec::new(),
+    };
+    for (place, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
+        let path = scenario.faults[*index].path(*index);
+        let from = Instant::ZERO + fault.at();
+        let to = fault.lasts().map_or(Instant::NEVER, |lasts| from + lasts);
+        let mut finder = Finder {
+            shape,
+            until: to,
+            path: &path,
+            issues: &mut issues,
+            notices: &mut resolved.notices,
+            leaders: Vec::new(),
+        };
+        let hit = finder.resolve(&fault.kind);
+        hits += hit.most(shape);
+        if hits > HITS {
+            issues.add(
+                &path,
+                format!("found faults that hit more than {HITS} processes and links in all; allowed are fewer faults or replicas"),
+            );
+            break;
+        }
+        let is_late = from >= Instant::ZERO + scenario.duration;
+        let late = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
+        resolved.notices.extend(late);
+        if hit.effect.is_some() {
+            resolved.changes.push((from, Change::Begin(place as u32)));
+            if to != Instant::NEVER {
+                resolved.changes.push((to, Change::End(place as u32)));
+            }
+        }
+        resolved.faults.push(PlannedFault {
+            origin: *index as u32,
+            path,
+            label: label(fault, shape),
+            from,
+            to,
+            effect: hit.effect,
+            processes: hit.processes,
+            links: hit.links,
+            dynamic_target: hit.dynamic_target,
+            turns: turns(&fault.kind, &resolved.faults),
+        });
+    }
+    add_sets(
+        scenario,
+        shape,
+        (settings, tables),
+        &mut resolved.changes,
+        &mut issues,
+    );
+    // A fault that begins when another ends: the end first, in the order of the scenario.
+    sort::by_key(&mut resolved.changes, |(at, change)| {
+        (*at, matches!(change, Change::Begin(_)))
+    });
+    issues.or(resolved)
+}
+
+/// Each name is one, and stands once.
+fn check_names(scenario: &Scenario, issues: &mut Issues) {
+    let mut names = BTreeSet::new();
+    for (index, fault) in scenario.faults.iter().enumerate() {
+        let path = || {
+            let faults = Path::root().child("faults");
+            faults.child(&index.to_string()).child("name")
+        };
+        match fault.name() {
+            Some(name) if !is_item_name(name) => {
+                let allowed = "allowed are 1 to 40 of a-z, 0-9, - and _, not all of them digits";
+                issues.add(&path(), format!("this is not a name; {allowed}"));
+            }
+            Some(name) if !names.insert(name) => {
+                issues.add(&path(), format!("the name {name} is taken"));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The `set` interventions in the order of their moments, each with its index.
+fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
+    let all = scenario.faults.iter().enumerate();
+    let sets = all.filter_map(|(index, fault)| match &fault.kind {
+        FaultKind::Set(set) => Some((index, fault, set)),
+        _ => None,
+    });
+    let mut sets: Vec<_> = sets.collect();
+    sort::by_key(&mut sets, |(_, fault, _)| fault.at());
+    sets
+}
+
+/// Applies `set` interventions, if there are any.
+fn add_sets(
+    scenario: &Scenario,
+    shape: &Shape,
+    settings: (&mut Vec<Arc<Settings>>, &mut Tables),
+    changes: &mut Vec<(Instant, Change)>,
+    issues: &mut Issues,
+) {
+    let sets = sets(scenario);
+    if !sets.is_empty() {
+        add_settings(scenario, shape, sets, settings, changes, issues);
+    }
+}
+
+/// Applies `set` interventions, each on top of those before it.
+fn add_settings(
+    scenario: &Scenario,
+    shape: &Shape,
+    sets: Vec<(usize, &Fault, &Set)>,
+    (settings, tables): (&mut Vec<Arc<Settings>>, &mut Tables),
+    changes: &mut Vec<(Instant, Change)>,
+    issues: &mut Issues,
+) {
+    let mut base = Base::new(scenario);
+    if let Err(problem) = base.allows(sets.len(), shape) {
+        return issues.add(&Path::root().child("faults"), problem);
+    }
+    for (index, fault, set) in sets {
+        let path = fault.path(index);
+        match base.change(set, shape, tables) {
+            Ok(next) => {
+                settings.push(Arc::new(next));
+                let change = Change::Settings(index as u32, settings.len() as u32 - 1);
+                changes.push((Instant::ZERO + fault.at(), change));
+            }
+            Err(problems) => {
+                for issue in problems.0 {
+                    issues.add(&path.child("set"), issue.to_string());
+                }
+            }
+        }
+    }
+}
+
+/// The part of a scenario that settings are made from, as it is after some of the `set` interventions.
+struct Base(Document);
+
+impl Base {
+    /// That part as it is at first. No `set` reaches the rest, and so none reads it again.
+    fn new(scenario: &Scenario) -> Self {
+        Self(Document::of(Scenario {
+            faults: Vec::new(),
+            controls: Vec::new(),
+            objectives: Vec::new(),
+            claims: Vec::new(),
+            story: crate::scenario::defaults(),
+            ..scenario.clone()
+        }))
+    }
+
+    /// Refuses more interventions than may read it anew.
+    fn allows(&self, sets: usize, shape: &Shape) -> Result<(), String> {
+        let each = self.0.text().len() + shape.distances.len() * DISTANCE;
+        if sets * each <= READ_ANEW {
+            return Ok(());
+        }
+        let allowed = READ_ANEW / each;
+        Err(format!(
+            "found {sets} that set a parameter, allowed are {allowed} in a scenario as large as this"
+        ))
+    }
+
+    /// Makes one more change. One that is refused leaves everything as it was.
+    fn change(
+        &mut self,
+        set: &Set,
+        shape: &Shape,
+        tables: &mut Tables,
+    ) -> Result<Settings, Issues> {
+        let now = self.0.scenario()?;
+        check_path(&now, &set.path)?;
+        let mut changed = self.0.clone();
+        changed.set(&set.path, set.value.clone())?;
+        let next = changed.scenario()?;
+        let mut issues = Issues::default();
+        super::check::check(&next, &mut issues);
+        issues.or(())?;
+        // A handler that calls somebody else would need other links.
+        if super::calls::all(&next) != super::calls::all(&now) {
+            let problem = "who calls whom cannot change in the middle of a run";
+            return Err(refused(&set.path, problem).into());
+        }
+        let settings = super::settings::resolve(&next, shape, tables)?;
+        self.0 = changed;
+        Ok(settings)
+    }
+}
+
+/// Refuses a path without a parameter that may change in the middle of a run.
+fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
+    let param = scenario.find(&path.split('.').collect::<Vec<_>>());
+    let part = path.split('.').next().unwrap_or_default();
+    match param {
+        None => Err(refused(path, "there is no parameter at this path")),
+        Some(param)
+            if !param.live || !["nodes", "calls", "network", "workload"].contains(&part) =>
+        {
+            let problem = "this parameter cannot change in the middle of a run";
+            Err(refused(path, problem))
+        }
+        Some(_) => Ok(()),
+    }
+}
+
+/// Effect of a crash on a process.
+fn gone(scope: Scope) -> Effect {
+    match scope {
+        Scope::Process => Effect::Crash,
+        Scope::Host => Effect::HostDown,
+    }
+}
+
+fn refused(path: &str, problem: &str) -> Issue {
+    Issue {
+        path: shorten(path),
+        problem: problem.to_owned(),
+    }
+}
+
+/// Finds what faults hit, and reports what is not there.
+struct Finder<'a> {
+    /// End of the fault.
+    until: Instant,
+    shape: &'a Shape,
+    path: &'a Path,
+    issues: &'a mut Issues,
+    notices: &'a mut Vec<Notice>,
+    /// Leaders among the targets so far.
+    leaders: Vec<LeaderTarget>,
+}
+
+/// Effect of a fault, with its targets.
+#[derive(Default)]
+struct Hit {
+    effect: Option<Effect>,
+    processes: Vec<u32>,
+    links: Vec<u32>,
+    dynamic_target: Option<DynamicTarget>,
+}
+
+impl Hit {
+    /// The most processes and links that are hit, whoever leads.
+    fn most(&self, shape: &Shape) -> usize {
+        if self.dynamic_target.is_some() {
+            shape.processes.len() + shape.topology.links.len()
+        } else {
+            self.processes.len() + self.links.len()
+        }
+    }
+}
+
+impl Finder<'_> {
+    fn resolve(&mut self, fault: &FaultKind) -> Hit {
+        match fault {
+            FaultKind::Crash(crash) => self.hit_servers(gone(crash.scope), &crash.target),
+            FaultKind::Outages(outages) => self.hit_servers(gone(outages.scope), &outages.target),
+            FaultKind::Restart(restart) => self.hit_servers(Effect::Crash, &restart.target),
+            FaultKind::Rollout(rollout) => self.replace(rollout),
+            FaultKind::Flush(flush) => self.hit_caches(&flush.target),
+            FaultKind::Pause(pause) => self.hit_servers(Effect::Pause, &pause.target),
+            FaultKind::Slow(slow) => self.hit_servers(Effect::Slow(slow.factor), &slow.target),
+            FaultKind::Errors(errors) => {
+                self.hit_servers(Effect::Errors(errors.share.0), &errors.target)
+            }
+            FaultKind::Clock(clock) => {
+                let offset = clock.offset.0.cast_signed();
+                let effect = Effect::Clock {
+                    offset: if clock.behind { -offset } else { offset },
+                    rate: clock.rate,
+                };
+                let processes = self.processes(&clock.target, "target", false);
+                self.hit_processes(effect, processes)
+            }
+            FaultKind::Cut(cut) => {
+                self.hit_links(Effect::Cut, Some(&cut.from), cut.to.as_deref(), cut.one_way)
+            }
+            FaultKind::Latency(latency) => {
+                let effect = Effect::Latency(latency.add);
+                self.hit_links(
+                    effect,
+                    latency.from.as_deref(),
+                    latency.to.as_deref(),
+                    false,
+                )
+            }
+            FaultKind::Loss(loss) => {
+                let effect = Effect::Loss {
+                    share: loss.share.0,
+                    until: self.until,
+                };
+                self.hit_links(
+                    effect,
+                    loss.from.as_deref(),
+                    loss.to.as_deref(),
+                    loss.one_way,
+                )
+            }
+            FaultKind::Chaos(chaos) => {
+                for target in &chaos.targets {
+                    self.processes(target, "targets", false);
+                }
+                if !std::mem::take(&mut self.leaders).is_empty() {
+                    let problem = "found a leader, allowed is a node, a process, a zone or a region: who leads is not known before the run";
+                    self.issues.add(&self.path.child("targets"), problem);
+                }
+                Hit::default()
+            }
+            FaultKind::Set(_) => Hit::default(),
+        }
+    }
+
+    /// Hits processes of a target, which must not be a client: users do not crash.
+    fn hit_servers(&mut self, effect: Effect, target: &str) -> Hit {
+        let processes = self.processes(target, "target", false);
+        let (clients, servers): (Vec<_>, Vec<_>) = processes
+            .into_iter()
+            .partition(|process| target::is_client(self.shape, *process));
+        if !clients.is_empty() && servers.is_empty() {
+            let problem = format!(
+                "found the client {}, allowed is what serves requests",
+                shorten(target)
+            );
+            self.issues.add(&self.path.child("target"), problem);
+        }
+        self.hit_processes(effect, servers)
+    }
+
+    /// Hits processes in turn. One of them must be allowed to be missing.
+    fn replace(&mut self, rollout: &scenario::Rollout) -> Hit {
+        let hit = self.hit_servers(Effect::Crash, &rollout.target);
+        let found = hit.processes.len();
+        if (1..=rollout.serve as usize).contains(&found) {
+            self.notices.push(Notice::irreplaceable(self.path, found));
+        }
+        hit
+    }
+
+    /// Hits caches; others keep nothing that they could do without.
+    fn hit_caches(&mut self, target: &str) -> Hit {
+        let hit = self.hit_servers(Effect::Flush, target);
+        let shape = self.shape;
+        let keeps = |process: &u32| {
+            let node = shape.processes[*process as usize].node;
+            shape.traits[node as usize].is_cache
+        };
+        if !hit.processes.iter().all(keeps) {
+            let problem = format!("found {}, allowed is a cache", shorten(target));
+            self.issues.add(&self.path.child("target"), problem);
+        }
+        hit
+    }
+
+    fn hit_processes(&mut self, effect: Effect, processes: Vec<u32>) -> Hit {
+        Hit {
+            effect: Some(effect),
+            processes,
+            dynamic_target: self.dynamic_target(Hits::Processes),
+            ..Hit::default()
+        }
+    }
+
+    fn hit_links(
+        &mut self,
+        effect: Effect,
+        from: Option<&[String]>,
+        to: Option<&[String]>,
+        one_way: bool,
+    ) -> Hit {
+        let sides = Sides {
+            from: from.map(|targets| self.group(targets, "from")),
+            to: to.map(|targets| self.group(targets, "to")),
+            one_way,
+        };
+        let is_dynamic = !self.leaders.is_empty();
+        let links = if is_dynamic {
+            Vec::new()
+        } else {
+            links_between(self.shape, &sides)
+        };
+        if links.is_empty() && !is_dynamic {
+            self.notices.push(Notice::between_nobody(self.path));
+        }
+        Hit {
+            effect: Some(effect),
+            links,
+            dynamic_target: self.dynamic_target(Hits::Links(sides)),
+            ..Hit::default()
+        }
+    }
+
+    /// Target that depends on who leads when the fault begins, if there is one.
+    fn dynamic_target(&mut self, hits: Hits) -> Option<DynamicTarget> {
+        let leaders = std::mem::take(&mut self.leaders);
+        (!leaders.is_empty()).then_some(DynamicTarget { leaders, hits })
+    }
+
+    /// The processes of a target; those that depend on who leads are kept for later.
+    fn processes(&mut self, target: &str, field: &str, second: bool) -> Vec<u32> {
+        match target::find(self.shape, target) {
+            Found::Processes(processes) => return processes,
+            Found::Leader { store, beside } => self.leaders.push(LeaderTarget {
+                text: target.to_owned(),
+                store,
+                beside,
+                second,
+            }),
+            Found::Vanished => self.notices.push(Notice::vanished(self.path, target)),
+            Found::Unknown => {
+                let problem = format!(
+                    "found \"{}\", allowed is {}",
+                    shorten(target),
+                    target::allowed(self.shape)
+                );
+                self.issues.add(&self.path.child(field), problem);
+            }
+        }
+        Vec::new()
+    }
+
+    /// For each process whether it is one of the targets.
+    fn group(&mut self, targets: &[String], field: &str) -> Vec<bool> {
+        let mut group = vec![false; self.shape.processes.len()];
+        for target in targets {
+            for process in self.processes(target, field, field == "to") {
+                group[process as usize] = true;
+            }
+        }
+        for monitor in target::monitors_in(self.shape, targets) {
+            group[monitor as usize] = true;
+        }
+        group
+    }
+}
+
+/// How a fault hits processes in turn, if it does. Random outages know the place of the fault among those of its kind.
+fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
+    match fault {
+        FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {
+            let is_alike = |fault: &&PlannedFault| matches!(fault.turns, Some(Turns::Outages(_)));
+            Some(Turns::Outages(Outages {
+                mttf: *mttf,
+                mttr: *mttr,
+                place: before.iter().filter(is_alike).count() as u32,
+            }))
+        }
+        FaultKind::Rollout(scenario::Rollout { serve, boot, .. }) => {
+            Some(Turns::Rollout(Rollout {
+                serve: *serve,
+                boot: *boot,
+            }))
+        }
+        _ => None,
+    }
+}
+
+fn label(fault: &Fault, shape: &Shape) -> String {
+    let spoken = |target: &str| spoken(target, shape);
+    let all = |targets: &[String]| {
+        let spoken = targets.iter().map(|target| spoken(target));
+        spoken.collect::<Vec<_>>().join(", ")
+    };
+    match &fault.kind {
+        FaultKind::Crash(fault) => match fault.scope {
+            Scope::Process => format!("{} crashes", spoken(&fault.target)),
+            Scope::Host => format!("host of {} down", spoken(&fault.target)),
+        },
+        FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
+        FaultKind::Rollout(fault) => format!("{} replaced", spoken(&fault.target)),
+        FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
+        FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
+        FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),
+        FaultKind::Pause(fault) => format!("{} paused", spoken(&fault.target)),
+        FaultKind::Slow(fault) => format!("{} slow x{}", spoken(&fault.target), fault.factor),
+        FaultKind::Cut(fault) => match &fault.to {
+            Some(to) => format!("{} cut from {}", all(&fault.from), all(to)),
+            None => format!("{} cut off", all(&fault.from)),
+        },
+        FaultKind::Latency(fault) => format!("latency +{}", fault.add),
+        FaultKind::Loss(fault) => format!("loss {}", fault.share),
+        FaultKind::Errors(fault) => format!("{} errors {}", spoken(&fault.target), fault.share),
+        FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
+            format!("clock of {} right after all", spoken(&fault.target))
+        }
+        FaultKind::Clock(fault) => format!("clock of {} wrong", spoken(&fault.target)),
+        // Whoever gives it a name says what it is.
+        FaultKind::Set(set) => fault
+            .name()
+            .map_or_else(|| format!("{} set", set.path), str::to_owned),
+    }
+}
+
+/// A target in words: what people call a node or a process, and a zone or a region without the colon of scenarios.
+fn spoken(target: &str, shape: &Shape) -> String {
+    if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
+        return format!("{kind} {name}");
+    }
+    let topology = &shape.topology;
+    let find = |wanted: &str| {
+        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
+        let processes = topology.processes.iter();
+        let processes = processes.map(|process| (&process.name, &process.label));
+        nodes.chain(processes).find(|(name, _)| *name == wanted)
+    };
+    // A process that is alone has the name of its node.
+    let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
+    known.map_or(target, |(_, label)| label).to_owned()
+}

@@ -1,0 +1,123 @@
+//! Resolves the objectives and claims of a scenario.
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_engine::plan::{Catalogue, Goal, Notice, check_type};
+
+use crate::scenario::Scenario;
+
+/// Reads the objectives of a scenario, and takes note of those that are settled before the run.
+///
+/// # Errors
+/// For each that cannot be read: what was found and what is allowed.
+pub(crate) fn resolve(
+    scenario: &Scenario,
+    catalogue: &Catalogue,
+    notices: &mut Vec<Notice>,
+) -> Result<Vec<(String, Goal)>, Issues> {
+    let mut issues = Issues::default();
+    let mut goals = Vec::new();
+    for (index, objective) in scenario.objectives.iter().enumerate() {
+        let path = Path::root().child("objectives").child(&index.to_string());
+        let want = &objective.want;
+        match of_scenario(want, scenario, catalogue) {
+            Ok(goal) => {
+                let settled = Notice::settled(&path, want, &goal, catalogue, scenario.duration);
+                notices.extend(settled);
+                goals.push((want.clone(), goal));
+            }
+            Err(problem) => issues.add(&path, problem),
+        }
+    }
+    for (index, claim) in scenario.claims.iter().enumerate() {
+        let path = Path::root().child("claims").child(&index.to_string());
+        if claim.holds.is_some() == claim.violates.is_some() {
+            issues.add(&path, "a claim says either what holds or what it violates");
+        }
+        for want in claim.holds.iter().chain(&claim.violates) {
+            if let Err(problem) = of_scenario(want, scenario, catalogue) {
+                issues.add(&path, problem);
+            }
+        }
+    }
+    issues.or(goals)
+}
+
+/// Reads an objective, whose type of requests must be there if it names one.
+fn of_scenario(want: &str, scenario: &Scenario, catalogue: &Catalogue) -> Result<Goal, String> {
+    let goal = Goal::parse(want, catalogue)?;
+    if let Goal::Metric { id, .. } = &goal {
+        check_type(id, scenario.requests.keys().map(String::as_str))?;
+    }
+    Ok(goal)
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_base::time::Span;
+    use netsplit_engine::plan::Comparison;
+
+    use super::*;
+
+    #[test]
+    fn objectives_read_what_people_write() {
+        let catalogue = crate::runner::catalogue();
+        let parse = |text| Goal::parse(text, &catalogue);
+        let goal = parse("p99 <= 250ms").unwrap();
+        assert_eq!(
+            goal,
+            Goal::Metric {
+                id: "p99".to_owned(),
+                comparison: Comparison::AtMost,
+                bound: 0.25
+            }
+        );
+        assert!(parse("availability >= 99.9%").is_ok());
+        assert!(parse("conservation").is_ok());
+        for text in [
+            "p99",
+            "p99 < 5",
+            "happiness >= 3",
+            "p99 <= soon",
+            "p99 <= 5/s",
+            "availability >= 99ms",
+            "amplification <= nanx",
+            "",
+        ] {
+            assert!(parse(text).unwrap_err().contains("allowed"), "{text}");
+        }
+    }
+
+    #[test]
+    fn objectives_that_are_settled_before_the_run_are_told() {
+        let catalogue = crate::runner::catalogue();
+        let notice = |want: &str| {
+            let goal = Goal::parse(want, &catalogue).unwrap();
+            let path = Path::root().child("objectives");
+            Notice::settled(&path, want, &goal, &catalogue, Span::from_millis(30_000))
+        };
+        for (want, words) in [
+            ("availability >= 101%", "no run can meet"),
+            ("availability <= -1%", "no run can meet"),
+            ("availability >= 0%", "no run can miss"),
+            ("availability <= 100%", "no run can miss"),
+            ("p99 <= -1ms", "never below 0 ms"),
+            ("p99 >= 31s", "no run can meet"),
+            ("p99 <= 30s", "never above 30.0 s"),
+            ("goodput >= 0/s", "no run can miss"),
+            ("terms <= -1", "no run can meet"),
+        ] {
+            let said = notice(want).unwrap_or_else(|| panic!("{want}")).to_string();
+            assert!(said.contains(words), "{want}: {said}");
+        }
+        for want in [
+            "availability >= 100%",
+            "stale_reads <= 0%",
+            "p99 <= 29s",
+            "terms <= 0",
+            "amplification >= 1x",
+            "conservation",
+        ] {
+            assert_eq!(notice(want), None, "{want}");
+        }
+    }
+}

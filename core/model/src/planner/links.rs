@@ -1,0 +1,76 @@
+//! Links: which latency, loss and bandwidth each has.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::{Path, listed, shorten};
+use netsplit_engine::kernel::LinkProfile;
+use netsplit_engine::plan::{Distance, Notice, Shape};
+
+use crate::scenario::{Network, Scenario, Transport};
+
+/// Notices of regions that have a latency and no process.
+pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
+    let processes = shape.topology.processes.iter();
+    let zones = processes.filter_map(|process| process.zone.split_once('/'));
+    let known: BTreeSet<&str> = zones.map(|(region, _)| region).collect();
+    let path = Path::root().child("network").child("regions");
+    let pairs = scenario.network.regions.keys();
+    let sides = pairs.flat_map(|pair| pair.split('~').map(move |side| (pair, side)));
+    let empty = sides.filter(|(_, side)| !known.contains(side));
+    let notice = |(pair, side): (&String, &str)| {
+        let problem = format!("no process is in {}", shorten(side));
+        let advice = format!("name two of {}", listed(known.iter().copied()));
+        Notice::new(&path.child(pair), problem, advice)
+    };
+    empty.map(notice).collect()
+}
+
+/// The profile of every combination of route and distance.
+pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
+    let of = |(route, distance): &(u16, Distance)| {
+        let name = &shape.topology.routes[*route as usize].name;
+        let between_peers = shape.is_between_peers(*route);
+        profile(&scenario.network, name, distance, between_peers)
+    };
+    shape.distances.iter().map(of).collect()
+}
+
+fn profile(
+    network: &Network,
+    route: &str,
+    distance: &Distance,
+    between_peers: bool,
+) -> LinkProfile {
+    let link = network.links.get(route);
+    let latency = link
+        .and_then(|link| link.latency.as_ref())
+        .unwrap_or_else(|| latency(network, distance));
+    LinkProfile {
+        latency: latency.sampler(),
+        loss: link.and_then(|link| link.loss).unwrap_or(network.loss).0,
+        duplicate: network.duplicate.0,
+        reorder: network.reorder.0,
+        reorder_by: network.reorder_by,
+        bandwidth: link
+            .and_then(|link| link.bandwidth)
+            .or(network.bandwidth)
+            .map(|bytes| bytes.0),
+        // Protocols bring their own retries; they should see what the network does.
+        stream: link.map_or(!between_peers, |link| link.transport == Transport::Stream),
+        retransmit: network.retransmit,
+    }
+}
+
+fn latency<'a>(network: &'a Network, distance: &Distance) -> &'a Distribution {
+    match distance {
+        Distance::Zone => &network.latency,
+        Distance::Region => &network.zones,
+        Distance::Wide(one, other) => {
+            let named = |one: &str, other: &str| network.regions.get(&format!("{one}~{other}"));
+            named(one, other)
+                .or_else(|| named(other, one))
+                .unwrap_or(&network.wide)
+        }
+    }
+}

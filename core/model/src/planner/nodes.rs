@@ -1,0 +1,46 @@
+//! The live values of nodes, kind by kind.
+
+use netsplit_base::params::Issues;
+use netsplit_engine::plan::{NodeSettings, Op, Program, Shape};
+use netsplit_engine::vocabulary::RequestKind;
+
+use super::calls;
+use crate::node_kinds;
+use crate::node_kinds::contract::{Resolver, Tables};
+use crate::scenario::{Accepts, Scenario};
+
+/// Resolves the values of every node.
+///
+/// # Errors
+/// If a value is refused by what it is for.
+pub(super) fn resolve(
+    scenario: &Scenario,
+    shape: &Shape,
+    tables: &mut Tables,
+) -> Result<Vec<NodeSettings>, Issues> {
+    let nodes = scenario.nodes.iter().enumerate();
+    nodes
+        .map(|(index, (name, node))| {
+            let kind = node_kinds::of(node);
+            let mut settings = kind.settings(&mut Resolver {
+                site: calls::site(scenario, name),
+                scenario,
+                shape,
+                tables,
+                node: index as u16,
+                name,
+            })?;
+            if let Some(accepts) = kind.accepts() {
+                accept(accepts, &mut settings);
+            }
+            Ok(settings)
+        })
+        .collect()
+}
+
+/// Its processes accept so many connections, and work for each.
+fn accept(accepts: &Accepts, settings: &mut NodeSettings) {
+    settings.accepts = Some(accepts.most);
+    let work = Program::of(vec![Op::Work(accepts.work.sampler())]);
+    settings.handlers.add_type(RequestKind::CONNECTION, work);
+}

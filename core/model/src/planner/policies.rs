@@ -1,0 +1,247 @@
+//! The policies of calls, resolved to what the machines take.
+
+use netsplit_base::params::{Issues, Path, Share, shorten};
+use netsplit_engine::plan::{DiscoverySettings, RouteSettings, Shape, Traits};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::resilience::{
+    ActiveSettings, Backoff, BudgetSettings, EjectionSettings, Growth, HedgingSettings, Jitter,
+    Retry, RetryLimitSettings, RetryRules, TokenSettings,
+};
+use netsplit_machines::traffic::{Listing, Policy};
+
+use super::calls;
+use crate::node_kinds;
+use crate::policies;
+use crate::scenario::{self, Balance, Call, Failed, Fallback, Scenario, Transport};
+
+/// The policies of the call of that name; a call without an entry has the defaults.
+pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSettings {
+    let call = scenario.calls.get(name).cloned().unwrap_or_default();
+    let callee = name.split_once("->").map(|(_, callee)| callee);
+    let callee = callee.and_then(|callee| scenario.nodes.get(callee));
+    let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
+    let caller = name.split_once("->").map(|(caller, _)| caller);
+    let caller = caller.and_then(|caller| scenario.nodes.get(caller));
+    let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
+    RouteSettings {
+        timeout: call.timeout,
+        deadline: call.deadline,
+        propagate: call.propagate,
+        retry: retry(&call.retry),
+        retried: call.retry.on.iter().copied().map(outcome).collect(),
+        knows_repetitions: traits.remembers_requests,
+        spreads_reads: traits.spreads_reads,
+        heeds_retry_after: call.retry.retry_after,
+        retry_limits: retry_limits(&call.retry),
+        hedge: call.hedge.as_ref().map(hedge),
+        eject: call.eject.as_ref().map(eject),
+        cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
+        has_pool: call.connections.is_some(),
+        binds: call.connections.is_some() || shares_out,
+        discovery: discovery(scenario, shape, name, &call),
+        gates: policies::gates(&call),
+        fallback: call.fallback == Fallback::Static,
+        policy: policy(&call),
+        request_size: call.request_size.0,
+        response_size: call.response_size.0,
+    }
+}
+
+/// Reports policies that contradict each other, or what they are for.
+pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
+    for (name, call) in &scenario.calls {
+        let path = Path::root().child("calls").child(name);
+        let (caller, callee) = name.split_once("->").unwrap_or((name, ""));
+        if call.fallback != Fallback::None && writes_to_store(scenario, caller, callee) {
+            issues.add(
+                &path.child("fallback"),
+                "found a fallback for writes that the callee keeps, allowed is none: it would confirm what nobody has kept",
+            );
+        }
+        check_discovery(scenario, name, &path, issues);
+        policies::check(call, &path, issues);
+        if call.connections.is_some() {
+            check_connections(scenario, name, callee, &path.child("connections"), issues);
+        }
+    }
+}
+
+/// A connection leads to one process for good, and nothing on it is lost.
+fn check_connections(
+    scenario: &Scenario,
+    name: &str,
+    callee: &str,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let node = scenario.nodes.get(callee).map(node_kinds::of);
+    if node.is_some_and(|node| node.traits().is_store && node.hosting().processes() > 1) {
+        issues.add(
+            path,
+            "found a pool of connections to a store of several replicas, which sends callers on to whoever leads; allowed is a callee whose processes are alike",
+        );
+    }
+    let link = scenario.network.links.get(name);
+    if link.is_some_and(|link| link.transport == Transport::Datagram) {
+        issues.add(
+            path,
+            "found a pool of connections on a link of datagrams, allowed is a stream",
+        );
+    }
+}
+
+/// Resolves the registry that a caller asks for the processes of its callee, if it does.
+fn discovery(
+    scenario: &Scenario,
+    shape: &Shape,
+    name: &str,
+    call: &Call,
+) -> Option<DiscoverySettings> {
+    let own = call.discovery.as_ref()?;
+    let (caller, _) = name.split_once("->")?;
+    let caller = scenario.nodes.keys().position(|node| node == caller)?;
+    Some(DiscoverySettings {
+        registry: shape.route(caller as u16, &own.registry)?,
+        refresh: own.refresh,
+    })
+}
+
+/// Reports a list that no registry has, or that is too long.
+fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Issues) {
+    let (Some((caller, callee)), Some(call)) = (name.split_once("->"), scenario.calls.get(name))
+    else {
+        return;
+    };
+    let (Some(own), Some(node)) = (&call.discovery, scenario.nodes.get(callee)) else {
+        return;
+    };
+    let path = path.child("discovery").child("registry");
+    let registry = shorten(&own.registry);
+    let site = calls::site(scenario, caller);
+    let is_registry = |traits: Traits| traits.is_registry;
+    if !site.registers(callee, &own.registry)
+        || !site.traits_of(&own.registry).is_some_and(is_registry)
+    {
+        let problem =
+            format!("found \"{registry}\", allowed is the registry that {callee} registers at");
+        issues.add(&path, problem);
+    }
+    let processes = node_kinds::of(node).hosting().processes();
+    if processes > Listing::MOST {
+        let most = Listing::MOST;
+        let problem =
+            format!("found {processes} processes of {callee}, allowed on a list are {most}");
+        issues.add(&path, problem);
+    }
+}
+
+/// True if a caller may write to a callee that keeps what is written: a store, or the log of an orchestrator.
+fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
+    let kind = |name: &str| scenario.nodes.get(name).map(node_kinds::of);
+    let keeps = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
+    let site = calls::site(scenario, caller);
+    keeps && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
+}
+
+fn policy(call: &Call) -> Policy {
+    match call.balance {
+        Balance::Random => Policy::Random,
+        Balance::RoundRobin => Policy::RoundRobin,
+        Balance::TwoChoices => Policy::TwoChoices,
+        Balance::LeastOutstanding => Policy::LeastOutstanding,
+        Balance::Nearest => Policy::Nearest,
+    }
+}
+
+fn outcome(failed: Failed) -> Outcome {
+    match failed {
+        Failed::Error => Outcome::Error,
+        Failed::Rejected => Outcome::Rejected,
+        Failed::Refused => Outcome::Refused,
+        Failed::Timeout => Outcome::Timeout,
+        Failed::NotLeader => Outcome::NotLeader,
+        Failed::Deposed => Outcome::Deposed,
+        Failed::Unavailable => Outcome::Unavailable,
+        Failed::BreakerOpen => Outcome::BreakerOpen,
+        Failed::BulkheadFull => Outcome::BulkheadFull,
+        Failed::NoConnection => Outcome::NoConnection,
+        Failed::Conflict => Outcome::Conflict,
+        Failed::TooManyRequests => Outcome::TooManyRequests,
+        Failed::BadRequest => Outcome::BadRequest,
+        Failed::Unauthorized => Outcome::Unauthorized,
+        Failed::Forbidden => Outcome::Forbidden,
+        Failed::NotFound => Outcome::NotFound,
+        Failed::BadGateway => Outcome::BadGateway,
+        Failed::ServiceUnavailable => Outcome::ServiceUnavailable,
+        Failed::GatewayTimeout => Outcome::GatewayTimeout,
+    }
+}
+
+fn retry(retry: &scenario::Retry) -> Retry {
+    Retry {
+        attempts: retry.attempts,
+        rules: RetryRules {
+            // Which failures are worth it is said one by one.
+            transient_only: false,
+            idempotent_only: retry.idempotent_only,
+        },
+        backoff: backoff(retry),
+    }
+}
+
+fn backoff(retry: &scenario::Retry) -> Backoff {
+    Backoff {
+        growth: match retry.backoff {
+            scenario::Growth::None => Growth::None,
+            scenario::Growth::Exponential => Growth::Exponential {
+                base: retry.base,
+                cap: retry.cap,
+                factor: retry.factor,
+            },
+        },
+        jitter: match retry.jitter {
+            scenario::Jitter::None => Jitter::None,
+            scenario::Jitter::Full => Jitter::Full,
+            scenario::Jitter::Equal => Jitter::Equal,
+            scenario::Jitter::Decorrelated => Jitter::Decorrelated,
+            scenario::Jitter::Additive => Jitter::Additive,
+        },
+    }
+}
+
+fn retry_limits(retry: &scenario::Retry) -> Option<RetryLimitSettings> {
+    let limits = RetryLimitSettings {
+        budget: retry.budget.as_ref().map(|own| BudgetSettings {
+            ratio: own.ratio.thousandths(),
+            minimum: own.minimum,
+            ttl: own.window,
+        }),
+        tokens: retry.tokens.as_ref().map(|own| TokenSettings {
+            most: own.most,
+            ratio: (own.ratio * 1000.0) as u32,
+        }),
+        active: retry.active.as_ref().map(|own| ActiveSettings {
+            share: own.share.thousandths(),
+            minimum: own.minimum,
+        }),
+    };
+    (limits != RetryLimitSettings::default()).then_some(limits)
+}
+
+fn eject(eject: &scenario::Eject) -> EjectionSettings {
+    EjectionSettings {
+        failures: eject.failures,
+        lasts: eject.lasts,
+        longest: eject.longest,
+        most: eject.most.thousandths(),
+    }
+}
+
+fn hedge(hedge: &scenario::Hedge) -> HedgingSettings {
+    HedgingSettings {
+        after: hedge.after,
+        quantile: hedge.quantile.map(Share::thousandths),
+        budget: hedge.budget.thousandths(),
+        tied: hedge.tied,
+    }
+}

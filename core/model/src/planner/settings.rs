@@ -1,0 +1,34 @@
+//! Resolves every value that may change in the middle of a run.
+
+use netsplit_base::params::Issues;
+use netsplit_engine::plan::{Settings, Shape};
+
+use super::{links, message_times, nodes, policies};
+use crate::node_kinds::contract::Tables;
+use crate::scenario::Scenario;
+
+/// Resolves the values of a scenario for a shape that was made from it.
+///
+/// # Errors
+/// If a value is refused by what it is for, such as a number of keys.
+pub(super) fn resolve(
+    scenario: &Scenario,
+    shape: &Shape,
+    tables: &mut Tables,
+) -> Result<Settings, Issues> {
+    let names = || shape.topology.routes.iter().map(|route| &route.name);
+    let types = scenario.requests.values();
+    let priorities = types.map(|one| one.priority as u8);
+    let topics = shape.topics.iter().map(|_| 0);
+    Ok(Settings {
+        priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
+        nodes: nodes::resolve(scenario, shape, tables)?,
+        routes: names()
+            .map(|name| policies::resolve(scenario, shape, name))
+            .collect(),
+        profiles: links::profiles(scenario, shape),
+        message_times: names()
+            .map(|name| message_times::resolve(scenario, name))
+            .collect(),
+    })
+}

@@ -1,0 +1,131 @@
+//! Targets of faults: `app`, `app/2`, `db/c1`, `zone:eu/a`, `region:eu`, `leader:db`, `leader:db+1`.
+
+use std::collections::BTreeSet;
+
+use netsplit_engine::plan::Shape;
+
+/// Result of looking up a target.
+pub(super) enum Found {
+    /// These processes.
+    Processes(Vec<u32>),
+    /// The leader of that store when the fault begins, and some replicas beside it.
+    Leader {
+        /// Index of the store among the nodes.
+        store: u16,
+        /// Replicas beside the leader.
+        beside: u32,
+    },
+    /// The node is there but has fewer processes: worth a notice, not a refusal.
+    Vanished,
+    /// There is no such thing.
+    Unknown,
+}
+
+/// The processes that a target names.
+pub(super) fn find(shape: &Shape, target: &str) -> Found {
+    if is_area(target) {
+        return in_area(shape, target);
+    }
+    if let Some(led) = target.strip_prefix("leader:") {
+        return leader(shape, led);
+    }
+    let (name, replica) = match target.split_once('/') {
+        Some((name, replica)) => (name, Some(replica)),
+        None => (target, None),
+    };
+    let Some(node) = shape.node(name) else {
+        return Found::Unknown;
+    };
+    let node = &shape.topology.nodes[node as usize];
+    let Some(replica) = replica else {
+        return Found::Processes(node.processes().collect());
+    };
+    // Replicas and auxiliaries each count from 1.
+    let number = replica.trim_start_matches(|letter: char| letter.is_ascii_lowercase());
+    let letters = &replica[..replica.len() - number.len()];
+    let (first, count) = match letters {
+        "" => (node.first, node.members()),
+        _ if letters == node.auxiliaries.letter() => {
+            (node.first + node.members(), node.auxiliaries.count)
+        }
+        // One of another mode that the store may have had.
+        _ if letters.len() == 1 => (node.first, 0),
+        _ => return Found::Unknown,
+    };
+    match number.parse::<u32>() {
+        Ok(number) if (1..=count).contains(&number) => Found::Processes(vec![first + number - 1]),
+        Ok(number) if number > 0 => Found::Vanished,
+        Ok(_) | Err(_) => Found::Unknown,
+    }
+}
+
+/// `db` or `db+1`.
+fn leader(shape: &Shape, led: &str) -> Found {
+    let (name, beside) = match led.split_once('+') {
+        Some((name, beside)) => (name, beside.parse().ok()),
+        None => (led, Some(0)),
+    };
+    let has_leader = |store: &u16| {
+        let traits = &shape.traits[*store as usize];
+        traits.is_store || traits.is_led
+    };
+    match (shape.node(name).filter(has_leader), beside) {
+        (Some(store), Some(beside)) => Found::Leader { store, beside },
+        (Some(_) | None, _) => Found::Unknown,
+    }
+}
+
+/// True if a target is a zone or a region.
+pub(super) fn is_area(target: &str) -> bool {
+    target.starts_with("zone:") || target.starts_with("region:")
+}
+
+/// True if a target is that zone or its region.
+fn covers(target: &str, zone: &str) -> bool {
+    let region = zone.split('/').next().unwrap_or_default();
+    target.strip_prefix("zone:") == Some(zone) || target.strip_prefix("region:") == Some(region)
+}
+
+/// The processes in a zone or a region.
+fn in_area(shape: &Shape, area: &str) -> Found {
+    let all = (0..).zip(&shape.topology.processes);
+    let inside = all.filter(|(_, process)| covers(area, &process.zone));
+    let mut processes: Vec<u32> = inside.map(|(index, _)| index).collect();
+    if processes.is_empty() {
+        return Found::Unknown;
+    }
+    processes.retain(|process| shape.multi_zone_monitors.binary_search(process).is_err());
+    processes.extend(monitors_in(shape, &[area]));
+    processes.sort_unstable();
+    Found::Processes(processes)
+}
+
+/// The multi-zone monitors that have a majority of their zones among these targets.
+pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32> {
+    let topology = &shape.topology;
+    let zone = |process: u32| topology.processes[process as usize].zone.as_str();
+    let is_covered = |zone: &&&str| targets.iter().any(|target| covers(target.as_ref(), zone));
+    let has_majority = |monitor: &u32| {
+        let node = &topology.nodes[shape.processes[*monitor as usize].node as usize];
+        let zones: BTreeSet<_> = node.member_processes().map(zone).collect();
+        2 * zones.iter().filter(is_covered).count() > zones.len()
+    };
+    let monitors = shape.multi_zone_monitors.iter().copied();
+    monitors.filter(has_majority).collect()
+}
+
+/// True if a process belongs to a client.
+pub(super) fn is_client(shape: &Shape, process: u32) -> bool {
+    let node = shape.processes[process as usize].node;
+    shape.is_client(node)
+}
+
+/// Allowed targets, for a sentence.
+pub(super) fn allowed(shape: &Shape) -> String {
+    let nodes = &shape.topology.nodes;
+    let names = netsplit_base::params::listed(nodes.iter().map(|node| node.name.as_str()));
+    format!(
+        "a node ({names}), one of its processes such as {}/1, zone:region/zone, region:name, or leader:store and leader:store+1 for who leads then",
+        nodes[0].name
+    )
+}

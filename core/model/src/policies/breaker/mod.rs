@@ -1,0 +1,62 @@
+//! Breakers: a caller stops calling what keeps failing, see [`netsplit_machines::resilience::CircuitBreaker`].
+
+pub(super) mod observer;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, Share};
+use netsplit_engine::gate::GateSettings;
+use netsplit_machines::resilience::{BreakerSettings, Slow, Trial, Trip, Window};
+
+use crate::scenario::Call;
+use params::Breaker;
+
+/// The breaker of a call, if it has one that works.
+pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
+    let own = call.breaker.as_ref().filter(|own| own.enabled)?;
+    Some(Arc::new(settings(own)))
+}
+
+/// Reports a share of slow calls where nothing says which are slow.
+pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
+    let rate = call.breaker.as_ref().map(|own| (own.slow, &own.rate));
+    if let Some((None, Some(rate))) = rate
+        && rate.slow.is_some()
+    {
+        issues.add(
+            &path.child("breaker").child("rate").child("slow"),
+            "found a share of slow calls, but breaker.slow does not say which calls are slow",
+        );
+    }
+}
+
+fn settings(breaker: &Breaker) -> BreakerSettings {
+    let by_share = breaker
+        .rate
+        .as_ref()
+        .is_some_and(|rate| rate.slow.is_some());
+    BreakerSettings {
+        trip: breaker
+            .rate
+            .as_ref()
+            .map_or(Trip::consecutive(breaker.failures), |rate| Trip::Rate {
+                failures: rate.failures.thousandths(),
+                slow: rate.slow.map(Share::thousandths),
+                minimum_calls: rate.minimum,
+                window: rate.calls.map_or(Window::Time(rate.window), Window::Calls),
+            }),
+        open_for: breaker.open,
+        growth: (breaker.growth * 1000.0) as u32,
+        longest: breaker.longest,
+        trial: Trial {
+            probes: breaker.probes,
+            successes: breaker.successes,
+            failures: breaker.failed_probes,
+        },
+        slow: breaker.slow.map(|longer_than| Slow {
+            longer_than,
+            fails: !by_share,
+        }),
+    }
+}

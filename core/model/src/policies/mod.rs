@@ -1,0 +1,37 @@
+//! Policies of calls that are gates, a folder each: parameters, checks and the gate.
+//!
+//! A policy is registered twice: as a field of [`Call`], which gives it its name in scenarios, and in [`gates`], in the order in
+//! which an attempt meets them.
+
+pub mod breaker;
+pub mod bulkhead;
+pub mod connections;
+pub mod limiter;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_engine::gate::Gates;
+use netsplit_engine::observer::Observer;
+
+use crate::scenario::Call;
+
+/// Observers of gates.
+pub const OBSERVERS: &[Observer] = &[
+    breaker::observer::BREAKERS,
+    connections::observer::CONNECTIONS,
+];
+
+/// The gates of a call, each in its place. A pool of connections takes that of the bulkhead, which it stands in for.
+pub fn gates(call: &Call) -> Gates {
+    [
+        limiter::gate(call),
+        bulkhead::gate(call).or_else(|| connections::gate(call)),
+        breaker::gate(call),
+    ]
+}
+
+/// Reports what is wrong with the gates of a call.
+pub fn check(call: &Call, path: &Path, issues: &mut Issues) {
+    limiter::check(call, path, issues);
+    connections::check(call, path, issues);
+    breaker::check(call, path, issues);
+}

@@ -1,0 +1,186 @@
+//! The gallery: every preset, in the order in which it is shown.
+//!
+//! Without the feature `presets` only the first is here: the page fetches the others when they are opened.
+
+mod revisions;
+mod search;
+
+pub use revisions::{Revision, revisions};
+pub use search::{QUESTIONS, search};
+
+use netsplit_base::params::{Issue, Issues, capital};
+use serde::{Deserialize, Serialize};
+
+use crate::scenario::Document;
+
+/// A scenario that comes with the project.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Preset {
+    /// Name in links, which never changes.
+    pub id: &'static str,
+    /// Family.
+    pub family: &'static str,
+    /// The scenario as JSON.
+    pub text: &'static str,
+}
+
+/// A lab as a gallery lists it: enough to show it and to find it, without its scenario.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Listed {
+    /// Name in links.
+    pub id: String,
+    /// Family.
+    pub family: String,
+    /// Title.
+    pub title: String,
+    /// Claim of its story.
+    pub claim: String,
+    /// Labels of its controls.
+    pub controls: Vec<String>,
+    /// Names of what it measures.
+    pub metrics: Vec<String>,
+}
+
+/// A family as it is read: its name with a capital.
+pub fn family_title(name: &str) -> String {
+    capital(name)
+}
+
+/// Lists presets by their files, `presets/<family>/<id>.json`.
+macro_rules! presets {
+    ($($family:literal / $id:literal,)+) => {
+        &[$(Preset {
+            id: $id,
+            family: $family,
+            text: include_str!(concat!("../presets/", $family, "/", $id, ".json")),
+        }),+]
+    };
+}
+
+#[cfg(feature = "presets")]
+const PRESETS: &[Preset] = presets![
+    "welcome" / "start",
+    "welcome" / "own-architecture",
+    "traffic" / "layered-architecture",
+    "traffic" / "load-balancing",
+    "traffic" / "read-replicas",
+    "traffic" / "caching",
+    "traffic" / "cache-stampede",
+    "traffic" / "scaling-cost",
+    "traffic" / "nines",
+    "traffic" / "start-simple",
+    "traffic" / "partitioning",
+    "traffic" / "sharding",
+    "traffic" / "cross-shard",
+    "traffic" / "latency-budget",
+    "traffic" / "multi-region",
+    "traffic" / "rolling-deployment",
+    "traffic" / "connection-stampede",
+    "traffic" / "failure-detection",
+    "traffic" / "service-discovery",
+    "traffic" / "fallacies",
+    "consensus" / "raft-election",
+    "consensus" / "raft-replication",
+    "consensus" / "raft-partition",
+    "consensus" / "raft-membership",
+    "consensus" / "paxos",
+    "consensus" / "multi-paxos",
+    "consensus" / "two-is-not-enough",
+    "consensus" / "shard-coordinator",
+    "consistency" / "quorum",
+    "consistency" / "leader-follower",
+    "consistency" / "cap",
+    "consistency" / "pacelc",
+    "consistency" / "consistency-spectrum",
+    "consistency" / "serializable-transfer",
+    "consistency" / "double-spend",
+    "consistency" / "multi-leader",
+    "consistency" / "vector-clocks",
+    "consistency" / "shopping-cart",
+    "consistency" / "flash-sale",
+    "consistency" / "timeline-fanout",
+    "transactions" / "saga-orchestration",
+    "transactions" / "idempotency-keys",
+    "transactions" / "two-phase-commit",
+    "transactions" / "saga-choreography",
+    "transactions" / "sync-or-events",
+    "transactions" / "out-of-order-events",
+    "transactions" / "outbox",
+    "transactions" / "exactly-once",
+    "transactions" / "event-sourcing",
+    "transactions" / "cqrs",
+    "resilience" / "circuit-breaker",
+    "resilience" / "bulkhead",
+    "resilience" / "retry-jitter",
+    "resilience" / "backoff-contention",
+    "resilience" / "retry-rules",
+    "resilience" / "timeouts-and-deadlines",
+    "resilience" / "rate-limiting",
+    "resilience" / "backpressure",
+    "resilience" / "metastable-retry",
+    "resilience" / "hedged-requests",
+    "resilience" / "graceful-degradation",
+    "resilience" / "chaos",
+    "anti-patterns" / "chatty-services",
+    "anti-patterns" / "god-service",
+    "anti-patterns" / "shared-database",
+    "anti-patterns" / "distributed-monolith",
+    "anti-patterns" / "homemade-queue",
+];
+
+#[cfg(not(feature = "presets"))]
+const PRESETS: &[Preset] = presets!["welcome" / "start",];
+
+/// Every preset that is here.
+pub fn all() -> &'static [Preset] {
+    PRESETS
+}
+
+/// The first preset that a newcomer sees.
+pub fn first() -> Preset {
+    PRESETS[0]
+}
+
+/// The preset with this name.
+pub fn find(id: &str) -> Option<Preset> {
+    PRESETS.iter().copied().find(|preset| preset.id == id)
+}
+
+/// The preset with this name.
+///
+/// # Errors
+/// A sentence with the names of all presets.
+pub fn named(id: &str) -> Result<Preset, Issues> {
+    find(id).ok_or_else(|| {
+        let known = PRESETS.iter().map(|preset| preset.id);
+        Issue::whole(unknown(id, known)).into()
+    })
+}
+
+/// A sentence about an unknown lab, with the names of all known ones.
+pub fn unknown<'a>(id: &str, known: impl Iterator<Item = &'a str>) -> String {
+    let known = netsplit_base::params::listed(known);
+    format!(
+        "there is no lab called \"{}\", allowed is one of {known}",
+        netsplit_base::params::shorten(id)
+    )
+}
+
+impl Preset {
+    /// The preset as a document.
+    ///
+    /// # Panics
+    /// Never: a test reads every preset.
+    pub fn document(&self) -> Document {
+        Document::parse(self.text).expect("a test reads every preset")
+    }
+
+    /// Its title.
+    pub fn title(&self) -> String {
+        self.document()
+            .get("title")
+            .and_then(|title| title.as_str())
+            .unwrap_or(self.id)
+            .to_owned()
+    }
+}

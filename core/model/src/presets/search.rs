@@ -1,0 +1,203 @@
+//! Search of labs: by the words of their texts and by others that mean the same, the best first.
+
+use std::cmp::Reverse;
+
+use netsplit_base::sort;
+
+use super::Listed;
+
+/// Questions that people come with, each with the lab that answers it.
+pub const QUESTIONS: [(&str, &str); 12] = [
+    ("Three retries, or a budget?", "metastable-retry"),
+    ("What does one slow server do to my p99?", "hedged-requests"),
+    ("Do quorums make it strongly consistent?", "quorum"),
+    ("What do I lose in a failover?", "leader-follower"),
+    ("Can two leaders answer at once?", "raft-partition"),
+    ("What if a cached key expires?", "cache-stampede"),
+    (
+        "Call other services, or tell them by events?",
+        "sync-or-events",
+    ),
+    ("A saga, or two-phase commit?", "two-phase-commit"),
+    ("Can somebody be charged twice?", "idempotency-keys"),
+    ("How many nines do I get?", "nines"),
+    ("How do I divide my data?", "partitioning"),
+    ("Do I need more than one machine yet?", "start-simple"),
+];
+
+/// Words that say nothing about what is sought.
+const FILLING: &str = " a an and are at by can do does for from get has have how i if in is it me my not of on one or the three to two \
+                       vs was what when where which who why with ";
+
+/// Words that people use for the same thing.
+const ALIKE: [&str; 16] = [
+    "slow straggler tail p99 latency",
+    "replica copy server node machine instance leaf",
+    "retry attempt again",
+    "split partition cut network",
+    "brain leader majority election",
+    "crash fail outage down dead",
+    "queue broker message event kafka",
+    "consistent strong stale linearizable",
+    "transaction atomic commit rollback",
+    "overload backpressure shed spike traffic",
+    "cache redis ttl",
+    "shard partition resharding",
+    "duplicate twice idempotent exactly-once",
+    "cost money dollar price",
+    "deploy release version rollout",
+    "timeout deadline wait",
+];
+
+/// Worth of a match.
+const EXACT: u32 = 10;
+const BEGINNING: u32 = 7;
+const ALIKE_WORD: u32 = 4;
+const SLIP: u32 = 3;
+
+/// Labs that have most of the words that are wanted, the best first; and whether they have them only spelled otherwise.
+pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
+    let wanted = words(wanted);
+    let found = best(all, &wanted, meant);
+    if !found.is_empty() {
+        return (found, false);
+    }
+    let found = best(all, &wanted, nearly);
+    let is_near = !found.is_empty();
+    (found, is_near)
+}
+
+/// The words of a text that say something; all of them if none does.
+fn words(text: &str) -> Vec<&str> {
+    let all: Vec<&str> = pieces(text).filter(|word| !word.is_empty()).collect();
+    let mut telling = all.clone();
+    telling.retain(|word| !FILLING.contains(&format!(" {word} ")));
+    if telling.is_empty() { all } else { telling }
+}
+
+fn pieces(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '-')
+}
+
+/// Labs in which the greatest number of words is found, by how well they are.
+fn best<'a>(all: &'a [Listed], wanted: &[&str], worth: fn(&str, &str) -> u32) -> Vec<&'a Listed> {
+    let scored = all.iter().map(|lab| {
+        let worths = wanted.iter().map(|word| in_lab(lab, word, worth));
+        let found: Vec<u32> = worths.filter(|worth| *worth > 0).collect();
+        (found.len(), found.iter().sum::<u32>(), lab)
+    });
+    let mut scored: Vec<_> = scored.collect();
+    let most = scored.iter().map(|one| one.0).max().unwrap_or(0);
+    scored.retain(|one| most > 0 && one.0 == most);
+    sort::by_key(&mut scored, |one| Reverse(one.1));
+    scored.into_iter().map(|one| one.2).collect()
+}
+
+/// Worth of a word in a lab: its title says more about it than what it measures.
+fn in_lab(lab: &Listed, wanted: &str, worth: fn(&str, &str) -> u32) -> u32 {
+    let [controls, metrics] = [&lab.controls, &lab.metrics].map(|words| words.join(" "));
+    let name = format!("{} {}", lab.title, lab.id.replace('-', " "));
+    let fields = [
+        (12, &name),
+        (5, &lab.claim),
+        (4, &lab.family),
+        (4, &controls),
+        (1, &metrics),
+    ];
+    let worths = fields.into_iter().map(|(weight, text)| {
+        let text = text.to_ascii_lowercase();
+        let worths = pieces(&text).map(|word| worth(wanted, word));
+        weight * worths.max().unwrap_or(0)
+    });
+    worths.max().unwrap_or(0)
+}
+
+/// Worth of a word of a text for one that is wanted: the same, one that begins alike, or one that means the same.
+fn meant(wanted: &str, word: &str) -> u32 {
+    let stem = stem(wanted);
+    if word == wanted {
+        EXACT
+    } else if word.starts_with(stem) {
+        BEGINNING
+    } else if ALIKE
+        .iter()
+        .any(|group| has(group, stem) && has(group, self::stem(word)))
+    {
+        ALIKE_WORD
+    } else {
+        0
+    }
+}
+
+/// True if a word of a group begins so.
+fn has(group: &str, stem: &str) -> bool {
+    stem.len() > 2 && group.split(' ').any(|word| word.starts_with(stem))
+}
+
+/// A word without its ending: hedging, hedged and hedges are one.
+fn stem(word: &str) -> &str {
+    let endings = ["ing", "ies", "ed", "es", "s", "y", "e"];
+    let cut = endings.iter().find_map(|ending| word.strip_suffix(ending));
+    cut.filter(|stem| stem.len() > 2).unwrap_or(word)
+}
+
+/// Worth of a word that differs from the one that is wanted by a slip of the finger.
+fn nearly(wanted: &str, word: &str) -> u32 {
+    let slips = if wanted.len() < 4 {
+        0
+    } else {
+        1 + wanted.len() / 9
+    };
+    let is_near =
+        word.len().abs_diff(wanted.len()) <= slips && strsim::osa_distance(word, wanted) <= slips;
+    if is_near { SLIP } else { 0 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::presets;
+
+    fn listed() -> Vec<Listed> {
+        let listed = |preset: &presets::Preset| {
+            let scenario = preset.document().scenario().expect("a preset");
+            let controls = scenario.controls.iter();
+            Listed {
+                id: preset.id.to_owned(),
+                family: scenario.family.clone(),
+                title: scenario.title.clone(),
+                claim: scenario.story.claim.clone(),
+                controls: controls.map(|control| control.label.clone()).collect(),
+                metrics: vec!["Latency p99".to_owned()],
+            }
+        };
+        presets::all().iter().map(listed).collect()
+    }
+
+    #[test]
+    fn people_find_a_lab_by_their_own_words() {
+        let all = listed();
+        for (words, lab) in [
+            ("hedging", "hedged-requests"),
+            ("cap theorem", "cap"),
+            ("split brain", "raft-partition"),
+            ("slow node", "hedged-requests"),
+            ("retry storm", "metastable-retry"),
+            ("two phase commit", "two-phase-commit"),
+            ("circuit braeker", "circuit-breaker"),
+            ("cache expires", "cache-stampede"),
+        ] {
+            let (found, _) = search(&all, words);
+            let first: Vec<_> = found.iter().take(5).map(|lab| lab.id.as_str()).collect();
+            assert!(first.contains(&lab), "{words}: {first:?}");
+        }
+        assert!(search(&all, "nonsense").0.is_empty());
+    }
+
+    #[test]
+    fn each_question_has_its_lab() {
+        for (question, lab) in QUESTIONS {
+            assert!(presets::find(lab).is_some(), "{question}: {lab}");
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Judges recordings: metrics, charts, verdicts, objectives.
+
+use netsplit_base::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
+use netsplit_engine::ENGINE;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::recording::{Budget, ClientRequest, Recording};
+
+use crate::evaluation::{self, requests::Latencies};
+
+/// Summary of a run.
+pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
+    let facts = Facts::new(plan, recording);
+    let metrics = evaluation::measure(&facts);
+    let verdicts = evaluation::check(&facts);
+    let objectives = plan
+        .goals
+        .iter()
+        .map(|(want, goal)| objective_of(&facts, want, goal, &metrics, &verdicts))
+        .collect();
+    Summary {
+        engine: ENGINE.to_owned(),
+        topology: plan.shape.topology.clone(),
+        duration: plan.duration.as_secs(),
+        window: (facts.window().0.as_secs(), facts.window().1.as_secs()),
+        nodes: evaluation::node_summaries(&facts),
+        routes: evaluation::route_summaries(&facts),
+        charts: evaluation::charts(&facts),
+        curves: evaluation::curves(&facts),
+        state_timelines: evaluation::timelines(&facts),
+        latencies: facts.get::<Latencies>().histogram.clone(),
+        metrics,
+        verdicts,
+        objectives,
+        faults: fault_spans(plan, recording),
+        notices: notices(plan, recording),
+        truncated: recording
+            .truncated
+            .map(|budget| truncation(budget, plan, recording)),
+        events: recording.events,
+        // It takes longer than the rest together, and is seldom needed.
+        digest: None,
+    }
+}
+
+fn truncation(budget: Budget, plan: &Plan, recording: &Recording) -> String {
+    let why = match budget {
+        Budget::Events => format!("it may have {} events", recording.events),
+        Budget::Memory => format!(
+            "it may take {} MB of memory",
+            plan.limits.memory.0 as f64 / 1e6
+        ),
+        Budget::Time => "simulating the rest would take too long".to_owned(),
+    };
+    format!(
+        "The run was cut short at {:.3} s, because {why}: all that is shown is about the time before.",
+        recording.end.as_secs()
+    )
+}
+
+fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
+    let later = recording
+        .resolved_targets
+        .iter()
+        .flat_map(|resolved_targets| resolved_targets.notices(plan));
+    let before = plan.notices.iter().map(ToString::to_string);
+    let sampled = (recording.sampled > 0).then(|| {
+        format!(
+            "One request in {} was kept. Metrics of requests are measured of those; verdicts, which need all, are not given.",
+            recording.sampled
+        )
+    });
+    sampled.into_iter().chain(before).chain(later).collect()
+}
+
+fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
+    let end = plan.duration.as_secs();
+    let span = |(index, fault): (usize, &netsplit_engine::plan::PlannedFault)| {
+        let mut resolved_targets = recording.resolved_targets.iter();
+        let resolved_targets =
+            resolved_targets.find(|resolved_targets| resolved_targets.fault as usize == index);
+        let is_active = recording.does_something(plan, index as u32);
+        let from = fault.from.as_secs().min(end);
+        FaultSpan {
+            origin: fault.origin,
+            label: resolved_targets.map_or_else(
+                || fault.label.clone(),
+                |resolved_targets| resolved_targets.label(plan),
+            ),
+            from,
+            // A fault that changes nothing is active for no time at all.
+            to: if is_active {
+                fault.to.as_secs().min(end)
+            } else {
+                from
+            },
+        }
+    };
+    plan.faults.iter().enumerate().map(span).collect()
+}
+
+/// Result of an objective in a run. A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+pub fn objective_of(
+    facts: &Facts<'_>,
+    want: &str,
+    goal: &Goal,
+    metrics: &[Metric],
+    verdicts: &[Verdict],
+) -> ObjectiveResult {
+    let result = objective(want, goal, metrics, verdicts);
+    let Goal::Metric { id, .. } = goal else {
+        return result;
+    };
+    let recording = facts.recording;
+    let is_zero = |metric: &Metric| metric.id == *id && metric.value == Some(0.0);
+    let is_idle = || {
+        let has_load = facts.plan.expected.requests > 0.0;
+        has_load && !recording.operations.iter().any(ClientRequest::is_success)
+    };
+    let reason = if recording.truncated.is_some() {
+        let end = recording.end.as_secs();
+        format!("The run was truncated at {end:.3} s. Up to then:")
+    } else if result.holds == Holds::Yes && metrics.iter().any(is_zero) && is_idle() {
+        "No request succeeded, so this shows nothing:".to_owned()
+    } else {
+        return result;
+    };
+    ObjectiveResult {
+        holds: Holds::Undecided,
+        says: format!("{reason} {}", result.says),
+        ..result
+    }
+}
+
+/// Compares an objective with metrics and verdicts. [`judge`] also takes into account whether the run was truncated.
+pub fn objective(
+    want: &str,
+    goal: &Goal,
+    metrics: &[Metric],
+    verdicts: &[Verdict],
+) -> ObjectiveResult {
+    let (holds, says) = match goal {
+        Goal::Verdict(id) => match verdicts.iter().find(|verdict| verdict.id == *id) {
+            Some(verdict) => (verdict.holds, verdict.says.clone()),
+            None => (
+                Holds::Undecided,
+                "This run has nothing to check that on.".to_owned(),
+            ),
+        },
+        Goal::Metric {
+            id,
+            comparison,
+            bound,
+        } => {
+            let metric = metrics.iter().find(|metric| metric.id == *id);
+            match metric.and_then(|metric| Some((metric, metric.value?))) {
+                Some((metric, value)) => {
+                    let value_says = format!("{} is {}.", metric.name, metric.unit.print(value));
+                    let note = metric.note.as_deref().map(|note| format!(" {note}"));
+                    let says = value_says + &note.unwrap_or_default();
+                    (comparison.holds(value, *bound), says)
+                }
+                None => (Holds::Undecided, "There was nothing to measure.".to_owned()),
+            }
+        }
+    };
+    ObjectiveResult {
+        want: want.to_owned(),
+        holds,
+        says,
+    }
+}

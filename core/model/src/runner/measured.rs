@@ -1,0 +1,58 @@
+//! Answers that tests expect of a run: a missing one fails the test by name.
+
+use netsplit_base::summary::{Holds, Verdict};
+use netsplit_engine::vocabulary::Outcome;
+
+use super::Run;
+
+/// Value of a metric.
+pub(crate) fn value(run: &Run, id: &str) -> f64 {
+    let metric = run.summary.metric(id).and_then(|metric| metric.value);
+    metric.unwrap_or_else(|| panic!("{id} was measured"))
+}
+
+/// A verdict with its evidence.
+pub(crate) fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
+    let verdict = run.summary.verdict(id);
+    verdict.unwrap_or_else(|| panic!("{id} was judged"))
+}
+
+/// True if a verdict holds.
+pub(crate) fn holds(run: &Run, id: &str) -> bool {
+    verdict(run, id).holds == Holds::Yes
+}
+
+/// True if a verdict passed, or the run has none of the cases that it examines.
+pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
+    let had_no_case = verdict.says.starts_with("Nothing to check");
+    verdict.holds
+        == if had_no_case {
+            Holds::Undecided
+        } else {
+            Holds::Yes
+        }
+}
+
+/// Fails unless every verdict with something to check passes; `case` says which run it is.
+pub(crate) fn check(run: &Run, case: &str) {
+    for verdict in &run.summary.verdicts {
+        assert!(passed_or_had_no_case(verdict), "{case}: {}", verdict.says);
+    }
+}
+
+impl Run {
+    /// Clients' requests that ended so.
+    pub(crate) fn ended(&self, outcome: Outcome) -> usize {
+        let requests = self.recording.operations.iter();
+        requests
+            .filter(|request| request.outcome == Some(outcome))
+            .count()
+    }
+
+    /// Attempts on a route that ended so.
+    pub(crate) fn attempts(&self, route: &str, outcome: Outcome) -> u64 {
+        let mut routes = self.summary.routes.iter();
+        let route = routes.find(|one| one.route == route).expect(route);
+        route.outcomes[outcome as usize]
+    }
+}

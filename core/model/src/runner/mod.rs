@@ -1,0 +1,110 @@
+//! Runs a scenario from its document to its summary: plan, simulate, evaluate.
+
+mod judge;
+#[cfg(test)]
+pub(crate) mod measured;
+#[cfg(test)]
+mod memory_tests;
+
+#[doc(hidden)]
+pub use judge::objective_of;
+pub use judge::{judge, objective};
+
+use std::sync::Arc;
+
+use netsplit_base::luck::Seed;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::Summary;
+use netsplit_engine::plan::{Catalogue, Plan};
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_engine::simulation::Simulation;
+
+use crate::evaluation;
+use crate::scenario::Document;
+
+/// A run that has ended.
+#[derive(Clone, Debug)]
+pub struct Run {
+    /// Plan of the run.
+    pub plan: Arc<Plan>,
+    /// Observations.
+    pub recording: Arc<Recording>,
+    /// Metrics, charts and verdicts.
+    pub summary: Summary,
+}
+
+/// Names that an objective may use.
+pub fn catalogue() -> Catalogue {
+    Catalogue {
+        metrics: evaluation::metrics()
+            .map(|metric| (metric.id, metric.unit))
+            .collect(),
+        of_types: evaluation::requests::measured_of_types()
+            .iter()
+            .map(|metric| metric.id)
+            .collect(),
+        verdicts: evaluation::verdicts().map(|verdict| verdict.id).collect(),
+    }
+}
+
+/// Reads, checks and resolves a document.
+///
+/// # Errors
+/// All problems: where, what was found, what is allowed.
+pub fn plan(document: &Document) -> Result<Plan, Issues> {
+    Ok(Plan {
+        limits: document.limits(),
+        ..crate::planner::plan(&*document.scenario()?, &catalogue())?
+    })
+}
+
+/// Runs a scenario to its end.
+///
+/// # Errors
+/// All problems of the scenario.
+pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
+    run_sampled(document, seed, None)
+}
+
+/// The same, keeping only one request in `sample` if that is given.
+///
+/// # Errors
+/// All problems of the scenario.
+pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Result<Run, Issues> {
+    let plan = Arc::new(plan(document)?);
+    let recording = simulation(&plan, seed, sample).run();
+    let summary = judge(&plan, &recording);
+    Ok(Run {
+        plan,
+        recording: Arc::new(recording),
+        summary,
+    })
+}
+
+/// The simulation of a plan. One that keeps only one request in `sample` is meant to be large, so it has no budget of events.
+pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulation {
+    let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
+    match sample {
+        None => Simulation::new(plan, seed),
+        Some(of) => Simulation::at_level(plan, seed, Level::Sample(of)).with_budget(u64::MAX),
+    }
+}
+
+/// Runs a scenario for its summary alone: no trace is kept, and in the end nothing but the summary.
+///
+/// # Errors
+/// Everything that is wrong with the scenario.
+pub fn summarise(document: &Document, seed: u32) -> Result<Summary, Issues> {
+    Ok(summarise_plan(&Arc::new(plan(document)?), seed))
+}
+
+/// Runs a plan for its summary alone. After planning, nothing can fail.
+pub fn summarise_plan(plan: &Arc<Plan>, seed: u32) -> Summary {
+    judge(plan, &record(plan, seed, Level::Totals))
+}
+
+/// Runs a plan and keeps what `level` says.
+#[doc(hidden)]
+pub fn record(plan: &Arc<Plan>, seed: u32, level: Level) -> Recording {
+    Simulation::at_level(Arc::clone(plan), Seed(u64::from(seed)), level).run()
+}

@@ -1,0 +1,388 @@
+//! Controls with their present values: what a slider shows, and how a typed value reaches the document.
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Share, is_logarithmic};
+use netsplit_base::time::Span;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::document::get;
+use super::parameter::{self, find, read, write};
+use super::typed::{parse, print, within};
+use super::{Control, Document, Scenario};
+
+/// A control, or any parameter, as it stands now.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct ControlState {
+    /// Name in links; for a plain parameter its path.
+    pub name: String,
+    /// Title above the slider.
+    pub label: String,
+    /// One sentence about its effect.
+    pub help: String,
+    /// Editor.
+    pub editor: Editor,
+    /// The present value, as people write it; `none` where it is left out.
+    pub text: String,
+    /// The value of the original, as people write it.
+    pub original: String,
+    /// The value may be `none`.
+    pub optional: bool,
+    /// The value may change in the middle of a run.
+    pub live: bool,
+}
+
+/// Editor of a value.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum Editor {
+    /// A slider beside a number.
+    Slider {
+        /// Kind of the number.
+        kind: Kind,
+        /// Smallest magnitude.
+        min: f64,
+        /// Largest magnitude.
+        max: f64,
+        /// The present magnitude; `None` where the value is left out.
+        magnitude: Option<f64>,
+        /// The slider moves in equal ratios rather than equal steps.
+        logarithmic: bool,
+        /// Distance between two positions, if the author gives one; round numbers otherwise.
+        step: Option<f64>,
+    },
+    /// One of a few words.
+    Choice {
+        /// The words.
+        options: Vec<String>,
+    },
+    /// Several of a few words.
+    Several {
+        /// The words.
+        options: Vec<String>,
+    },
+    /// Yes or no.
+    Flag,
+    /// Text, such as a distribution.
+    Text,
+    /// A group of further parameters, which stand behind it; `none` if it is left out.
+    Part,
+}
+
+impl ControlState {
+    /// True if the value differs from the original's.
+    pub fn is_changed(&self) -> bool {
+        self.text != self.original
+    }
+}
+
+/// The controls of a document, beside the values that the original has.
+///
+/// Both must be valid scenarios; a document that is not has no controls.
+pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
+    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
+        return Vec::new();
+    };
+    let (now_full, then_full) = (now.write(), then.write());
+    let states = now.controls.iter().map(|control| {
+        let text = current(control, &now, &now_full);
+        let original = current(control, &then, &then_full);
+        state(control, &now, &now_full, text, original)
+    });
+    states.flatten().collect()
+}
+
+/// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
+///
+/// # Errors
+/// If there is no such control or path, or the value is not allowed: what was found, what is allowed.
+pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+    let scenario = read(document)?;
+    let named = |control: &&Control| control.name == name;
+    match scenario.controls.iter().find(named) {
+        Some(control) => apply_control(document, &scenario, control, text),
+        None => parameter::apply(document, name, text),
+    }
+}
+
+fn apply_control(
+    document: &mut Document,
+    scenario: &Scenario,
+    control: &Control,
+    text: &str,
+) -> Result<(), Issue> {
+    let refuse = |problem: String| Issue {
+        path: control.name.clone(),
+        problem,
+    };
+    if !control.options.is_empty() {
+        let names: Vec<_> = control
+            .options
+            .iter()
+            .map(|option| option.name.as_str())
+            .collect();
+        let option = control
+            .options
+            .iter()
+            .find(|option| option.name == text.trim())
+            .ok_or_else(|| {
+                refuse(format!(
+                    "found \"{}\", allowed is one of {}",
+                    netsplit_base::params::shorten(text),
+                    names.join(", ")
+                ))
+            })?;
+        let full = scenario.write();
+        return option
+            .set
+            .iter()
+            .try_for_each(|(path, value)| write(document, &full, path, value.clone()));
+    }
+    let path = control.path.as_deref().unwrap_or_default();
+    let full = scenario.write();
+    let value = if let Some(template) = &control.template {
+        let kind = template_kind(control);
+        let magnitude = kind.parse(text).map_err(refuse)?;
+        within(kind, range(control, scenario, &full, None), magnitude, text).map_err(refuse)?;
+        Value::from(expand(template, kind, magnitude))
+    } else {
+        let param =
+            find(scenario, path).ok_or_else(|| refuse(format!("its path {path} leads nowhere")))?;
+        parse(&param, range(control, scenario, &full, Some(&param)), text).map_err(refuse)?
+    };
+    let paths = std::iter::once(path).chain(control.also.iter().map(String::as_str));
+    paths
+        .into_iter()
+        .try_for_each(|path| write(document, &full, path, value.clone()))
+}
+
+/// The range of a control: its own, within the parameter's, below the control that bounds it.
+fn range(
+    control: &Control,
+    scenario: &Scenario,
+    full: &Value,
+    param: Option<&Param>,
+) -> (f64, f64) {
+    let kind = param.map_or_else(|| template_kind(control), |param| own_kind(control, param));
+    let (low, high) = param.map_or((0.0, f64::MAX), |param| (param.min, param.max));
+    let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
+    let min = bound(&control.from).map_or(low, |from| from.max(low));
+    let max = bound(&control.to).map_or(high, |to| to.min(high));
+    let other = control
+        .at_most
+        .as_ref()
+        .and_then(|name| scenario.controls.iter().find(|other| other.name == *name));
+    let cap = other.and_then(|other| kind.parse(&current(other, scenario, full)).ok());
+    (min, cap.map_or(max, |cap| max.min(cap)).max(min))
+}
+
+/// Kind of the values of a control, if they have one magnitude.
+pub(crate) fn kind_of(control: &Control, scenario: &Scenario) -> Option<Kind> {
+    if control.template.is_some() {
+        return Some(template_kind(control));
+    }
+    let param = find(scenario, control.path.as_deref()?)?;
+    Some(own_kind(control, &param))
+}
+
+/// Kind of the values of a control over a parameter: a distribution with ends is a slider over constant times.
+fn own_kind(control: &Control, param: &Param) -> Kind {
+    let has_ends = control.from.is_some() || control.to.is_some();
+    match param.kind {
+        Kind::Distribution if has_ends => Kind::Time,
+        kind => kind,
+    }
+}
+
+/// Kind of a templated value, told by how its default is written.
+fn template_kind(control: &Control) -> Kind {
+    match control.default.as_ref().unwrap_or(&Value::Null) {
+        Value::String(text) if text.parse::<Span>().is_ok() => Kind::Time,
+        Value::String(text) if text.parse::<Share>().is_ok() => Kind::Share,
+        Value::String(text) if text.parse::<Rate>().is_ok() => Kind::Rate,
+        Value::String(text) if text.parse::<Bytes>().is_ok() => Kind::Bytes,
+        Value::String(text) if text.parse::<Money>().is_ok() => Kind::Money,
+        Value::Number(number) if number.is_u64() => Kind::Count,
+        _ => Kind::Factor,
+    }
+}
+
+/// Writes a value into a template: `{}` is the value, `{*3}` three times the value.
+fn expand(template: &str, kind: Kind, magnitude: f64) -> String {
+    let mut text = String::new();
+    let mut rest = template;
+    while let Some((before, after)) = rest.split_once('{') {
+        let (inside, after) = after.split_once('}').unwrap_or((after, ""));
+        let factor = inside
+            .strip_prefix('*')
+            .and_then(|factor| factor.parse::<f64>().ok())
+            .unwrap_or(1.0);
+        text.push_str(before);
+        text.push_str(&kind.print(magnitude * factor));
+        rest = after;
+    }
+    text + rest
+}
+
+/// The value that was written into a template, if the text came from it.
+fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
+    let (before, after) = template.split_once("{}")?;
+    let rest = text.strip_prefix(before)?;
+    let end = after.split('{').next().unwrap_or("");
+    let value = if end.is_empty() {
+        rest
+    } else {
+        rest.split(end).next()?
+    };
+    let magnitude = kind.parse(value).ok()?;
+    (expand(template, kind, magnitude) == text).then_some(magnitude)
+}
+
+/// The present value of a control as text; `custom` where the document was edited past it.
+fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
+    const CUSTOM: &str = "custom";
+    if !control.options.is_empty() {
+        let chosen = control.options.iter().find(|option| {
+            option
+                .set
+                .iter()
+                .all(|(path, value)| has(get(full, path).unwrap_or(&Value::Null), value))
+        });
+        return chosen.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
+    }
+    let path = control.path.as_deref().unwrap_or_default();
+    let value = get(full, path).unwrap_or(&Value::Null);
+    match &control.template {
+        Some(template) => {
+            let kind = template_kind(control);
+            let magnitude = value
+                .as_str()
+                .and_then(|text| extract(template, kind, text));
+            magnitude.map_or_else(|| CUSTOM.to_owned(), |magnitude| kind.print(magnitude))
+        }
+        None => find(scenario, path).map_or_else(String::new, |param| print(param.kind, value)),
+    }
+}
+
+/// True if a value says all that another one does; what that leaves out is a default.
+fn has(full: &Value, said: &Value) -> bool {
+    match (full, said) {
+        (Value::Object(full), Value::Object(said)) => said
+            .iter()
+            .all(|(name, said)| has(full.get(name).unwrap_or(&Value::Null), said)),
+        (Value::Array(full), Value::Array(said)) => {
+            full.len() == said.len() && full.iter().zip(said).all(|(full, said)| has(full, said))
+        }
+        (Value::String(full), Value::String(said)) => full == said || is_same(full, said),
+        (Value::Number(full), Value::Number(said)) => full.as_f64() == said.as_f64(),
+        (_, _) => full == said,
+    }
+}
+
+/// True if two texts are one value, such as `1h` and `3600s`.
+fn is_same(one: &str, other: &str) -> bool {
+    let units = [
+        Kind::Time,
+        Kind::Share,
+        Kind::Rate,
+        Kind::Bytes,
+        Kind::Money,
+    ];
+    let by_unit = |unit: &Kind| {
+        let (one, other) = (unit.parse(one), unit.parse(other));
+        one.is_ok() && one == other
+    };
+    let law = |text: &str| text.parse::<Distribution>().ok();
+    units.iter().any(by_unit) || law(one).is_some_and(|one| Some(one) == law(other))
+}
+
+/// True if an option may set what is at a path: a parameter, or a part such as a handler, whose place is there.
+pub(crate) fn may_set(scenario: &Scenario, path: &str) -> bool {
+    let parent = path.rsplit_once('.').map(|(parent, _)| parent);
+    find(scenario, path).is_some()
+        || parent.is_some_and(|parent| {
+            let full = scenario.write();
+            get(&full, parent).is_some_and(|part| part.is_object() || part.is_array())
+        })
+}
+
+fn state(
+    control: &Control,
+    scenario: &Scenario,
+    full: &Value,
+    text: String,
+    original: String,
+) -> Option<ControlState> {
+    let param = control
+        .path
+        .as_deref()
+        .and_then(|path| find(scenario, path));
+    let kind = match (&control.template, &param) {
+        (Some(_), _) => template_kind(control),
+        (None, Some(param)) => own_kind(control, param),
+        (None, None) if control.options.is_empty() => return None,
+        (None, None) => Kind::Text,
+    };
+    let editor = if control.options.is_empty() {
+        let param = param.as_ref().filter(|_| control.template.is_none());
+        let mut editor = editor(kind, range(control, scenario, full, param), &text);
+        if let Editor::Slider { step, .. } = &mut editor {
+            let given = control.step.as_ref();
+            *step = given.and_then(|given| kind.magnitude(given));
+        }
+        editor
+    } else {
+        Editor::Choice {
+            options: control
+                .options
+                .iter()
+                .map(|option| option.name.clone())
+                .collect(),
+        }
+    };
+    let help = match &param {
+        Some(param) if control.help.is_empty() => param.help.clone(),
+        _ => control.help.clone(),
+    };
+    Some(ControlState {
+        name: control.name.clone(),
+        label: control.label.clone(),
+        help,
+        editor,
+        text,
+        original,
+        optional: control.template.is_none() && param.as_ref().is_some_and(|param| param.optional),
+        live: param.is_some_and(|param| param.live),
+    })
+}
+
+pub(super) fn editor(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
+    let options = |words: &[&str]| words.iter().map(ToString::to_string).collect();
+    match kind {
+        Kind::Choice(words) => Editor::Choice {
+            options: options(words),
+        },
+        Kind::Several(words) => Editor::Several {
+            options: options(words),
+        },
+        Kind::Flag => Editor::Flag,
+        Kind::Distribution | Kind::Text | Kind::Names | Kind::Any => Editor::Text,
+        Kind::Group => Editor::Part,
+        Kind::Count
+        | Kind::Factor
+        | Kind::Time
+        | Kind::Share
+        | Kind::Rate
+        | Kind::Bytes
+        | Kind::Money => Editor::Slider {
+            kind,
+            min,
+            max,
+            magnitude: kind.parse(text).ok(),
+            logarithmic: is_logarithmic(min, max),
+            step: None,
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,131 @@
+//! The scenario: a system, its load, its faults, and the objectives that should hold.
+//!
+//! A scenario is a JSON document ([`Document`]). Reading it gives a [`Scenario`], in which each value is
+//! of its type and within its range but names may lead nowhere. [`netsplit_engine::plan::Plan`] checks the rest.
+
+mod accepts;
+mod call;
+mod change;
+mod control;
+mod document;
+mod fault;
+mod fault_sentence;
+mod json;
+mod lab;
+mod limit;
+mod lines;
+mod network;
+mod node;
+mod parameter;
+mod queueing;
+mod step;
+mod store;
+mod typed;
+mod workload;
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+pub use accepts::Accepts;
+pub use call::{
+    Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry, Tokens,
+};
+pub use change::{change, changed};
+pub use control::{ControlState, Editor, apply, controls};
+pub(crate) use control::{kind_of, may_set};
+pub use document::{Document, LONGEST};
+pub use fault::{
+    Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,
+    Outages, Pause, Restart, Rollout, Scope, Set, Slow,
+};
+pub use json::read as read_json;
+pub use lab::{
+    Choice, Claim, Control, Cue, Objective, Shown, SourceColumn, SourceRow, SourceTable, Story,
+    Tab, Tries, Try,
+};
+pub use limit::{Adaptive, LeakyBucket, Limit, Throttle, TokenBucket, Window};
+pub use lines::line_of;
+pub use netsplit_engine::plan::RunLimits;
+pub use network::{Link, Network, Transport};
+pub use node::{Common, Kind, Node, Place};
+pub use parameter::{differences, parameters};
+pub use queueing::{CoDel, Order, Queueing};
+pub use step::{Cached, FanOut, Locked, OnWrite, Publish, Step, Steps, Transaction, TryElse};
+pub use store::Replication;
+pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, Workload};
+
+use netsplit_base::params::{self, Field, Issues, Path, declare};
+use netsplit_base::time::Span;
+
+#[doc(hidden)]
+pub use crate::deprecated::scenario::*;
+
+/// The version of the scenario format that this engine writes.
+pub const VERSION: u32 = 1;
+
+declare! {
+    /// A whole scenario.
+    pub struct Scenario {
+        /// Version of the format.
+        v: u32, in 1.0..=1.0, @fixed;
+        /// Name of the preset, where it is one.
+        id: Option<String> = None, @fixed;
+        /// Family of the preset in the gallery.
+        family: String = "own".to_owned(), @fixed;
+        /// Title.
+        title: String = "Untitled".to_owned();
+        /// Length of the run.
+        duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
+        /// Requests that come in this first part are not measured.
+        warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
+        /// Requests that come in this last part are not measured: they may have had no time to end.
+        cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
+        /// Nodes of the diagram, by name.
+        nodes: BTreeMap<String, Node>;
+        /// Policies of calls, by `caller->callee`; a call without an entry has the defaults.
+        calls: BTreeMap<String, Call> = BTreeMap::new();
+        /// The network.
+        network: Network = Network::default();
+        /// Types of requests that clients may send and services may tell apart, by name.
+        requests: BTreeMap<String, RequestType> = BTreeMap::new();
+        /// Load of each client, by its name.
+        workload: BTreeMap<String, Workload>;
+        /// Things that go wrong.
+        faults: Vec<Fault> = Vec::new();
+        /// Controls that the lab puts in front.
+        controls: Vec<Control> = Vec::new();
+        /// Objectives that should hold.
+        objectives: Vec<Objective> = Vec::new();
+        /// Claims that the lab makes.
+        claims: Vec<Claim> = Vec::new();
+        /// Story that the page tells about it.
+        story: Story = defaults();
+    }
+}
+
+/// The JSON Schema of scenarios.
+pub fn schema() -> Value {
+    let mut schema = Scenario::schema();
+    schema[params::SCHEMA] = "https://json-schema.org/draft/2020-12/schema".into();
+    schema["title"] = "Netsplit scenario".into();
+    schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
+    schema["$defs"] = serde_json::json!({ "step": Step::schema() });
+    schema
+}
+
+/// A declared struct with every field at its default; only for structs without required fields.
+pub(crate) fn defaults<T: Field>() -> T {
+    let empty = Value::Object(serde_json::Map::new());
+    T::read(&empty, &Path::root(), &mut Issues::default()).expect("every field has a default")
+}
+
+impl Scenario {
+    /// Reads a JSON value.
+    ///
+    /// # Errors
+    /// Everything that is wrong with it, each with its path, what was found and what is allowed.
+    pub fn read_value(value: &Value) -> Result<Self, Issues> {
+        params::read(value)
+    }
+}

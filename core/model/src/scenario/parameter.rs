@@ -1,0 +1,249 @@
+//! Parameters by their paths: listed with their editors, set, added and taken away.
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Field, Issue, Issues, Kind, Param, capital, listed, shorten};
+use serde_json::{Map, Value};
+
+use super::control::editor;
+use super::document::get;
+use super::typed::{NONE, parse, print};
+use super::{ControlState, Document, Scenario};
+
+/// The parameters at and below a path, such as `nodes.app` or `calls.lb->app`; groups stand before what they hold, and those
+/// that may be added are listed too.
+pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
+    let below = format!("{}.", document.by_names(prefix));
+    let whole = |document: &Document| {
+        // Its copy keeps what has been read.
+        document.scenario().ok()?;
+        let mut document = document.clone();
+        // Where nothing can be added there is nothing to be listed either.
+        grow(&mut document, &below).ok()
+    };
+    let Some(now) = whole(document) else {
+        return Vec::new();
+    };
+    let full = now.write();
+    let then = whole(original).map_or(Value::Null, |scenario| scenario.write());
+    let mut listed = Vec::new();
+    now.list("", &mut listed);
+    // What a node or a fault is decides which others there are: it is another one then.
+    let is_own = |path: &str, param: &Param| {
+        path.starts_with(&below) && !(param.tag && ["kind", "fault"].contains(&param.name))
+    };
+    // What is left out and has no defaults can only be written as a whole.
+    let is_closed = |path: &str, param: &Param| {
+        param.kind == Kind::Group && param.bare.is_null() && get(&full, path).is_none()
+    };
+    // Nobody looks for a moment behind the end of the run, or for one of a day.
+    let end = now.duration.as_secs();
+    let own = listed
+        .into_iter()
+        .filter(|(path, param)| is_own(path, param) && !is_closed(path, param));
+    own.map(|(path, mut param)| {
+        if param.kind == Kind::Time && param.max >= DAY {
+            param.max = end.max(param.min);
+        }
+        state(&path, &param, &full, &then)
+    })
+    .collect()
+}
+
+/// Seconds of a day, the largest of all moments.
+const DAY: f64 = 86_400.0;
+
+fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState {
+    let text_in = |document: &Value| print(param.kind, get(document, path).unwrap_or(&Value::Null));
+    let text = text_in(full);
+    // A part that was added is new as a whole, not each of its parameters.
+    let (group, _) = path.rsplit_once('.').unwrap_or_default();
+    let is_new = get(then, group).is_none();
+    ControlState {
+        name: path.to_owned(),
+        label: label(param.name),
+        help: param.help.clone(),
+        editor: editor(param.kind, (param.min, param.max), &text),
+        original: if is_new { text.clone() } else { text_in(then) },
+        text,
+        optional: param.optional,
+        live: param.live,
+    }
+}
+
+/// The name of a parameter as a title.
+fn label(name: &str) -> String {
+    capital(&name.replace('_', " "))
+}
+
+/// Applies a typed value to a parameter.
+pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+    let refuse = |problem: String| Issue {
+        path: name.to_owned(),
+        problem,
+    };
+    let path = document.by_names(name);
+    let mut changed = document.clone();
+    let scenario = grow(&mut changed, &path)?;
+    let param = find(&scenario, &path).ok_or_else(|| refuse(unknown(&scenario, &path)))?;
+    let value = parse(&param, (param.min, param.max), text).map_err(refuse)?;
+    let is_structured = value.is_object() || value.is_array();
+    write(&mut changed, &scenario.write(), &path, value)?;
+    if param.tag {
+        drop_strangers(&mut changed, &path);
+    }
+    if is_structured {
+        read(&changed)?;
+    }
+    *document = changed;
+    Ok(())
+}
+
+/// The settings that make one scenario of another, each a path and a text; none if parameters alone do not, or too many would.
+pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String)>> {
+    const MOST: usize = 24;
+    // Mostly they are the same, and the comparison below takes long.
+    if from == to {
+        return Some(Vec::new());
+    }
+    let wanted = to.scenario().ok()?;
+    let full = wanted.write();
+    let mut listed = Vec::new();
+    wanted.list("", &mut listed);
+    let (mut document, mut settings) = (from.clone(), Vec::new());
+    let mut now = document.scenario().ok()?.write();
+    for (path, param) in listed {
+        let (group, _) = path.rsplit_once('.').unwrap_or_default();
+        if !group.is_empty() && get(&now, group).is_none() {
+            now = grow(&mut document, &path).ok()?.write();
+        }
+        let text_in = |value: &Value| print(param.kind, get(value, &path).unwrap_or(&Value::Null));
+        let (text, before) = (text_in(&full), text_in(&now));
+        let is_group = param.kind == Kind::Group;
+        if text == before || is_group && text != NONE && before != NONE {
+            continue;
+        }
+        let text = if is_group && text != NONE {
+            super::typed::DEFAULT.to_owned()
+        } else {
+            text
+        };
+        if settings.len() == MOST {
+            return None;
+        }
+        apply(&mut document, &path, &text).ok()?;
+        now = document.scenario().ok()?.write();
+        settings.push((path, text));
+    }
+    (document.scenario().ok()? == wanted).then_some(settings)
+}
+
+/// The scenario of a document, or the first thing that is wrong with it.
+pub(super) fn read(document: &Document) -> Result<Arc<Scenario>, Issue> {
+    let first = |issues: Issues| {
+        let first = issues.0.into_iter().next();
+        first.unwrap_or_else(|| Issue::whole("this scenario cannot be read"))
+    };
+    document.scenario().map_err(first)
+}
+
+pub(super) fn find(scenario: &Scenario, path: &str) -> Option<Param> {
+    scenario.find(&path.split('.').collect::<Vec<_>>())
+}
+
+/// Adds what is left out on the way to a path, as far as it may be there.
+fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
+    let mut scenario = read(document)?;
+    if find(&scenario, path).is_some() {
+        return Ok(scenario);
+    }
+    for (end, _) in path.match_indices('.') {
+        let part = &path[..end];
+        // Writing out a large scenario takes long, and most parts are there.
+        if document.get(part).is_some_and(Value::is_object) {
+            continue;
+        }
+        let full = scenario.write();
+        if get(&full, part).is_none()
+            && let Some(bare) = missing(&scenario, part)
+        {
+            write(document, &full, part, bare)?;
+            scenario = read(document)?;
+        }
+    }
+    Ok(scenario)
+}
+
+/// The value that adds a part that was left out: a group, or an entry for two nodes.
+fn missing(scenario: &Scenario, part: &str) -> Option<Value> {
+    if let Some(param) = find(scenario, part) {
+        return Some(param.bare).filter(|bare| !bare.is_null());
+    }
+    let pair = part
+        .strip_prefix("calls.")
+        .or_else(|| part.strip_prefix("network.links."))?;
+    let (from, to) = pair.split_once("->")?;
+    let is_node = |name: &str| scenario.nodes.contains_key(name);
+    (is_node(from) && is_node(to)).then(|| Value::Object(Map::new()))
+}
+
+/// Says which parameters there are, as far as a path leads.
+fn unknown(scenario: &Scenario, path: &str) -> String {
+    let mut all = Vec::new();
+    scenario.list("", &mut all);
+    let names = |group: &str| {
+        let inside = all.iter().filter_map(|(path, _)| {
+            let rest = path.strip_prefix(group)?.strip_prefix('.')?;
+            rest.split('.').next()
+        });
+        let mut names: Vec<_> = inside.collect();
+        names.dedup();
+        (!names.is_empty()).then(|| format!("{} has {}", shorten(group), listed(names)))
+    };
+    if let Some(parts) = names(path) {
+        return format!("found a value for a group; {parts}");
+    }
+    let below = |group| Some(format!("there is no such parameter; {}", names(group)?));
+    let mut groups = path.match_indices('.').rev().map(|(end, _)| &path[..end]);
+    groups.find_map(below).unwrap_or_else(|| {
+        let controls = scenario.controls.iter().map(|control| &*control.name);
+        let known = controls.collect::<Vec<_>>().join(", ");
+        let known = Some(known).filter(|known| !known.is_empty());
+        let known = known.unwrap_or_else(|| "a path of the scenario".to_owned());
+        format!("there is no such control; allowed are {known}")
+    })
+}
+
+/// After a tag has changed, drops the fields beside it that the new variant does not have.
+fn drop_strangers(document: &mut Document, tag: &str) {
+    let group = tag.rsplit_once('.').map_or("", |(group, _)| group);
+    let issues = document.scenario().err().unwrap_or_default();
+    let beside = |path: &str| {
+        path.rsplit_once('.')
+            .is_some_and(|(parent, _)| parent == group)
+    };
+    for issue in issues.0.iter().filter(|issue| beside(&issue.path)) {
+        // A path that is not there any more needs no dropping.
+        let _ = document.set(&issue.path, Value::Null);
+    }
+}
+
+/// Sets a value. What the document leaves to defaults on the way there is written out first, because a part of
+/// a group may mean nothing without the rest of it.
+pub(super) fn write(
+    document: &mut Document,
+    full: &Value,
+    path: &str,
+    value: Value,
+) -> Result<(), Issue> {
+    let ends = path.match_indices('.').map(|(end, _)| &path[..end]);
+    if let Some(missing) = ends.into_iter().find(|group| document.get(group).is_none())
+        && let Some(group) = get(full, missing)
+    {
+        document.set(missing, group.clone())?;
+    }
+    document.set(path, value)
+}
+
+#[cfg(test)]
+mod tests;

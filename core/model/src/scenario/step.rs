@@ -1,0 +1,294 @@
+//! Steps of handlers.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::{Field, Issues, Kind, Param, Path, Share, choices, declare, one_entry};
+use netsplit_base::time::Span;
+use serde_json::{Value, json};
+
+/// One step of a handler.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Step {
+    /// Work that keeps the slot busy for a time.
+    Work(Distribution),
+    /// A call to another node; the handler fails if the call does.
+    Call(String),
+    /// Calls to several nodes at once; all must succeed.
+    Parallel(Vec<String>),
+    /// Calls to several nodes at once that nobody waits for, whatever becomes of them.
+    Async(Vec<String>),
+    /// A read of the request's key at a store, whatever the request does.
+    Read(String),
+    /// A write of that key to the store that was read just before, if it still has the value that was read; else the
+    /// handler ends with a conflict.
+    CompareAndSet(String),
+    /// Steps, and what is done instead of the rest of them where one fails.
+    Try(TryElse),
+    /// Steps that are spared where a cache has what a read asks for.
+    Cached(Cached),
+    /// Many calls to one node at once, not all of which must succeed.
+    FanOut(FanOut),
+    /// A transaction that a database carries out.
+    Transaction(Transaction),
+    /// Steps that are done while a lock is held.
+    Locked(Locked),
+    /// Failures by chance, by their HTTP status: each ends the handler.
+    Fail(BTreeMap<String, Share>),
+    /// An event for the subscribers to its topic.
+    Publish(Publish),
+}
+
+declare! {
+    /// Tells of what has happened: an event with the key of the request, for the subscribers to its topic.
+    pub struct Publish {
+        /// The topic.
+        publish: String, @fixed;
+        /// The broker that has the topic.
+        to: String, @fixed;
+        /// The handler goes on when the broker has the event, and fails if the broker does not say so.
+        confirmed: bool = true;
+        /// The event goes with the acknowledgement of the one that is handled: the broker takes both or neither, and nobody sees it before (a
+        /// transaction from read to write). Only for an answer to what the same broker has delivered.
+        transactional: bool = false;
+    }
+}
+
+declare! {
+    /// Many calls to one node at once, such as a search in all parts of an index.
+    pub struct FanOut {
+        /// The node.
+        fan_out: String, @fixed;
+        /// Calls at once.
+        calls: u32 = 10, in 1.0..=1000.0;
+        /// Answers that are enough to go on; all if left out, or if more than there are calls. What is missing then makes the answer a partial one, which counts as a fallback.
+        need: Option<u32> = None, in 0.0..=1000.0;
+        /// Time to wait for all answers before fewer are enough; none if left out.
+        within: Option<Span> = None, in 0.000_01..=3600.0;
+    }
+}
+
+declare! {
+    /// A transaction that a database carries out; the handler fails if it is declined or aborted.
+    pub struct Transaction {
+        /// Name of the transaction, as the database declares it.
+        transaction: String, @fixed;
+        /// The database.
+        at: String, @fixed;
+    }
+}
+
+declare! {
+    /// Steps that are done while the lock of the request's key is held. Transactions among them carry its token.
+    pub struct Locked {
+        /// The lock service.
+        locked: String, @fixed;
+        /// The steps. After them the lock is given back, whether they succeed or not. A crash gives nothing back, nor does a deadline that ends the handler.
+        r#do: Steps, @fixed;
+    }
+}
+
+declare! {
+    /// Steps that are spared where a cache has what a read asks for (cache-aside).
+    pub struct Cached {
+        /// The cache.
+        cached: String, @fixed;
+        /// The steps that find the value, or write it. What a read finds is put into the cache.
+        load: Steps, @fixed;
+        /// Fate of the cached value after a write.
+        on_write: OnWrite = OnWrite::Invalidate;
+    }
+}
+
+choices! {
+    /// Fate of a cached value after a write.
+    pub enum OnWrite {
+        /// It is dropped, and the writer waits for that.
+        Invalidate = "invalidate",
+        /// It is dropped by a message that nobody waits for, which may come late or be lost.
+        Event = "event",
+        /// It is replaced by what was written, and the writer waits for that.
+        Update = "update",
+        /// Nothing: it stays until it is too old.
+        Nothing = "nothing",
+    }
+}
+
+declare! {
+    /// Steps, and what is done instead of the rest of them where one fails.
+    pub struct TryElse {
+        /// The steps that are tried.
+        r#try: Steps, @fixed;
+        /// The steps that follow where one of those fails. Without any the handler goes on as if nothing had failed.
+        r#else: Steps = Steps(Vec::new()), @fixed;
+    }
+}
+
+/// Steps within a step.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Steps(pub Vec<Step>);
+
+impl Field for Steps {
+    const KIND: Kind = Kind::Group;
+
+    fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
+        Vec::read(value, path, issues).map(Self)
+    }
+
+    fn write(&self) -> Value {
+        self.0.write()
+    }
+
+    /// A reference, because steps hold steps: see [`super::schema`].
+    fn schema() -> Value {
+        json!({ "type": "array", "items": { "$ref": "#/$defs/step" } })
+    }
+
+    fn find(&self, path: &[&str]) -> Option<Param> {
+        self.0.find(path)
+    }
+
+    fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
+        self.0.list(prefix, into);
+    }
+}
+
+impl Step {
+    /// The nodes that this step calls, and the steps within it.
+    pub fn callees(&self) -> Vec<&str> {
+        match self {
+            Self::Work(_) | Self::Fail(_) => Vec::new(),
+            Self::FanOut(own) => vec![own.fan_out.as_str()],
+            Self::Transaction(own) => vec![own.at.as_str()],
+            Self::Publish(own) => vec![own.to.as_str()],
+            Self::Call(callee) | Self::Read(callee) | Self::CompareAndSet(callee) => {
+                vec![callee]
+            }
+            Self::Parallel(callees) | Self::Async(callees) => {
+                callees.iter().map(String::as_str).collect()
+            }
+            Self::Try(_) => self.within().flat_map(Self::callees).collect(),
+            Self::Cached(cached) => {
+                let loading = self.within().flat_map(Self::callees);
+                loading.chain([cached.cached.as_str()]).collect()
+            }
+            Self::Locked(locked) => {
+                let own = self.within().flat_map(Self::callees);
+                own.chain([locked.locked.as_str()]).collect()
+            }
+        }
+    }
+
+    /// The steps within it.
+    pub fn within(&self) -> impl Iterator<Item = &Self> {
+        let parts = match self {
+            Self::Try(guarded) => [&guarded.r#try.0[..], &guarded.r#else.0],
+            Self::Cached(cached) => [&cached.load.0[..], &[]],
+            Self::Locked(locked) => [&locked.r#do.0[..], &[]],
+            Self::Work(_)
+            | Self::Call(_)
+            | Self::Parallel(_)
+            | Self::Async(_)
+            | Self::Read(_)
+            | Self::CompareAndSet(_)
+            | Self::FanOut(_)
+            | Self::Transaction(_)
+            | Self::Fail(_)
+            | Self::Publish(_) => [&[][..]; 2],
+        };
+        parts.into_iter().flatten()
+    }
+
+    /// The events that this step publishes, and the steps within it.
+    pub fn events(&self) -> Vec<&Publish> {
+        match self {
+            Self::Publish(own) => vec![own],
+            _ => self.within().flat_map(Self::events).collect(),
+        }
+    }
+
+    /// How deep steps are nested in it: 1 if it holds none.
+    pub fn depth(&self) -> usize {
+        1 + self.within().map(Self::depth).max().unwrap_or_default()
+    }
+
+    fn share_param() -> Param {
+        Param {
+            name: "share",
+            kind: Kind::Share,
+            help: "Share of the requests that fail with this status.".to_owned(),
+            min: 0.0,
+            max: 1.0,
+            ..Self::work_param()
+        }
+    }
+
+    fn work_param() -> Param {
+        Param {
+            name: "work",
+            kind: Kind::Distribution,
+            help: "Time of work of this step of the handler.".to_owned(),
+            min: f64::NEG_INFINITY,
+            max: f64::INFINITY,
+            default: Value::Null,
+            bare: Value::Null,
+            optional: false,
+            required: true,
+            live: true,
+            tag: false,
+        }
+    }
+}
+
+one_entry! {
+    Step {
+        [Try(TryElse) = "try": "{\"try\": [steps], \"else\": [steps]}"]
+        [Cached(Cached) = "cached": "{\"cached\": \"cache\", \"load\": [steps]}"]
+        [FanOut(FanOut) = "fan_out": "{\"fan_out\": \"node\", \"calls\": number}"]
+        [Locked(Locked) = "locked": "{\"locked\": \"locks\", \"do\": [steps]}"]
+        [Transaction(Transaction) = "transaction": "{\"transaction\": \"name\", \"at\": \"database\"}"]
+        [Publish(Publish) = "publish": "{\"publish\": \"topic\", \"to\": \"broker\"}"]
+        Work(Distribution) = "work": "time",
+        Call(String) = "call": "node",
+        Parallel(Vec<String>) = "parallel": "[nodes]",
+        Async(Vec<String>) = "async": "[nodes]",
+        Read(String) = "read": "store",
+        CompareAndSet(String) = "compare_and_set": "store",
+        Fail(BTreeMap<String, Share>) = "fail": "{status: share}",
+    }
+
+    fn find(&self, path: &[&str]) -> Option<Param> {
+        match (self, path) {
+            (Self::Work(_), ["work"]) => Some(Self::work_param()),
+            (Self::Try(guarded), _) => guarded.find(path),
+            (Self::Cached(cached), _) => cached.find(path),
+            (Self::FanOut(own), _) => own.find(path),
+            (Self::Transaction(own), _) => own.find(path),
+            (Self::Locked(own), _) => own.find(path),
+            (Self::Publish(own), _) => own.find(path),
+            (Self::Fail(shares), ["fail", status]) => shares.contains_key(*status).then(Self::share_param),
+            (_, _) => None,
+        }
+    }
+
+    fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
+        match self {
+            Self::Work(_) => into.push((format!("{prefix}.work"), Self::work_param())),
+            Self::Try(guarded) => guarded.list(prefix, into),
+            Self::Cached(cached) => cached.list(prefix, into),
+            Self::FanOut(own) => own.list(prefix, into),
+            Self::Transaction(own) => own.list(prefix, into),
+            Self::Locked(own) => own.list(prefix, into),
+            Self::Publish(own) => own.list(prefix, into),
+            Self::Fail(shares) => {
+                let listed = shares.keys().map(|status| format!("{prefix}.fail.{status}"));
+                into.extend(listed.map(|path| (path, Self::share_param())));
+            }
+            Self::Call(_)
+            | Self::Parallel(_)
+            | Self::Async(_)
+            | Self::Read(_)
+            | Self::CompareAndSet(_) => {}
+        }
+    }
+}

@@ -1,0 +1,184 @@
+//! How far the followers of a store are behind its leader.
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Derived, Facts, MetricDefinition, Observer, Shown, no_note, quantiles,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, ReplicaRole};
+use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
+
+/// Stores with a leader and followers.
+pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
+    metrics: &[MetricDefinition {
+        id: "replication_lag",
+        name: "Replication lag",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: Some(("lag", "longest")),
+        text: "99 in 100 times that a follower carried out an entry of its leader's log, of those that the leader carried out in the measured window, it did so at most this long after the leader. What it has not carried out when the run ends counts with the time until then; what happened while it was down does not count.",
+        applies: is_there,
+        measure: |facts| {
+            let (from, to) = facts.window();
+            let measured = |lag: &&Lag| (from..to).contains(&lag.led);
+            let lags = facts.get::<Lags>();
+            let mut spans: Vec<_> = lags.0.iter().filter(measured).map(Lag::span).collect();
+            let [p99] = quantiles(&mut spans, [0.99]);
+            p99.map(Span::as_secs)
+        },
+        note: no_note,
+    }],
+    charts: &[ChartDefinition {
+        id: "lag",
+        title: "Followers behind by",
+        unit: Unit::Seconds,
+        applies: is_there,
+        lines,
+    }],
+    ..Observer::NONE
+};
+
+fn stores(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+    let stores = plan.nodes_with::<LeaderFollowerSettings>();
+    stores.map(|(node, _)| node)
+}
+
+fn is_there(plan: &Plan) -> bool {
+    stores(plan).next().is_some()
+}
+
+/// An entry that the leader has carried out, and a follower later or not at all.
+#[derive(Clone, Copy)]
+struct Lag {
+    /// Time at which the leader did.
+    led: Instant,
+    /// Time at which the follower did, or the end of the run.
+    followed: Instant,
+}
+
+impl Lag {
+    fn span(&self) -> Span {
+        self.followed - self.led
+    }
+}
+
+/// Every entry, once for each follower.
+struct Lags(Vec<Lag>);
+
+impl Derived for Lags {
+    fn of(facts: &Facts<'_>) -> Self {
+        let mut lags = Vec::new();
+        for store in stores(facts.plan) {
+            let mut group = Group::new(store);
+            for seen in facts.observations_of(store) {
+                group.take(seen, &mut lags);
+            }
+            group.end(facts.recording.end, &mut lags);
+        }
+        Self(lags)
+    }
+}
+
+/// The replicas of a store, observation by observation.
+struct Group {
+    first: u32,
+    /// The present leader.
+    leader: Option<usize>,
+    /// Times at which the leader carried out each entry, by index from 1.
+    led: Vec<Instant>,
+    followers: Vec<Follower>,
+}
+
+/// A replica, as it was seen up to now.
+#[derive(Clone, Copy, Default)]
+struct Follower {
+    /// The last index that it has carried out.
+    applied: u32,
+    /// Time at which it came up; `NEVER` while it is down.
+    since: Instant,
+}
+
+impl Group {
+    fn new(store: &NodeShape) -> Self {
+        Self {
+            first: store.first,
+            leader: None,
+            led: Vec::new(),
+            followers: vec![Follower::default(); store.members() as usize],
+        }
+    }
+
+    fn take(&mut self, seen: &Observation, lags: &mut Vec<Lag>) {
+        let replica = (seen.process - self.first) as usize;
+        let Some(own) = self.followers.get_mut(replica) else {
+            return;
+        };
+        match seen.what {
+            Observed::Became { role, .. } => {
+                if own.since == Instant::NEVER {
+                    own.since = seen.at;
+                }
+                if role == ReplicaRole::Leader {
+                    self.leader = Some(replica);
+                    self.led.truncate(own.applied as usize);
+                }
+            }
+            Observed::Applied { index } => {
+                let before = std::mem::replace(&mut own.applied, index);
+                if self.leader == Some(replica) {
+                    self.led.resize(index as usize, seen.at);
+                } else {
+                    let since = own.since;
+                    lags.extend(self.between(before, index, since, seen.at));
+                }
+            }
+            Observed::Crashed { .. } => {
+                *own = Follower {
+                    applied: 0,
+                    since: Instant::NEVER,
+                };
+            }
+            _ => {}
+        }
+    }
+
+    /// The entries after one index up to another that the leader carried out after a moment, and a follower now.
+    fn between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
+        let to = self.led.len().min(to as usize);
+        let entries = self.led.get(from as usize..to).unwrap_or_default();
+        let recent = entries.iter().filter(|led| **led >= since);
+        let lag = |led: &Instant| Lag {
+            led: *led,
+            followed: now,
+        };
+        recent.map(lag).collect()
+    }
+
+    /// Adds the entries that followers have not carried out when the run ends.
+    fn end(&self, end: Instant, lags: &mut Vec<Lag>) {
+        let followers = self.followers.iter().enumerate();
+        for (_, own) in followers.filter(|(replica, _)| Some(*replica) != self.leader) {
+            lags.extend(self.between(own.applied, u32::MAX, own.since, end));
+        }
+    }
+}
+
+/// The longest lag of the entries that followers carried out in the window before each moment.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let (course, lags) = (Course::of(facts.recording), facts.get::<Lags>());
+    let mut longest = vec![None; course.bins()];
+    for lag in &lags.0 {
+        let bin = &mut longest[course.bin_of(lag.followed)];
+        *bin = (*bin).max(Some(lag.span()));
+    }
+    let at = |moment| {
+        let window = longest[course.bins_before(moment)].iter().flatten().max();
+        window.map_or(f64::NAN, |lag| lag.as_secs())
+    };
+    vec![Line::new("longest", course.moments().map(at).collect())]
+}

@@ -1,0 +1,326 @@
+//! Leaders of each store over time, and the time without one.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::driver::Leadership;
+use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::plan::{Change, Plan};
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
+
+use super::words::term_of;
+
+/// A replica, as it was seen up to now.
+#[derive(Clone, Copy)]
+struct Replica {
+    /// How it stands, and in which term; `None` while it is down.
+    role: Option<(ReplicaRole, u32)>,
+    since: Instant,
+}
+
+/// The stretches of the measured window in which a store had no leader that could act.
+pub(super) struct Leaderless {
+    /// Start of the window.
+    from: Instant,
+    /// In order, with something between each two.
+    stretches: Vec<(Instant, Instant)>,
+}
+
+impl Leaderless {
+    /// Their total length.
+    pub(super) fn in_all(&self) -> Span {
+        let lengths = self.stretches.iter().map(|(from, to)| *to - *from);
+        lengths.fold(Span::ZERO, |sum, length| sum + length)
+    }
+
+    /// Time from the beginning of the window to the first leader that could act.
+    pub(super) fn at_first(&self) -> Span {
+        let at_once = self
+            .stretches
+            .first()
+            .filter(|(from, _)| *from == self.from);
+        at_once.map_or(Span::ZERO, |(from, to)| *to - *from)
+    }
+}
+
+/// Stretches in which each store was without a leader that could act.
+struct AllLeaderless(Vec<Leaderless>);
+
+impl Derived for AllLeaderless {
+    fn of(facts: &Facts<'_>) -> Self {
+        let of = |(group, leadership)| Leaderless {
+            from: facts.plan.window.0,
+            stretches: without_leader(facts, group, leadership),
+        };
+        Self(facts.plan.led_stores().map(of).collect())
+    }
+}
+
+/// The longest such time of any store, in seconds; `None` if there is none.
+pub(super) fn longest(facts: &Facts<'_>, time: fn(&Leaderless) -> Span) -> Option<f64> {
+    let groups = facts.get::<AllLeaderless>();
+    groups.0.iter().map(time).max().map(Span::as_secs)
+}
+
+/// Terms that the stores began.
+pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
+    let begun = |(group, leadership)| {
+        let replicas = facts.observations_of(group).filter_map(Replica::after);
+        let terms = replicas.filter_map(|replica| replica.role.map(|(_, term)| term));
+        match leadership {
+            // Each replica has ballots of its own, so their numbers have gaps.
+            Leadership::ByQuorum(_) => {
+                let ballots: BTreeSet<_> = terms.filter(|ballot| *ballot > 0).collect();
+                ballots.len() as f64
+            }
+            Leadership::ByMajority | Leadership::Appointed => f64::from(terms.max().unwrap_or(0)),
+        }
+    };
+    let groups = facts.plan.led_stores();
+    groups.map(begun).reduce(|sum, more| sum + more)
+}
+
+/// A group in the course of a run, and which of its replicas can talk to which.
+struct Course<'a> {
+    plan: &'a Plan,
+    recording: &'a Recording,
+    group: &'a NodeShape,
+    leadership: Leadership,
+    active: Vec<bool>,
+    roles: Vec<Option<(ReplicaRole, u32)>>,
+    /// The members that each replica goes by: their majority decides.
+    members: Vec<GroupMembers>,
+    /// For each two replicas, true if messages pass from the first to the second.
+    passes: Vec<bool>,
+    /// For each replica, true if it goes on working.
+    works: Vec<bool>,
+}
+
+impl<'a> Course<'a> {
+    fn new(
+        Facts {
+            plan, recording, ..
+        }: &Facts<'a>,
+        group: &'a NodeShape,
+        leadership: Leadership,
+    ) -> Self {
+        let replicas = group.members() as usize;
+        Self {
+            plan,
+            recording,
+            group,
+            leadership,
+            active: vec![false; plan.faults.len()],
+            roles: vec![None; replicas],
+            members: vec![GroupMembers::first(group.members()); replicas],
+            passes: vec![true; replicas * replicas],
+            works: vec![true; replicas],
+        }
+    }
+
+    fn replica(&self, process: u32) -> Option<usize> {
+        let replica = process.wrapping_sub(self.group.first);
+        (replica < self.group.members()).then_some(replica as usize)
+    }
+
+    fn change(&mut self, change: Change) {
+        match change {
+            Change::Begin(fault) => self.active[fault as usize] = true,
+            Change::End(fault) => self.active[fault as usize] = false,
+            Change::Settings(..) => return,
+        }
+        let resolved_targets = &self.recording.resolved_targets;
+        let conditions = self
+            .plan
+            .conditions(|fault| self.active[fault], resolved_targets);
+        let links = self.plan.shape.topology.links.iter();
+        for (link, condition) in links.zip(&conditions.links) {
+            if let (Some(from), Some(to)) = (self.replica(link.from), self.replica(link.to)) {
+                self.passes[from * self.roles.len() + to] = !condition.cut;
+            }
+        }
+        let first = self.group.first as usize;
+        for (works, condition) in self.works.iter_mut().zip(&conditions.processes[first..]) {
+            *works = condition.is_running() && !condition.stands_still();
+        }
+    }
+
+    fn observe(&mut self, observation: &Observation) {
+        let Some(replica) = self.replica(observation.process) else {
+            return;
+        };
+        if let Some(after) = Replica::after(observation) {
+            self.roles[replica] = after.role;
+        }
+        if let Observed::Configured(members) = observation.what {
+            self.members[replica] = members;
+        }
+    }
+
+    /// True if a replica that works leads and, where replicas elect it, can exchange messages with a quorum that works.
+    fn is_led(&self) -> bool {
+        let replicas = self.roles.len();
+        let passes = |from: usize, to: usize| from == to || self.passes[from * replicas + to];
+        let reached = |leader: usize| {
+            (0..replicas)
+                .filter(|other| self.works[*other] && self.roles[*other].is_some())
+                .filter(move |other| passes(leader, *other) && passes(*other, leader))
+        };
+        let has_majority = |leader: usize| {
+            let side = reached(leader).fold(0, |side, other| side | 1 << other);
+            self.members[leader].is_decided_by(side)
+        };
+        let leads = |replica: &usize| {
+            let leader = matches!(self.roles[*replica], Some((ReplicaRole::Leader, _)));
+            let may_act = match self.leadership {
+                Leadership::ByMajority => has_majority(*replica),
+                Leadership::ByQuorum(needed) => reached(*replica).count() >= needed as usize,
+                Leadership::Appointed => true,
+            };
+            leader && self.works[*replica] && may_act
+        };
+        (0..replicas).any(|replica| leads(&replica))
+    }
+}
+
+/// The stretches of the measured window in which a group was not led.
+fn without_leader(
+    facts: &Facts<'_>,
+    group: &NodeShape,
+    leadership: Leadership,
+) -> Vec<(Instant, Instant)> {
+    let Facts {
+        plan, recording, ..
+    } = *facts;
+    let (from, to) = (plan.window.0, plan.window.1.min(recording.end));
+    let within = |moment: Instant| moment.clamp(from, to.max(from));
+    let mut course = Course::new(facts, group, leadership);
+    let mut changes = plan.changes.iter().peekable();
+    let (mut stretches, mut since, mut led) = (Vec::new(), Instant::ZERO, false);
+    let mut pass = |course: &Course<'_>, at: Instant| {
+        if !led {
+            extend(&mut stretches, within(since), within(at));
+        }
+        (since, led) = (at, course.is_led());
+    };
+    let concerns = |seen: &&Observation| {
+        Replica::after(seen).is_some() || matches!(seen.what, Observed::Configured(_))
+    };
+    for observation in facts.observations_of(group).filter(concerns) {
+        while let Some((at, change)) = changes.next_if(|(at, _)| *at <= observation.at) {
+            course.change(*change);
+            pass(&course, *at);
+        }
+        course.observe(observation);
+        pass(&course, observation.at);
+    }
+    for (at, change) in changes.filter(|(at, _)| *at <= recording.end) {
+        course.change(*change);
+        pass(&course, *at);
+    }
+    pass(&course, recording.end);
+    stretches
+}
+
+/// Adds a stretch to those before it; one that follows at once makes the last longer.
+fn extend(stretches: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant) {
+    match stretches.last_mut() {
+        _ if from == to => {}
+        Some((_, end)) if *end == from => *end = to,
+        Some(_) | None => stretches.push((from, to)),
+    }
+}
+
+/// State timelines of the leaders and candidates of each store.
+pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let groups: Vec<_> = facts.plan.led_stores().map(|(group, _)| group).collect();
+    let several = groups.len() > 1;
+    let of = |group: &&NodeShape| {
+        StateTimeline {
+        id: if several {
+            format!("leaders-{}", group.name)
+        } else {
+            "leaders".to_owned()
+        },
+        title: if several {
+            format!("Leaders of {}", group.label)
+        } else {
+            "Leaders".to_owned()
+        },
+        definition: "When a replica led, as it saw that itself, when it stood for election, and when it was down. \
+                     Two may lead at once, in different terms: one of them does not know better."
+            .to_owned(),
+        rows: rows(facts, group),
+    }
+    };
+    groups.iter().map(of).collect()
+}
+
+fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
+    let mut rows: Vec<_> = group
+        .member_processes()
+        .map(|process| StateTimelineRow {
+            label: facts.plan.process_label(process).to_owned(),
+            spans: Vec::new(),
+        })
+        .collect();
+    let term = term_of(facts.plan, group.first);
+    let start = Replica {
+        role: Some((ReplicaRole::Follower, 0)),
+        since: Instant::ZERO,
+    };
+    let mut replicas = vec![start; rows.len()];
+    for observation in facts.observations_of(group) {
+        let place = (observation.process - group.first) as usize;
+        let Some(after) = Replica::after(observation) else {
+            continue;
+        };
+        rows[place]
+            .spans
+            .extend(replicas[place].span(observation.at, term));
+        replicas[place] = after;
+    }
+    for (row, replica) in rows.iter_mut().zip(&replicas) {
+        row.spans.extend(replica.span(facts.recording.end, term));
+    }
+    rows
+}
+
+impl Replica {
+    /// How an observation leaves the replica, if it is about how that stands.
+    fn after(observation: &Observation) -> Option<Self> {
+        let role = match observation.what {
+            Observed::Became { role, term } => Some((role, term)),
+            Observed::Crashed { .. } => None,
+            _ => return None,
+        };
+        Some(Self {
+            role,
+            since: observation.at,
+        })
+    }
+
+    /// How it stood until now, if that is worth showing.
+    fn span(&self, now: Instant, word: &str) -> Option<StateTimelineSpan> {
+        let (says, tone) = match self.role {
+            Some((ReplicaRole::Follower, _)) => return None,
+            Some((ReplicaRole::Leader, term)) => (format!("leader of {word} {term}"), Tone::Good),
+            Some((ReplicaRole::PreCandidate, term)) => {
+                (format!("asks for votes after {word} {term}"), Tone::Busy)
+            }
+            Some((ReplicaRole::Candidate, term)) => {
+                (format!("candidate in {word} {term}"), Tone::Busy)
+            }
+            None => ("down".to_owned(), Tone::Bad),
+        };
+        (self.since < now).then(|| StateTimelineSpan {
+            from: self.since.as_secs(),
+            to: now.as_secs(),
+            says,
+            tone,
+        })
+    }
+}

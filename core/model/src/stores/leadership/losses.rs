@@ -1,0 +1,97 @@
+//! Writes that a leader has confirmed and its successors do not have.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::observer::{Facts, Loss};
+use netsplit_engine::recording::{Observation, StoreCall};
+use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole};
+
+use super::ReplicaLogs;
+
+/// The losses of all stores with a leader.
+pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
+    let stores = facts.plan.led_stores();
+    stores.flat_map(|(store, _)| of(facts, store)).collect()
+}
+
+/// Confirmed writes that are not in the log of the last leader.
+fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+    let begins = facts.observations_of(store).filter_map(Begin::of);
+    let Some(last) = begins.max_by_key(|begin| begin.term) else {
+        return Vec::new();
+    };
+    let mut replicas = ReplicaLogs::of(store);
+    for seen in facts.observations_of(store) {
+        replicas.take(seen);
+    }
+    let kept = values(&replicas, last.process - store.first);
+    let node = facts.plan.shape.processes[store.first as usize].node;
+    let mut lost = facts.calls_of(node as usize);
+    lost.retain(|call| {
+        let is_confirmed = call.kind.mutates() && call.outcome == Some(Outcome::Success);
+        is_confirmed && !kept.contains(&(call.key, call.value))
+    });
+    since_when(facts, store, lost)
+}
+
+/// Each is gone from the moment on at which somebody leads who does not have it.
+fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -> Vec<Loss> {
+    let mut replicas = ReplicaLogs::of(store);
+    let mut losses = Vec::new();
+    for seen in facts.observations_of(store) {
+        if lost.is_empty() {
+            break;
+        }
+        replicas.take(seen);
+        let Some(begin) = Begin::of(seen) else {
+            continue;
+        };
+        let has = values(&replicas, begin.process - store.first);
+        let is_gone =
+            |call: &&StoreCall| call.completed <= seen.at && !has.contains(&(call.key, call.value));
+        losses.extend(lost.extract_if(.., |call| is_gone(call)).map(|call| Loss {
+            at: seen.at,
+            process: begin.process,
+            key: call.key,
+            value: call.value,
+        }));
+    }
+    // A leader that was replaced already has confirmed these: they are gone from the start.
+    let last = |call: &StoreCall| Loss {
+        at: call.completed,
+        process: store.first,
+        key: call.key,
+        value: call.value,
+    };
+    losses.extend(lost.into_iter().map(last));
+    losses
+}
+
+/// A replica that begins to lead.
+#[derive(Clone, Copy)]
+struct Begin {
+    term: u32,
+    process: u32,
+}
+
+impl Begin {
+    fn of(seen: &Observation) -> Option<Self> {
+        match seen.what {
+            Observed::Became {
+                role: ReplicaRole::Leader,
+                term,
+            } => Some(Self {
+                term,
+                process: seen.process,
+            }),
+            _ => None,
+        }
+    }
+}
+
+/// Every value in the log of a replica, with its key: one request may write several keys.
+fn values(replicas: &ReplicaLogs, replica: u32) -> BTreeSet<(u32, u32)> {
+    let log = &replicas.all()[replica as usize];
+    log.entries.iter().map(|one| (one.key, one.value)).collect()
+}

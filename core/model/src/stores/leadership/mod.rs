@@ -1,0 +1,87 @@
+//! Observations of every store whose replicas have a leader and a log: its leaders, the time without one, and the logs.
+
+mod invariants;
+mod leaders;
+mod logs;
+mod losses;
+mod promises;
+mod replica_log;
+#[cfg(test)]
+mod tests;
+mod words;
+
+pub(super) use invariants::InvariantChecker;
+pub use netsplit_engine::protocols::LogEntry;
+pub(super) use promises::judge;
+pub use replica_log::{ReplicaLog, ReplicaLogs};
+
+use netsplit_base::summary::Better;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    LossDefinition, MetricDefinition, Observer, Shown, TimelineDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+
+use leaders::{Leaderless, longest};
+
+/// Stores with a leader.
+pub(super) const LEADERSHIP: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &promises::VERDICTS,
+    timelines: &[TimelineDefinition {
+        applies: has_leader,
+        find: leaders::timelines,
+    }],
+    losses: &[LossDefinition {
+        applies: has_leader,
+        find: losses::find,
+    }],
+    tables: &[logs::of],
+    tells: &[words::tell],
+    marks: &[words::mark],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 3] = [
+    MetricDefinition {
+        id: "leaderless",
+        name: "Without a leader",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Time of the measured window in which no replica of a store could lead it: regarded itself as the leader, ran and, where replicas elect it, could exchange messages with a quorum that runs, itself included. Of several stores the longest.",
+        applies: has_leader,
+        measure: |facts| longest(facts, Leaderless::in_all),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "first_leader",
+        name: "First leader after",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Time from the beginning of the measured window until a replica of a store led it for the first time; the whole window if none did. Of several stores the longest.",
+        applies: has_leader,
+        measure: |facts| longest(facts, Leaderless::at_first),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "terms",
+        name: "Terms",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Terms, or ballots of Multi-Paxos, that the replicas of stores began in the whole run; each is an election, won or not, or a leader that was appointed.",
+        applies: has_leader,
+        measure: leaders::terms,
+        note: no_note,
+    },
+];
+
+/// True if a replica leads any store.
+fn has_leader(plan: &Plan) -> bool {
+    plan.led_stores().next().is_some()
+}

@@ -1,0 +1,96 @@
+//! The logs of replicas, folded from what was observed of them.
+
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::protocols::LogEntry;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, ReplicaRole};
+
+/// A replica as its observations up to some moment tell.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ReplicaLog {
+    /// Its entries; the first has index 1.
+    pub entries: Vec<LogEntry>,
+    /// The last index that it has carried out.
+    pub applied: u32,
+    /// Its role, and in which term; `None` while it is down.
+    pub role: Option<(ReplicaRole, u32)>,
+}
+
+impl ReplicaLog {
+    /// Goes on by what was observed next, unless the logs of others are needed for it: see [`ReplicaLogs`].
+    #[doc(hidden)]
+    pub fn take(&mut self, what: &Observed) {
+        match *what {
+            Observed::Became { role, term } => self.role = Some((role, term)),
+            Observed::Appended {
+                term, key, value, ..
+            } => self.entries.push(LogEntry { term, key, value }),
+            Observed::Truncated { after } => self.entries.truncate(after as usize),
+            Observed::Applied { index } => self.applied = index,
+            Observed::Crashed { after } => {
+                self.entries.truncate(after as usize);
+                (self.applied, self.role) = (0, None);
+            }
+            _ => {}
+        }
+    }
+
+    /// The last index.
+    pub fn length(&self) -> u32 {
+        self.entries.len() as u32
+    }
+
+    /// The entry at an index, from 1.
+    pub fn get(&self, index: u32) -> Option<LogEntry> {
+        self.entries.get((index as usize).checked_sub(1)?).copied()
+    }
+}
+
+/// The logs of a store's replicas, observation by observation.
+pub struct ReplicaLogs {
+    /// Its first process.
+    first: u32,
+    logs: Vec<ReplicaLog>,
+}
+
+impl ReplicaLogs {
+    /// Empty logs of the replicas of a store.
+    pub fn of(store: &NodeShape) -> Self {
+        Self::new(store.first, store.members())
+    }
+
+    /// Empty logs of so many processes from the first on.
+    pub fn new(first: u32, replicas: u32) -> Self {
+        Self {
+            first,
+            logs: vec![ReplicaLog::default(); replicas as usize],
+        }
+    }
+
+    /// The logs, by replica.
+    pub fn all(&self) -> &[ReplicaLog] {
+        &self.logs
+    }
+
+    /// Goes on by what was observed next. Returns the replica that it is about, if it is one of these.
+    pub fn take(&mut self, seen: &Observation) -> Option<usize> {
+        let replica = seen.process.wrapping_sub(self.first) as usize;
+        self.logs.get_mut(replica)?.take(&seen.what);
+        if let Observed::Installed { index, term } = seen.what {
+            self.install(replica, index, term);
+        }
+        Some(replica)
+    }
+
+    /// A state stands for entries that the replica never got: another one has them. Where nobody does, they are unknown.
+    fn install(&mut self, replica: usize, index: u32, term: u32) {
+        let known = self.logs[replica].entries.len();
+        let leads_there = |log: &&ReplicaLog| log.get(index).is_some_and(|last| last.term == term);
+        let other = self.logs.iter().find(leads_there);
+        let missing = other.and_then(|other| other.entries.get(known..index as usize));
+        let missing = missing.map(<[_]>::to_vec).unwrap_or_default();
+        let entries = &mut self.logs[replica].entries;
+        entries.extend(missing);
+        entries.resize(index as usize, LogEntry::default());
+    }
+}

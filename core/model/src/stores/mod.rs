@@ -1,0 +1,70 @@
+//! Modes of stores, a folder each: parameters, checks, process, and what is observed of it.
+//!
+//! A mode is registered twice: as a variant of [`Replication`], which gives it its word in scenarios, and here. Everybody else
+//! asks [`of`] for what it can do, and [`OBSERVERS`] for what is observed of it.
+
+pub mod leader_follower;
+pub mod leadership;
+mod mode;
+pub mod multi_leader;
+pub mod multi_paxos;
+pub mod paxos;
+pub mod quorum;
+pub mod raft;
+pub mod single;
+
+pub use mode::StoreMode;
+
+use netsplit_engine::observer::Observer;
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::scenario::Replication;
+
+/// Observers of all modes.
+pub const OBSERVERS: &[Observer] = &[
+    leadership::LEADERSHIP,
+    raft::observer::RAFT,
+    paxos::observer::PAXOS,
+    quorum::observer::QUORUM,
+    leader_follower::observer::LEADER_FOLLOWER,
+    multi_leader::observer::MULTI_LEADER,
+];
+
+/// The mode of a store.
+pub fn of(replication: &Replication) -> &dyn StoreMode {
+    match replication {
+        Replication::Single(mode) => mode,
+        Replication::Raft(mode) => mode,
+        Replication::MultiPaxos(mode) => mode,
+        Replication::Paxos(mode) => mode,
+        Replication::Quorum(mode) => mode,
+        Replication::LeaderFollower(mode) => mode,
+        Replication::MultiLeader(mode) => mode,
+    }
+}
+
+/// More than half of so many replicas.
+fn majority(replicas: u32) -> u32 {
+    replicas / 2 + 1
+}
+
+/// The weakness of an even number of replicas where a majority decides, if it is one; another replica mends it.
+fn even_replicas(replicas: u32) -> Option<Weakness> {
+    let fix = [("replication.replicas", json!(replicas + 1))];
+    even_majority(replicas).map(|why| Weakness::new(Promise::Spare, why, &fix))
+}
+
+/// Why an even number of replicas is of little use where a majority decides.
+fn even_majority(replicas: u32) -> Option<String> {
+    let needed = majority(replicas);
+    let spare = replicas - needed;
+    match replicas {
+        2 => Some("two replicas need each other: one failure stops both, so they are up less often than one".to_owned()),
+        even if even % 2 == 0 => Some(format!(
+            "{even} replicas need {needed} to agree: they bear no more than {spare}, as {} do",
+            even - 1
+        )),
+        _ => None,
+    }
+}

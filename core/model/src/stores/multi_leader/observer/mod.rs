@@ -1,0 +1,273 @@
+//! Observations of stores whose replicas all take writes: conflicts, losses, and whether the replicas come to the same.
+
+mod promises;
+mod table;
+mod updates;
+mod words;
+mod writes;
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, Loss, LossDefinition, MetricDefinition, Observer, Shown,
+    VerdictDefinition, no_note, quantiles, share,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
+
+use updates::Undone;
+use writes::{AllWrites, Made, Writes};
+
+/// Stores with several leaders.
+pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[
+        VerdictDefinition {
+            id: "converges",
+            name: "Replicas come to the same",
+            applies: is_there,
+            check: promises::check_convergence,
+        },
+        VerdictDefinition {
+            id: "causal",
+            name: "Causal order",
+            applies: |plan| is_there(plan) && (is_causal(plan) || plan.wants("causal")),
+            check: promises::check_order,
+        },
+        VerdictDefinition {
+            id: "updates-kept",
+            name: "Merges keep every update",
+            applies: has_updates,
+            check: updates::check,
+        },
+    ],
+    charts: &[ChartDefinition {
+        id: "differing",
+        title: "Keys that differ between replicas",
+        unit: Unit::Count,
+        applies: is_there,
+        lines,
+    }],
+    losses: &[LossDefinition {
+        applies: |plan| has_data(plan, Data::Register),
+        find: losses,
+    }],
+    tables: &[table::of],
+    tells: &[words::tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 6] = [
+    MetricDefinition {
+        id: "updates_lost",
+        name: "Updates lost",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Increments of counters and additions to sets, in the whole run, that a merge has undone: a replica had them, and did not show them.",
+        applies: has_updates,
+        measure: |facts| Some(facts.get::<Undone>().lost.into()),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "items_back",
+        name: "Items back",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Removals from sets, in the whole run, that a merge has undone: the item was there again, and nobody had added it.",
+        applies: has_updates,
+        measure: |facts| Some(facts.get::<Undone>().back.into()),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "conflicts",
+        name: "Conflicting writes",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Share of the writes, taken in the measured window by stores with several leaders, that conflict with another one: two replicas took them for one key, and neither had the other's write when it took its own.",
+        applies: is_there,
+        measure: |facts| {
+            let (conflicting, all, _) = conflicts(facts);
+            share(conflicting, all)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "conflicts_found",
+        name: "Conflicts found",
+        unit: Unit::Share,
+        better: Better::Higher,
+        shown: Shown::Later,
+        line: None,
+        text: "Share of the conflicting writes that a replica kept beside another value of the key, so that somebody can decide between them. Where the last write wins, one of them is dropped without a word, and none is found.",
+        applies: is_there,
+        measure: |facts| {
+            let (conflicting, _, found) = conflicts(facts);
+            share(found, conflicting)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "everywhere",
+        name: "Everywhere after",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "99 in 100 writes, taken in the measured window by stores with several leaders, were at every replica at most this long after one had taken them. What is not everywhere when the run ends counts with the time until then.",
+        applies: is_there,
+        measure: everywhere,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "convergence",
+        name: "Caught up after",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: Some(("differing", "keys")),
+        text: "Time from the end of the last fault until every replica of a store with several leaders had all writes that any had taken before that end. Nothing if that never came.",
+        applies: |plan| is_there(plan) && healed(plan).is_some(),
+        measure: |facts| convergence(facts).map(Span::as_secs),
+        note: no_note,
+    },
+];
+
+fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &MultiLeaderSettings)> {
+    plan.nodes_with::<MultiLeaderSettings>()
+}
+
+fn is_there(plan: &Plan) -> bool {
+    stores(plan).next().is_some()
+}
+
+fn has_data(plan: &Plan, data: Data) -> bool {
+    stores(plan).any(|(_, settings)| settings.data == data)
+}
+
+fn has_updates(plan: &Plan) -> bool {
+    has_data(plan, Data::Counter) || has_data(plan, Data::Set)
+}
+
+/// True if a store promises causal order.
+fn is_causal(plan: &Plan) -> bool {
+    stores(plan).any(|(_, settings)| settings.causal)
+}
+
+/// Writes of the measured window that conflict, all of them, and those that conflict and were found to.
+fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
+    let (from, to) = facts.window();
+    let (mut conflicting, mut all, mut found) = (0, 0, 0);
+    for store in &facts.get::<AllWrites>().0 {
+        let measured = store
+            .durable()
+            .filter(|(_, own)| (from..to).contains(&own.at));
+        for (write, own) in measured {
+            let conflicts = store.rival(write).is_some();
+            all += 1;
+            conflicting += u64::from(conflicts);
+            found += u64::from(conflicts && own.was_beside);
+        }
+    }
+    (conflicting, all, found)
+}
+
+fn everywhere(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let mut spans = Vec::new();
+    for store in &facts.get::<AllWrites>().0 {
+        let measured = store
+            .durable()
+            .filter(|(_, own)| (from..to).contains(&own.at));
+        spans.extend(measured.map(|(write, own)| {
+            let until = store.everywhere(write).min(facts.recording.end);
+            until - own.at
+        }));
+    }
+    let [p99] = quantiles(&mut spans, [0.99]);
+    p99.map(Span::as_secs)
+}
+
+/// End of the last fault that does not go on until the end of the run.
+fn healed(plan: &Plan) -> Option<Instant> {
+    let faults = plan.faults.iter();
+    let harmful = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
+    let ends = harmful.map(|fault| fault.to);
+    ends.filter(|end| *end < Instant::ZERO + plan.duration)
+        .max()
+}
+
+/// Time from then until every replica had all that was written before.
+fn convergence(facts: &Facts<'_>) -> Option<Span> {
+    let healed = healed(facts.plan)?;
+    let writes = facts.get::<AllWrites>();
+    let last = |store: &Writes| {
+        let before = store.durable().filter(|(_, own)| own.at < healed);
+        before.map(|(write, _)| store.everywhere(write)).max()
+    };
+    let last = writes.0.iter().filter_map(last).max().unwrap_or(healed);
+    (last != Instant::NEVER).then(|| last.max(healed) - healed)
+}
+
+/// Keys that differ between replicas at each moment, over all stores.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let mut keys = vec![0.0; course.bins() + 1];
+    for store in &facts.get::<AllWrites>().0 {
+        let mut changes = store.differing.iter().peekable();
+        let mut differing = 0;
+        for moment in course.moments().skip(1) {
+            while let Some((_, now)) = changes.next_if(|(at, _)| course.bin_of(*at) < moment) {
+                differing = *now;
+            }
+            keys[moment] += f64::from(differing);
+        }
+    }
+    vec![Line::new("keys", keys)]
+}
+
+/// Writes of registers that were confirmed and gave way to others whose writers had not seen them.
+fn losses(facts: &Facts<'_>) -> Vec<Loss> {
+    let writes = facts.get::<AllWrites>();
+    writes
+        .0
+        .iter()
+        .filter(|store| store.applied.is_empty())
+        .flat_map(|store| lost(facts, store))
+        .collect()
+}
+
+fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
+    let node = facts.plan.shape.processes[store.first as usize].node;
+    let calls = facts.calls_of(node as usize);
+    let confirmed = calls
+        .iter()
+        .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    let mut confirmed: Vec<_> = confirmed.map(|call| call.value).collect();
+    confirmed.sort_unstable();
+    // Attempts of one request write the same value: it is there if any of them is.
+    let mut by_value: Vec<&Made> = store.durable().map(|(_, own)| own).collect();
+    by_value.sort_by_key(|own| own.value);
+    let attempts = by_value.chunk_by(|one, other| one.value == other.value);
+    let lost = attempts.filter_map(|attempts| {
+        let gone = attempts.iter().map(|own| own.lost());
+        let at = gone.collect::<Option<Vec<_>>>()?.into_iter().max()?;
+        let own = attempts[0];
+        confirmed.binary_search(&own.value).ok()?;
+        Some(Loss {
+            at,
+            process: store.first + own.dot.replica,
+            key: own.key,
+            value: own.value,
+        })
+    });
+    lost.collect()
+}

@@ -1,0 +1,121 @@
+//! Do the replicas come to the same, and does each show causes before their effects?
+
+use netsplit_base::summary::Evidence;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
+use netsplit_engine::vocabulary::written_by;
+use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
+
+use super::writes::{AllWrites, Disorder, Made, Writes};
+
+/// Every write of the measured window is everywhere when the run ends, and the same writes make the same values.
+pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
+    let (_, to) = facts.window();
+    let writes = facts.get::<AllWrites>();
+    let mut stores = writes.0.iter();
+    let diverged = stores.find_map(|store| store.unequal.map(|(key, at)| unequal(store, key, at)));
+    if let Some(evidence) = diverged {
+        return Judgement::failed(evidence.says.clone(), evidence);
+    }
+    let (mut count, mut replicating, mut overdue) = (0, 0, None);
+    let healed = last_repair(facts);
+    let settings = facts.plan.nodes_with::<MultiLeaderSettings>();
+    for (store, (_, settings)) in writes.0.iter().zip(settings) {
+        // The replication lag, and two rounds of anti-entropy. A period beyond the run means that there is none.
+        let has_rounds = settings.exchange < facts.plan.duration;
+        let allowed = settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_rounds));
+        for (write, own) in store.durable().take_while(|(_, own)| own.at < to) {
+            match store.lacking(write) {
+                None => count += 1,
+                Some(_) if own.at.max(healed) + allowed > facts.recording.end => replicating += 1,
+                Some(replica) => overdue = overdue.or(Some((store.first + replica, own))),
+            }
+        }
+    }
+    let found = overdue.map(|(process, own)| missing(facts, process, own));
+    let says = "At the end every replica has every write of the measured window, and where they had the same writes they had the same values.";
+    let says = found.as_ref().map_or(says, |evidence| &evidence.says);
+    Judgement::checked(count, "stored writes", says.to_owned(), found)
+        .unless_unfinished(replicating, "replication of writes")
+        .of_final_state(facts)
+}
+
+/// When the last fault that ends within the run does so.
+fn last_repair(facts: &Facts<'_>) -> Instant {
+    let ends = facts.plan.faults.iter().map(|fault| fault.to);
+    let ends = ends.filter(|end| *end <= facts.recording.end);
+    ends.max().unwrap_or(Instant::ZERO)
+}
+
+fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
+    Evidence {
+        at: at.as_secs(),
+        requests: Vec::new(),
+        processes: vec![store.first],
+        says: format!(
+            "At {:.3} s every replica has all writes of key {key}, and not all show the same value.",
+            at.as_secs()
+        ),
+    }
+}
+
+/// A write that some replica never got.
+fn missing(facts: &Facts<'_>, process: u32, own: &Made) -> Evidence {
+    let name = facts.plan.process_label(process);
+    Evidence {
+        at: facts.recording.end.as_secs(),
+        requests: request(own).into_iter().collect(),
+        processes: vec![process],
+        says: format!(
+            "When the run ends, {name} does not have the write of {} to key {}, taken at {:.3} s.",
+            own.value,
+            own.key,
+            own.at.as_secs()
+        ),
+    }
+}
+
+pub(super) fn request(write: &Made) -> Option<u32> {
+    write.value.checked_sub(written_by(0))
+}
+
+/// No replica shows a write before one that the writer's replica had shown.
+pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
+    let writes = facts.get::<AllWrites>();
+    let count: usize = writes.0.iter().map(|store| store.disorders.len()).sum();
+    let first = writes.0.iter().find_map(|store| {
+        let first = store.disorders.first()?;
+        Some(disorder(facts, store, first))
+    });
+    let says = match &first {
+        None => {
+            "No replica showed a write before one that the writer's replica had shown.".to_owned()
+        }
+        Some(first) if count == 1 => first.says.clone(),
+        Some(first) => format!(
+            "{count} times an effect came before its cause. {}",
+            first.says
+        ),
+    };
+    let made = writes.0.iter().map(|store| store.made.len()).sum();
+    Judgement::checked(made, "stored writes", says, first)
+}
+
+fn disorder(facts: &Facts<'_>, store: &Writes, found: &Disorder) -> Evidence {
+    let [shown, missing] = [found.shown, found.missing].map(|one| &store.made[one as usize]);
+    let processes = [found.replica, shown.dot.replica].map(|replica| store.first + replica);
+    let [here, there] = processes.map(|process| facts.plan.process_label(process));
+    Evidence {
+        at: found.at.as_secs(),
+        requests: [missing, shown].into_iter().filter_map(request).collect(),
+        processes: processes.to_vec(),
+        says: format!(
+            "At {:.3} s {here} shows the write of {} to key {}, and not yet that of {} to key {}, which {there} had shown before it took the other.",
+            found.at.as_secs(),
+            shown.value,
+            shown.key,
+            missing.value,
+            missing.key
+        ),
+    }
+}

@@ -1,0 +1,207 @@
+//! Does a counter or a set hold what its updates come to?
+//!
+//! A counter must count every increment that its replica has. A set must have an item if there is an addition that no removal had seen,
+//! and lack it otherwise. A replica is judged only while it has all that the writers of its updates had seen: until then their contents
+//! may tell of more than it knows.
+//!
+//! Source: Burckhardt et al. 2014, "Replicated data types: specification, verification, optimality", section 3.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::summary::Evidence;
+use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
+
+use super::promises::request;
+use super::writes::{AllWrites, Applied, Made, Writes};
+
+/// Updates that merges have undone, in all stores.
+#[derive(Default)]
+pub(super) struct Undone {
+    /// Increments and additions.
+    pub(super) lost: u32,
+    /// Removals.
+    pub(super) back: u32,
+    first: Option<Evidence>,
+}
+
+impl Derived for Undone {
+    fn of(facts: &Facts<'_>) -> Self {
+        let mut all = Self::default();
+        for store in &facts.get::<AllWrites>().0 {
+            let mut audit = Audit::default();
+            for applied in &store.applied {
+                let wrong = audit.take(store, applied).filter(|_| all.first.is_none());
+                if let Some(wrong) = wrong {
+                    all.first = Some(evidence(facts, store, applied, wrong));
+                }
+            }
+            all.lost += audit.short.values().sum::<u32>() + audit.gone.len() as u32;
+            all.back += audit.back.len() as u32;
+        }
+        all
+    }
+}
+
+pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+    let first = facts.get::<Undone>().first.clone();
+    let says = "Every counter and every set held what the updates at its replica came to.";
+    let says = first.as_ref().map_or(says, |evidence| &evidence.says);
+    let updates = facts
+        .get::<AllWrites>()
+        .0
+        .iter()
+        .map(|store| store.applied.len())
+        .sum();
+    Judgement::checked(
+        updates,
+        "updates of a counter or a set",
+        says.to_owned(),
+        first,
+    )
+}
+
+/// Name of an item of a set.
+pub(super) fn letter(item: u8) -> char {
+    char::from(b'A' + item)
+}
+
+/// A difference between a content and its updates.
+#[derive(Clone, Copy)]
+enum Wrong {
+    /// The counter has had so many increments.
+    Count(u32),
+    /// An item is missing that this write has added.
+    Gone(u8, u32),
+    /// An item is there that this write has removed.
+    Back(u8, u32),
+}
+
+/// The updates of a store up to some moment.
+#[derive(Default)]
+struct Audit {
+    /// By replica: the writes that it has, and those that their writers had.
+    replicas: BTreeMap<u32, (Vector, Vector)>,
+    /// By replica and key.
+    keys: BTreeMap<(u32, u32), Key>,
+    /// By key: the most increments that a replica has missed.
+    short: BTreeMap<u32, u32>,
+    /// Additions that were undone.
+    gone: BTreeSet<u32>,
+    /// Removals that were undone.
+    back: BTreeSet<u32>,
+}
+
+/// The updates of a key at a replica.
+#[derive(Default)]
+struct Key {
+    increments: u32,
+    /// The last addition, by item and the replica that took it.
+    added: BTreeMap<(u8, u32), u32>,
+    /// The last removal, likewise.
+    removed: BTreeMap<(u8, u32), u32>,
+}
+
+impl Audit {
+    /// Takes an update. Returns the first thing that is wrong with its key after it.
+    fn take(&mut self, store: &Writes, applied: &Applied) -> Option<Wrong> {
+        let made = &store.made[applied.write as usize];
+        let (has, needs) = self.replicas.entry(applied.replica).or_default();
+        has.add(made.dot);
+        needs.join(&made.had);
+        let key = self.keys.entry((applied.replica, made.key)).or_default();
+        key.take(applied, made.dot.replica);
+        let wrong = has.includes(needs).then(|| key.wrong(store, applied))?;
+        for wrong in &wrong {
+            self.note(*wrong, made.key, applied.content);
+        }
+        wrong.first().copied()
+    }
+
+    fn note(&mut self, wrong: Wrong, key: u32, content: u32) {
+        match wrong {
+            Wrong::Count(right) => {
+                let most = self.short.entry(key).or_default();
+                *most = right.saturating_sub(content).max(*most);
+            }
+            Wrong::Gone(_, write) => drop(self.gone.insert(write)),
+            Wrong::Back(_, write) => drop(self.back.insert(write)),
+        }
+    }
+}
+
+impl Key {
+    fn take(&mut self, applied: &Applied, from: u32) {
+        match applied.update {
+            Update::Increment => self.increments += 1,
+            Update::Add(item) => drop(self.added.insert((item, from), applied.write)),
+            Update::Remove(item) => drop(self.removed.insert((item, from), applied.write)),
+        }
+    }
+
+    fn wrong(&self, store: &Writes, applied: &Applied) -> Vec<Wrong> {
+        if applied.update == Update::Increment {
+            let is_wrong = applied.content != self.increments;
+            return Vec::from_iter(is_wrong.then_some(Wrong::Count(self.increments)));
+        }
+        let wrong = |item| self.wrong_item(store, item, applied.content & 1 << item != 0);
+        (0..ITEMS).filter_map(wrong).collect()
+    }
+
+    fn wrong_item(&self, store: &Writes, item: u8, is_there: bool) -> Option<Wrong> {
+        let [added, removed] = [&self.added, &self.removed]
+            .map(|all| all.range((item, 0)..(item + 1, 0)).map(|(_, write)| *write));
+        let made = |write: u32| &store.made[write as usize];
+        let stands = |one: &u32| !removed.clone().any(|other| saw(made(other), made(*one)));
+        match (added.filter(stands).max(), is_there) {
+            (Some(addition), false) => Some(Wrong::Gone(item, addition)),
+            (None, true) => removed.max().map(|removal| Wrong::Back(item, removal)),
+            (Some(_), true) | (None, false) => None,
+        }
+    }
+}
+
+/// True if the writer of one write had seen another one. Own writes need not be on disk for that.
+fn saw(one: &Made, other: &Made) -> bool {
+    one.had.covers(other.dot) || one.dot.replica == other.dot.replica && one.dot > other.dot
+}
+
+fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) -> Evidence {
+    let made = |write: u32| &store.made[write as usize];
+    let (key, process) = (made(applied.write).key, store.first + applied.replica);
+    let here = facts.plan.process_label(process);
+    let (write, says) = match wrong {
+        Wrong::Count(right) => {
+            let count = applied.content;
+            (
+                applied.write,
+                format!("has {right} increments of key {key}, and counts {count}"),
+            )
+        }
+        Wrong::Gone(item, write) => {
+            let (item, at) = (letter(item), made(write).at.as_secs());
+            (
+                write,
+                format!(
+                    "lacks item {item} of key {key}. It was added at {at:.3} s, and nobody who saw that removed it"
+                ),
+            )
+        }
+        Wrong::Back(item, write) => {
+            let (item, at) = (letter(item), made(write).at.as_secs());
+            (
+                write,
+                format!(
+                    "has item {item} of key {key}. It was removed at {at:.3} s, and nobody added it again"
+                ),
+            )
+        }
+    };
+    let writes = BTreeSet::from([write, applied.write]).into_iter();
+    Evidence {
+        at: applied.at.as_secs(),
+        requests: writes.map(made).filter_map(request).collect(),
+        processes: vec![process],
+        says: format!("At {:.3} s {here} {says}.", applied.at.as_secs()),
+    }
+}

@@ -1,0 +1,27 @@
+//! Lines of the log: writes that give way to others.
+
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+
+use super::writes::AllWrites;
+
+/// A replica gets a write of another one, and what it has counts instead.
+pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Merged {
+        key,
+        value,
+        counts: false,
+        ..
+    } = seen.what
+    else {
+        return None;
+    };
+    let writes = facts.get::<AllWrites>();
+    let mut stores = writes.0.iter();
+    let is_lost = stores.any(|store| store.loses(value));
+    Some((
+        format!("drops the write of {value} to key {key}: another one counts"),
+        is_lost,
+    ))
+}

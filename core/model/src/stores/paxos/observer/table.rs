@@ -1,0 +1,149 @@
+//! The latest decrees of a store at one moment: a row a process, a column a decree, a cell what it has promised or accepted.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
+use netsplit_machines::consensus::paxos::Parameters;
+
+use super::decrees::Decrees;
+use super::words::{ballot_says, value_says};
+
+/// So many decrees are shown, the latest.
+const DECREES: u32 = 8;
+
+/// So many observations before the moment are looked at: enough for the few decrees that are shown.
+const LOOKED_AT: usize = 4096;
+
+#[derive(Debug)]
+struct Store {
+    node: u32,
+    decrees: Decrees,
+}
+
+/// A process's part in a decree: its latest step of each kind.
+#[derive(Clone, Copy, Default)]
+struct Part {
+    ballot: Option<BallotId>,
+    accepted: Option<(BallotId, DecreeValue)>,
+    knows: bool,
+}
+
+/// The decrees of a node, if it is a store that agrees entry by entry.
+pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    let settings = plan.settings[0].nodes.get(node as usize)?;
+    let acceptors = settings.machine_as::<Parameters>()?.acceptors;
+    let shape = &plan.shape.topology.nodes[node as usize];
+    let mut decrees = Decrees::new(shape.first, acceptors);
+    let own = recording.observations.iter();
+    let own = own.filter(|seen| shape.processes().contains(&seen.process));
+    own.for_each(|seen| decrees.take(seen));
+    Some(Box::new(Store { node, decrees }))
+}
+
+impl NodeTable for Store {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let parts = self.parts(moment);
+        let last = parts.keys().map(|(decree, _)| *decree).max().unwrap_or(0);
+        let columns = last.saturating_sub(DECREES - 1).max(1)..=last;
+        let heads = columns.clone().map(|decree| Cell {
+            text: decree.to_string(),
+            says: format!("decree {decree}"),
+            ..Cell::default()
+        });
+        let mut rows = vec![StateTableRow {
+            label: "decree".to_owned(),
+            cells: heads.collect(),
+        }];
+        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+        rows.extend(shape.processes().map(|process| {
+            StateTableRow {
+                label: moment.name(process).to_owned(),
+                cells: columns
+                    .clone()
+                    .map(|decree| {
+                        let part = parts.get(&(decree, process)).copied();
+                        self.cell(moment, decree, part.unwrap_or_default())
+                    })
+                    .collect(),
+            }
+        }));
+        StateTable {
+            title: "Decrees".to_owned(),
+            help: "A row is a process, a column a decree, a cell the value that the process has accepted, or the round of the \
+                   ballot that it has promised and accepted nothing in. Good: a majority has accepted that value, and it is \
+                   chosen. Busy: nothing is chosen yet."
+                .to_owned(),
+            rows,
+        }
+    }
+}
+
+impl Store {
+    fn parts(&self, moment: &Moment<'_>) -> BTreeMap<(u32, u32), Part> {
+        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+        let observations = &moment.recording.observations;
+        let until = observations.partition_point(|seen| seen.at <= moment.at);
+        let own = observations[..until].iter().rev();
+        let own = own.filter(|seen| shape.processes().contains(&seen.process));
+        let mut parts = BTreeMap::<_, Part>::new();
+        for seen in own.take(LOOKED_AT) {
+            let Observed::Decree {
+                decree,
+                ballot,
+                change,
+            } = seen.what
+            else {
+                continue;
+            };
+            let part = parts.entry((decree, seen.process)).or_default();
+            match change {
+                DecreeChange::Begun | DecreeChange::Promised => {
+                    part.ballot.get_or_insert(ballot);
+                }
+                DecreeChange::Accepted(value) => {
+                    part.accepted.get_or_insert((ballot, value));
+                }
+                DecreeChange::Learned(_) => part.knows = true,
+            }
+        }
+        parts
+    }
+
+    fn cell(&self, moment: &Moment<'_>, decree: u32, part: Part) -> Cell {
+        let says = |ballot| ballot_says(moment.plan, self.decrees.first, ballot);
+        let chosen = self.decrees.get(decree).and_then(|one| one.chosen.as_ref());
+        let chosen = chosen.filter(|chosen| chosen.at <= moment.at);
+        let promised = part
+            .ballot
+            .map(|ballot| format!("promised {}", says(ballot)));
+        let accepted = part
+            .accepted
+            .map(|(ballot, value)| format!("accepted {} in {}", value_says(value), says(ballot)));
+        let knows = part.knows.then(|| "knows what was chosen".to_owned());
+        let all: Vec<_> = [promised, accepted, knows].into_iter().flatten().collect();
+        if all.is_empty() {
+            return Cell::default();
+        }
+        let value = part.accepted.map(|(_, value)| value);
+        let text = match (value, part.ballot) {
+            (Some(value), _) if value.writes > 0 => value.writes.to_string(),
+            (None, Some(ballot)) => format!("({})", ballot.round()),
+            (Some(_), _) | (None, None) => "\u{b7}".to_owned(),
+        };
+        let tone = match (chosen, value) {
+            (None, _) => Tone::Busy,
+            (Some(chosen), Some(value)) if chosen.value == value => Tone::Good,
+            (Some(_), _) => Tone::Plain,
+        };
+        Cell {
+            text,
+            says: format!("decree {decree}: {}", all.join(", ")),
+            group: value.map_or(0, |value| value.proposed.0),
+            tone,
+        }
+    }
+}

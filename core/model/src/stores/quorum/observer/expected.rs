@@ -1,0 +1,176 @@
+//! Probability of a fresh read by the age of the last write, as a model expects it of the links and disks of a store.
+//!
+//! The model knows nothing of faults, of repairs, and of writes that follow on each other: what a run does better or worse is their doing.
+
+use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
+use netsplit_base::time::Span;
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::kernel::LinkProfile;
+use netsplit_engine::observer::ExpectationDefinition;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::replication::quorum::{QuorumSettings, Trip, fresh_after};
+
+/// Pairs of a write and a read that are tried.
+const PAIRS: u64 = 1_000;
+
+/// Draws that each of them may take: two coordinators, two ways of the caller, and nine for each of nine replicas are 85.
+const DRAWS: u64 = 128;
+
+/// The luck of all of them.
+const LUCK: Entity = Entity::named("expected");
+
+/// The model beside the curve of fresh reads, where one store has quorums.
+pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
+    curve: "freshness",
+    name: "dashed: expected of links and disks alone",
+    says: "What the model WARS of Bailis et al. (2012) expects of the links and disks, by 1,000 draws. It knows of no faults, no repairs and no further writes.",
+    applies: |plan| super::stores(plan).count() == 1,
+    values: |facts, ages| {
+        let model = super::stores(facts.plan)
+            .next()
+            .and_then(|(node, settings)| Model::new(facts.plan, node, *settings));
+        model.map_or_else(Vec::new, |model| model.shares(ages))
+    },
+};
+
+/// A store of quorums, and the ways of its messages.
+struct Model<'a> {
+    plan: &'a Plan,
+    settings: QuorumSettings,
+    /// The route between its processes, and the one that its callers take.
+    peers: usize,
+    calls: usize,
+    fsync: Option<&'a Sampler>,
+}
+
+/// Draws of one pair.
+struct Dice {
+    luck: Luck,
+    next: u64,
+}
+
+impl Dice {
+    fn draw(&mut self) -> Draw {
+        self.next += 1;
+        let key = DrawKey::ordinal(self.next);
+        self.luck.draw(LUCK, Purpose::Latency, key)
+    }
+
+    fn sample(&mut self, sampler: &Sampler) -> Span {
+        sampler.sample(self.draw())
+    }
+}
+
+impl<'a> Model<'a> {
+    fn new(plan: &'a Plan, node: &NodeShape, settings: QuorumSettings) -> Option<Self> {
+        let shape = &plan.shape;
+        let store = shape.processes[node.first as usize].node;
+        let route = |is_peer: bool| {
+            let mut routes = shape.routes.iter();
+            routes.position(|route| route.to == store && (route.from == store) == is_peer)
+        };
+        Some(Self {
+            plan,
+            settings,
+            peers: route(true)?,
+            calls: route(false)?,
+            fsync: plan.settings[0].nodes[store as usize].fsync.as_ref(),
+        })
+    }
+
+    /// Share of the reads that are fresh at each of these ages, in seconds.
+    fn shares(&self, ages: &[f64]) -> Vec<f64> {
+        let mut fresh: Vec<Span> = (0..PAIRS).map(|pair| self.fresh_after(pair)).collect();
+        fresh.sort_unstable();
+        let share = |age: &f64| {
+            let before = fresh.partition_point(|after| after.as_secs() <= *age);
+            before as f64 / PAIRS as f64
+        };
+        ages.iter().map(share).collect()
+    }
+
+    /// The age from which on one read returns the write before it, as the caller counts: from the answer to the request.
+    fn fresh_after(&self, pair: u64) -> Span {
+        let mut dice = Dice {
+            luck: Luck::new(Seed(1)),
+            next: pair * DRAWS,
+        };
+        let (first, last) = self.plan.shape.routes[self.calls].endpoints;
+        let mut coordinator = || first + dice.draw().below(last - first);
+        let (writer, reader) = (coordinator(), coordinator());
+        let trip = |replica| {
+            let mut way = |coordinator, kind| self.way(coordinator, replica, kind, &mut dice);
+            let (write, acknowledgement) = (
+                way(writer, MessageKind::Write),
+                way(writer, MessageKind::Acknowledge),
+            );
+            let (read, answer) = (
+                way(reader, MessageKind::Read),
+                way(reader, MessageKind::Value),
+            );
+            let disk = self.fsync.map_or(Span::ZERO, |fsync| dice.sample(fsync));
+            Trip {
+                write: write + disk,
+                acknowledgement,
+                read,
+                answer,
+            }
+        };
+        let mut trips: Vec<Trip> = (0..self.settings.replicas).map(trip).collect();
+        let fresh = fresh_after(&mut trips, self.settings.write, self.settings.read);
+        let caller = self.profile(self.calls, 0, reader);
+        let ways = dice.sample(&caller.latency) + dice.sample(&caller.latency);
+        Span(fresh.0.saturating_sub(ways.0))
+    }
+
+    /// Time of a message between a coordinator and a replica; none to itself.
+    fn way(&self, coordinator: u32, replica: u32, kind: MessageKind, dice: &mut Dice) -> Span {
+        if coordinator == replica {
+            return Span::ZERO;
+        }
+        let latency = dice.sample(&self.profile(self.peers, coordinator, replica).latency);
+        let longer = self.plan.settings[0].message_times[self.peers].of(kind);
+        latency + longer.map_or(Span::ZERO, |longer| dice.sample(longer))
+    }
+
+    fn profile(&self, route: usize, from: u32, to: u32) -> &LinkProfile {
+        let shape = &self.plan.shape;
+        let link = shape.routes[route].link(from, to) as usize;
+        &self.plan.settings[0].profiles[shape.link_profiles[link] as usize]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::runner;
+    use crate::scenario::Document;
+
+    #[test]
+    fn without_faults_and_repairs_reads_are_as_fresh_as_expected() {
+        let value = json!({
+            "v": 1, "duration": "300s",
+            "nodes": {
+                "users": { "kind": "client" },
+                "db": {
+                    "kind": "store", "read": "0s", "write": "0s", "fsync": "5ms",
+                    "replication": { "mode": "quorum", "write": 1, "read": 1, "read_repair": false }
+                }
+            },
+            "calls": { "users->db": { "balance": "random" } },
+            "network": { "latency": "1ms", "links": { "db->db": { "latency": "exp(50ms)", "transport": "datagram" } } },
+            "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s", "mix": { "reads": "90%", "keys": 1 } } }
+        });
+        let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+        let curves = &run.summary.curves;
+        let curve = curves.iter().find(|curve| curve.id == "freshness").unwrap();
+        let expected = &curve.expected.as_ref().unwrap().values;
+        assert!(expected.is_sorted() && expected[0] < 0.6, "{expected:?}");
+        let pairs = curve.points.iter().zip(expected);
+        let far: f64 = pairs.map(|((_, found), value)| (found - value).abs()).sum();
+        let far = far / expected.len() as f64;
+        assert!(far < 0.03, "{far}: {:?}, {expected:?}", curve.points);
+    }
+}

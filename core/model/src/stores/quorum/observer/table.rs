@@ -1,0 +1,230 @@
+//! The copies that the replicas of a store of quorums have on disk, at one moment: a row a replica, a column a key. Below them
+//! what spares keep for replicas that are away.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::replication::quorum::QuorumSettings;
+
+/// So many keys are shown, those that were written last.
+const KEYS: usize = 8;
+
+/// So many observations before the moment are looked at: enough for the few keys that are shown.
+const LOOKED_AT: usize = 4096;
+
+/// A copy: what makes it the newer one comes first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Copy {
+    timestamp: u64,
+    coordinator: u8,
+    value: u32,
+}
+
+/// Copies in a store, by key: the newest of each replica.
+type Copies = BTreeMap<u32, Vec<Option<Copy>>>;
+
+/// The copies of a store of quorums.
+#[derive(Debug)]
+struct Store {
+    node: u32,
+}
+
+/// The copies of a node, if it is a store of quorums.
+pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    is_quorum(plan, node).then(|| Box::new(Store { node }) as Box<dyn NodeTable>)
+}
+
+fn is_quorum(plan: &Plan, node: u32) -> bool {
+    settings(plan, node).is_some()
+}
+
+fn settings(plan: &Plan, node: u32) -> Option<&QuorumSettings> {
+    plan.settings[0].nodes.get(node as usize)?.machine_as()
+}
+
+/// Indices of the processes that take writes in place of replicas.
+fn spares(plan: &Plan, node: u32) -> Range<u32> {
+    let shape = &plan.shape.topology.nodes[node as usize];
+    let count = settings(plan, node).map_or(0, |settings| settings.spares);
+    let first = shape.first + shape.members();
+    first..first + count
+}
+
+impl NodeTable for Store {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let copies = self.newest_copies(moment);
+        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+        let rows = (0..shape.members()).map(|replica| {
+            let cell = |(key, copies): (&u32, &Vec<Option<Copy>>)| cell(*key, copies, replica);
+            StateTableRow {
+                label: moment.name(shape.first + replica).to_owned(),
+                cells: copies.iter().map(cell).collect(),
+            }
+        });
+        let rows = std::iter::once(keys(&copies)).chain(rows);
+        StateTable {
+            title: "Copies".to_owned(),
+            help: "A row is a replica, a column one of the keys written last, a cell the value that the replica has \
+                   on disk. Copies of one version look alike. Bad: another replica has a newer one. A spare has only what \
+                   it keeps for replicas that are away."
+                .to_owned(),
+            rows: rows.chain(self.spares(&copies, moment)).collect(),
+        }
+    }
+}
+
+impl Store {
+    /// Rows of the processes that take writes in place of replicas, if there are any.
+    fn spares(&self, copies: &Copies, moment: &Moment<'_>) -> Vec<StateTableRow> {
+        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+        let hints = self.hints(moment);
+        let rows = spares(moment.plan, self.node).map(|spare| {
+            let kept = |key: &u32| {
+                let (home, value) = hints.get(&(spare, *key))?;
+                let home = moment.name(shape.first + u32::from(*home));
+                Some(Cell {
+                    text: value.to_string(),
+                    says: format!("key {key} = {value}, kept for {home}"),
+                    group: *value,
+                    tone: Tone::Plain,
+                })
+            };
+            StateTableRow {
+                label: moment.name(spare).to_owned(),
+                cells: copies
+                    .keys()
+                    .map(|key| kept(key).unwrap_or_default())
+                    .collect(),
+            }
+        });
+        rows.collect()
+    }
+
+    /// By spare and key: the last write that it keeps for a replica, and for which.
+    fn hints(&self, moment: &Moment<'_>) -> BTreeMap<(u32, u32), (u8, u32)> {
+        let spares = spares(moment.plan, self.node);
+        let observations = &moment.recording.observations;
+        let until = observations.partition_point(|observation| observation.at <= moment.at);
+        let own = observations[..until].iter().rev();
+        let (mut hints, mut seen) = (BTreeMap::new(), BTreeSet::new());
+        for observation in own
+            .filter(|observation| spares.contains(&observation.process))
+            .take(LOOKED_AT)
+        {
+            let spare = observation.process;
+            // What happened last to a write that is kept for a replica is how it stands.
+            match observation.what {
+                Observed::Hinted {
+                    key, value, home, ..
+                } if seen.insert((spare, key, home)) => {
+                    hints.entry((spare, key)).or_insert((home, value));
+                }
+                Observed::HandedOver { key, home } => {
+                    seen.insert((spare, key, home));
+                }
+                _ => {}
+            }
+        }
+        hints
+    }
+
+    /// The keys that were written last are few, so the observations not long before the moment tell.
+    fn newest_copies(&self, moment: &Moment<'_>) -> Copies {
+        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+        let observations = &moment.recording.observations;
+        let until = observations.partition_point(|observation| observation.at <= moment.at);
+        let own = observations[..until]
+            .iter()
+            .rev()
+            .filter_map(|observation| {
+                let replica = observation.process.wrapping_sub(shape.first);
+                (replica < shape.members()).then_some((replica, observation.what))
+            });
+        let mut copies = Copies::new();
+        for (replica, what) in own.take(LOOKED_AT) {
+            let Some((key, copy)) = stored(what) else {
+                continue;
+            };
+            if copies.len() == KEYS && !copies.contains_key(&key) {
+                continue;
+            }
+            let of_key = copies
+                .entry(key)
+                .or_insert_with(|| vec![None; shape.members() as usize]);
+            let newest = &mut of_key[replica as usize];
+            *newest = Some(copy).max(*newest);
+        }
+        copies
+    }
+}
+
+/// The copy that an observation tells of, if it does.
+fn stored(what: Observed) -> Option<(u32, Copy)> {
+    let Observed::Stored {
+        key,
+        value,
+        timestamp,
+        coordinator,
+    } = what
+    else {
+        return None;
+    };
+    let copy = Copy {
+        timestamp,
+        coordinator,
+        value,
+    };
+    Some((key, copy))
+}
+
+/// The row above the replicas.
+fn keys(copies: &Copies) -> StateTableRow {
+    let cell = |key: &u32| Cell {
+        text: key.to_string(),
+        says: format!("key {key}"),
+        ..Cell::default()
+    };
+    StateTableRow {
+        label: "key".to_owned(),
+        cells: copies.keys().map(cell).collect(),
+    }
+}
+
+fn cell(key: u32, copies: &[Option<Copy>], replica: u32) -> Cell {
+    let newest = copies.iter().copied().max().flatten();
+    let own = copies[replica as usize];
+    // Every write has a value of its own, so the value stands for the version.
+    let group = own.map_or(0, |copy| copy.value);
+    match (own, newest) {
+        (Some(own), Some(newest)) if own < newest => Cell {
+            text: own.value.to_string(),
+            says: format!(
+                "key {key} = {}, older than {} on another replica",
+                own.value, newest.value
+            ),
+            group,
+            tone: Tone::Bad,
+        },
+        (Some(own), _) => Cell {
+            text: own.value.to_string(),
+            says: format!("key {key} = {}, the newest on any replica", own.value),
+            group,
+            tone: Tone::Plain,
+        },
+        (None, Some(newest)) => Cell {
+            text: String::new(),
+            says: format!(
+                "key {key} was not written here of late; another replica has {}",
+                newest.value
+            ),
+            group,
+            tone: Tone::Bad,
+        },
+        (None, None) => Cell::default(),
+    }
+}

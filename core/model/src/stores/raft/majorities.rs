@@ -1,0 +1,229 @@
+//! Members of a group, as each of its replicas knows them, and whether two majorities may decide without each other.
+//!
+//! ```text
+//! 1 2 3  ->  1 2 3 4 5 at once     1 and 2 have not heard of it: a majority of the old three
+//!                                  3, 4 and 5 have: a majority of the new five, and nobody is in both
+//! ```
+//!
+//! Source: Ongaro and Ousterhout 2014, section 6 and figure 10.
+
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::summary::Evidence;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{GroupMembers, Observed};
+use netsplit_machines::consensus::raft::Parameters;
+
+use super::groups;
+
+/// The groups whose members are not simply all replicas from beginning to end.
+pub(super) fn changing(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+    groups(plan).filter(|group| {
+        let node = plan.shape.processes[group.first as usize].node as usize;
+        let all = u64::from(GroupMembers::first(group.members()).members);
+        let mut settings = plan.settings.iter();
+        settings.any(|settings| {
+            let parameters = settings.nodes[node].machine_as::<Parameters>();
+            let members = parameters.and_then(|parameters| parameters.members);
+            members.is_some_and(|members| members.bits() != all)
+        })
+    })
+}
+
+/// True if there is such a group.
+pub(super) fn is_there(plan: &Plan) -> bool {
+    changing(plan).next().is_some()
+}
+
+/// A time in which two sets of replicas could each decide, and nobody was in both.
+#[derive(Clone, Debug)]
+struct Split {
+    from: Instant,
+    to: Instant,
+    /// The first process of the group.
+    first: u32,
+    /// The members that each side goes by, and the replicas of the side.
+    sides: [(GroupMembers, u16); 2],
+}
+
+/// Every split of every group.
+struct Splits(Vec<Split>);
+
+impl Derived for Splits {
+    fn of(facts: &Facts<'_>) -> Self {
+        let splits = changing(facts.plan).flat_map(|group| splits(facts, group));
+        Self(splits.collect())
+    }
+}
+
+/// The members that each replica goes by, in the course of a run.
+struct Known(Vec<GroupMembers>);
+
+impl Known {
+    fn at_first(group: &NodeShape) -> Self {
+        let replicas = group.members();
+        Self(vec![GroupMembers::first(replicas); replicas as usize])
+    }
+
+    /// Takes an observation. Returns true if it changes who decides.
+    fn take(&mut self, group: &NodeShape, seen: &Observation) -> bool {
+        let Observed::Configured(members) = seen.what else {
+            return false;
+        };
+        let known = &mut self.0[(seen.process - group.first) as usize];
+        std::mem::replace(known, members).voters() != members.voters()
+    }
+
+    /// The lists of members that enough replicas go by to decide, with these replicas.
+    fn deciding(&self) -> Vec<(GroupMembers, u16)> {
+        let mut sides: Vec<(GroupMembers, u16)> = Vec::new();
+        for (replica, members) in self.0.iter().enumerate() {
+            let (members, one) = (members.voters(), 1 << replica);
+            match sides.iter_mut().find(|(other, _)| *other == members) {
+                Some((_, side)) => *side |= one,
+                None => sides.push((members, one)),
+            }
+        }
+        sides.retain(|(members, side)| members.is_decided_by(*side));
+        sides
+    }
+}
+
+fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
+    let mut known = Known::at_first(group);
+    let mut splits: Vec<Split> = Vec::new();
+    let mut open = false;
+    for seen in facts.observations_of(group) {
+        if !known.take(group, seen) {
+            continue;
+        }
+        if let Some(last) = splits.last_mut().filter(|_| open) {
+            last.to = seen.at;
+        }
+        let sides = known.deciding();
+        open = sides.len() > 1;
+        if open {
+            splits.push(Split {
+                from: seen.at,
+                to: facts.recording.end,
+                first: group.first,
+                sides: [sides[0], sides[1]],
+            });
+        }
+    }
+    // All replicas go by some members from the first moment on: what is observed of them then is not one after the other.
+    splits.retain(|split| split.from < split.to);
+    splits
+}
+
+/// Time of the run in which two majorities could decide without each other, in seconds.
+pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
+    let splits = facts.get::<Splits>();
+    let lengths = splits.0.iter().map(|split| split.to - split.from);
+    let time = lengths.fold(Span::ZERO, |sum, length| sum + length);
+    is_there(facts.plan).then(|| time.as_secs())
+}
+
+/// Any two majorities have a replica in common.
+pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
+    let splits = facts.get::<Splits>();
+    let Some(split) = splits.0.first() else {
+        let says = "At no moment could two majorities decide without a replica in common.";
+        let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
+        let changes = seen
+            .filter(|seen| seen.at > Instant::ZERO && matches!(seen.what, Observed::Configured(_)));
+        return Judgement::checked(changes.count(), "membership changes", says.to_owned(), None);
+    };
+    let names = |side: u16| {
+        let inside = move |replica: &u32| side >> replica & 1 == 1;
+        let replicas = (0..u16::BITS).filter(inside);
+        replicas.map(|replica| split.first + replica)
+    };
+    let told = split.sides.map(|(members, side)| {
+        let topology = &facts.plan.shape.topology;
+        let names = names(side).map(|process| &*topology.processes[process as usize].label);
+        let names = names.collect::<Vec<_>>().join(", ");
+        format!("{names} by members {}", members.says())
+    });
+    let [one, other] = told;
+    let says = format!(
+        "At {:.3} s two majorities could decide without each other: {one}; {other}.",
+        split.from.as_secs()
+    );
+    let evidence = Evidence {
+        at: split.from.as_secs(),
+        requests: Vec::new(),
+        says: says.clone(),
+        processes: split
+            .sides
+            .iter()
+            .flat_map(|(_, side)| names(*side))
+            .collect(),
+    };
+    Judgement::failed(says, evidence)
+}
+
+/// State timelines of the members, as each replica knew them: one for each group.
+pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let of = |group: &NodeShape| {
+        StateTimeline {
+        id: format!("members-{}", group.name),
+        title: format!("Members of {}", group.label),
+        definition: "The members that a replica goes by, committed or not. While two lists hold, a decision needs a majority of each. \
+                     A leader also knows who learns: who gets the log and has no vote."
+            .to_owned(),
+        rows: rows(facts, group),
+    }
+    };
+    changing(facts.plan).map(of).collect()
+}
+
+fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
+    let processes = &facts.plan.shape.topology.processes;
+    let mut known = Known::at_first(group);
+    let mut since = vec![Instant::ZERO; known.0.len()];
+    let mut rows: Vec<_> = group
+        .member_processes()
+        .map(|process| StateTimelineRow {
+            label: processes[process as usize].label.clone(),
+            spans: Vec::new(),
+        })
+        .collect();
+    for seen in facts.observations_of(group) {
+        if matches!(seen.what, Observed::Configured(_)) {
+            let place = (seen.process - group.first) as usize;
+            let before = span(known.0[place], place, since[place], seen.at);
+            rows[place].spans.extend(before);
+            since[place] = seen.at;
+            known.take(group, seen);
+        }
+    }
+    for (place, row) in rows.iter_mut().enumerate() {
+        let last = span(known.0[place], place, since[place], facts.recording.end);
+        row.spans.extend(last);
+    }
+    rows
+}
+
+/// The members that a replica went by for a while.
+fn span(
+    members: GroupMembers,
+    replica: usize,
+    from: Instant,
+    to: Instant,
+) -> Option<StateTimelineSpan> {
+    let tone = match members {
+        GroupMembers { outgoing: 1.., .. } => Tone::Busy,
+        GroupMembers { members, .. } if members >> replica & 1 == 1 => Tone::Good,
+        GroupMembers { .. } => Tone::Plain,
+    };
+    (from < to).then(|| StateTimelineSpan {
+        from: from.as_secs(),
+        to: to.as_secs(),
+        says: members.says(),
+        tone,
+    })
+}

@@ -1,0 +1,177 @@
+//! The process of a store of mode `single`, see [`netsplit_machines::replication::Single`].
+
+use netsplit_engine::driver::{
+    Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync,
+};
+use netsplit_engine::kernel::Disk;
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::vocabulary::{Outcome, ReportName, Verb};
+use netsplit_machines::replication::{Input, Output, Record, Single, SingleReply};
+
+use super::SingleSettings;
+use super::keys::Keys;
+
+/// The machine and its disk.
+#[derive(Default)]
+pub(super) struct SingleDriver {
+    machine: Single,
+    disk: Disk<Record, Waiting>,
+    checkpoint: Checkpoint<u32, Record>,
+    durable: bool,
+    keys: Option<Keys>,
+}
+
+/// A reply that waits for the disk.
+#[derive(Clone, Copy, Debug)]
+struct Waiting {
+    task: TaskId,
+    reply: SingleReply,
+    /// The write that it answers, if it answers one.
+    write: Option<Record>,
+}
+
+impl Waiting {
+    fn leave(self, keys: Option<&mut Keys>, run: &mut dyn Runtime) {
+        let (outcome, value) = match self.reply {
+            SingleReply::Value(value) => (Outcome::Success, value.unwrap_or(0)),
+            SingleReply::Written => (Outcome::Success, 0),
+            SingleReply::Differs => (Outcome::Conflict, 0),
+        };
+        run.reply(self.task, outcome, value);
+        if let Some((keys, record)) = keys.zip(self.write) {
+            keys.finish(record, outcome, run);
+        }
+    }
+}
+
+impl SingleDriver {
+    pub(super) fn new(settings: &SingleSettings) -> Self {
+        Self {
+            durable: settings.durable,
+            keys: settings.idempotency.clone().map(Keys::new),
+            ..Self::default()
+        }
+    }
+
+    /// Lets the machine act, and does what it says.
+    fn step(&mut self, input: Input<TaskId>, run: &mut dyn Runtime) {
+        let write = match input {
+            Input::Write { record, .. } | Input::CompareAndSet { record, .. } => Some(record),
+            Input::Read { .. } | Input::Synced { .. } => None,
+        };
+        let mut outputs = Vec::with_capacity(3);
+        self.machine.step(self.durable, input, &mut outputs);
+        let mut waits = false;
+        for output in outputs {
+            match output {
+                Output::Persist(record) => self.disk.append(record),
+                Output::Sync => waits = true,
+                Output::Reply { request, answer } => {
+                    let reply = Waiting {
+                        task: request,
+                        reply: answer,
+                        write,
+                    };
+                    self.answer(reply, waits, run);
+                }
+            }
+        }
+        begin_sync(&mut self.disk, run);
+        self.report(run);
+    }
+
+    fn answer(&mut self, reply: Waiting, waits: bool, run: &mut dyn Runtime) {
+        let now = if waits {
+            self.disk.wait(reply)
+        } else {
+            Some(reply)
+        };
+        if let Some(reply) = now {
+            reply.leave(self.keys.as_mut(), run);
+        }
+    }
+
+    fn report(&self, run: &mut dyn Runtime) {
+        run.report(&[
+            (ReportName::Keys, self.machine.keys()),
+            (ReportName::Unsynced, self.machine.unsynced()),
+        ]);
+    }
+}
+
+impl Driver for SingleDriver {
+    fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
+        let log = self.checkpoint.compact(self.disk.durable(), |all, record| {
+            all.insert(record.key, record);
+        });
+        self.machine = Single::recover(&log);
+        self.report(run);
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        let key = request.key;
+        let record = Record {
+            key,
+            value: request.written(),
+        };
+        let keys = self.keys.as_mut().filter(|_| request.verb.mutates());
+        if keys.is_some_and(|keys| !keys.admits(task, record, run)) {
+            return;
+        }
+        let input = match request.verb {
+            Verb::Read => Input::Read { request: task, key },
+            Verb::Write | Verb::Event => Input::Write {
+                request: task,
+                record,
+            },
+            Verb::CompareAndSet => Input::CompareAndSet {
+                request: task,
+                expected: request.expected(),
+                record,
+            },
+        };
+        self.step(input, run);
+    }
+
+    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+
+    fn timer(&mut self, _: TimerKey, _: &mut dyn Runtime) {}
+
+    /// Replies that waited for the disk leave.
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        let records = self.disk.end_sync();
+        self.step(Input::Synced { records }, run);
+        while let Some(ready) = self.disk.next_ready() {
+            ready.leave(self.keys.as_mut(), run);
+        }
+    }
+
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.disk.crash();
+        if let Some(keys) = &mut self.keys {
+            keys.crash(self.disk.durable());
+        }
+        self.machine = Single::default();
+        self.report(run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.disk = Disk::default();
+        self.checkpoint = Checkpoint::default();
+    }
+
+    fn records(&self) -> u64 {
+        self.disk.records()
+    }
+
+    fn leads(&self) -> Option<u64> {
+        Some(0)
+    }
+
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<SingleSettings>() {
+            self.durable = settings.durable;
+        }
+    }
+}

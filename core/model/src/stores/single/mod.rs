@@ -1,0 +1,66 @@
+//! Mode `single`: one process, no copy.
+
+mod driver;
+mod keys;
+pub mod params;
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_engine::driver::{Driver, MachineSettings};
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::stores::StoreMode;
+use driver::SingleDriver;
+use params::{Durability, Idempotency, Single};
+
+/// The live values of the mode.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct SingleSettings {
+    /// True if a write is confirmed only when the disk has it.
+    pub durable: bool,
+    /// Its idempotency keys, if it has any.
+    pub idempotency: Option<Idempotency>,
+}
+
+impl StoreMode for Single {
+    fn replicas(&self) -> u32 {
+        1
+    }
+
+    fn remembers_requests(&self) -> bool {
+        self.idempotency.is_some()
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        let lost = self.durability == Durability::Memory;
+        let why = "writes are confirmed when memory has them, and a crash loses what the disk did not have yet";
+        let fix = [("replication.durability", json!("fsync"))];
+        lost.then(|| Weakness::new(Promise::Kept, why, &fix))
+            .into_iter()
+            .collect()
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        Arc::new(SingleSettings {
+            durable: self.durability == Durability::Fsync,
+            idempotency: self.idempotency.clone(),
+        })
+    }
+}
+
+impl MachineSettings for SingleSettings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(SingleDriver::new(self))
+    }
+
+    /// One sync at the end of the work.
+    fn expected_events(&self) -> f64 {
+        1.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,8 +1,0 @@
-//! Entities and the events that they follow from; projections, and how far they are behind.
-
-mod entities;
-mod projections;
-mod table;
-
-pub(in crate::kinds) use entities::ENTITIES;
-pub(in crate::kinds) use projections::PROJECTIONS;
