@@ -30,8 +30,6 @@ mod faults;
 #[cfg(not(target_arch = "wasm32"))]
 mod forks;
 #[cfg(not(target_arch = "wasm32"))]
-mod growth;
-#[cfg(not(target_arch = "wasm32"))]
 mod histories;
 #[cfg(not(target_arch = "wasm32"))]
 mod links;

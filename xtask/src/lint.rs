@@ -45,42 +45,38 @@ fn format() -> Outcome {
 }
 
 fn clippy() -> Outcome {
-    let mut native = command(
-        "cargo",
-        ["clippy", "--workspace", "--exclude", PAGE, "--all-targets"],
-    );
+    let mut native = command("cargo", ["clippy", "--workspace", "--all-targets"]);
     step(native.args(["--", "-D", "warnings"]), FIX)
 }
 
+/// Lints the page for its own target too, unless the Rust that compiles it came without Clippy.
 fn clippy_of_page() -> Outcome {
-    let (toolchain, target) = linter_of_page();
-    let mut page = toolchain.command("cargo");
-    page.args(["clippy", "--package", PAGE, "--all-targets"])
-        .args(target);
-    step(page.args(["--", "-D", "warnings"]), FIX)
-}
-
-/// The page is linted for its own target, unless the Rust that compiles it came without Clippy.
-fn linter_of_page() -> (Toolchain, &'static [&'static str]) {
     let has_clippy = |toolchain: &Toolchain| {
         let mut cargo: Command = toolchain.command("cargo");
         printed(cargo.args(["clippy", "--version"])).is_some()
     };
-    match toolchain::present().filter(has_clippy) {
-        Some(toolchain) => (toolchain, &["--target", WASM]),
-        None => (Toolchain::Default, &[]),
-    }
+    let Some(toolchain) = toolchain::present().filter(has_clippy) else {
+        println!(
+            "\nThe Rust that compiles {WASM} has no Clippy: the page was linted as native code only."
+        );
+        return Ok(());
+    };
+    let mut page = toolchain.command("cargo");
+    page.args([
+        "clippy",
+        "--package",
+        PAGE,
+        "--all-targets",
+        "--target",
+        WASM,
+    ]);
+    step(page.args(["--", "-D", "warnings"]), FIX)
 }
 
 fn documentation() -> Outcome {
-    let advice = "Fix the links and examples reported above.";
-    let mut native = command(
-        "cargo",
-        ["doc", "--workspace", "--exclude", PAGE, "--no-deps"],
-    );
-    step(native.env("RUSTDOCFLAGS", "-D warnings"), advice)?;
-    let toolchain = toolchain::present().unwrap_or(Toolchain::Default);
-    let mut page = toolchain.command("cargo");
-    page.args(["doc", "--package", PAGE, "--no-deps", "--target", WASM]);
-    step(page.env("RUSTDOCFLAGS", "-D warnings"), advice)
+    let mut doc = command("cargo", ["doc", "--workspace", "--no-deps"]);
+    step(
+        doc.env("RUSTDOCFLAGS", "-D warnings"),
+        "Fix the links and examples reported above.",
+    )
 }

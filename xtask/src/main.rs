@@ -17,6 +17,7 @@ mod tidy;
 mod toolchain;
 
 use clap::{Parser, Subcommand};
+use serve::Optimised;
 use std::process::ExitCode;
 
 /// Result of a chore; an error is a sentence that says what went wrong and what to do.
@@ -42,6 +43,9 @@ enum Verb {
         /// Skips optimisation: builds faster, simulates far slower.
         #[arg(long)]
         dev: bool,
+        /// Serves the page as it is published: small, but slow to build.
+        #[arg(long, conflicts_with = "dev")]
+        release: bool,
     },
     /// Leaves the finished site in `dist/`.
     Build,
@@ -55,7 +59,7 @@ enum Verb {
         /// End to end only: the browser.
         #[arg(long, default_value = "chromium")]
         browser: test::In,
-        /// Runs the long campaigns too: 100 seeds, 100,000 histories, fuzzing, and Firefox. Takes hours.
+        /// Runs the long campaigns too: 100 seeds, 100,000 histories, Firefox, fuzzing and packaging. Takes hours.
         #[arg(long, conflicts_with_all = ["part", "only", "browser"])]
         full: bool,
     },
@@ -102,7 +106,15 @@ fn main() -> ExitCode {
 fn perform(verb: Verb) -> Outcome {
     match verb {
         Verb::Setup => setup::everything(),
-        Verb::Serve { port, dev } => serve::serve(port, dev),
+        Verb::Serve {
+            port, dev: true, ..
+        } => serve::serve(port, Optimised::Nothing),
+        Verb::Serve {
+            port,
+            release: true,
+            ..
+        } => serve::serve(port, Optimised::Everything),
+        Verb::Serve { port, .. } => serve::serve(port, Optimised::Engine),
         Verb::Build => build::build(),
         Verb::Test { full: true, .. } => test::full(),
         Verb::Test {

@@ -30,6 +30,11 @@ pub(crate) fn e2e() -> PathBuf {
     root().join("tests").join("e2e")
 }
 
+/// Third-party data for tests, which is not part of the checkout.
+pub(crate) fn shared_data() -> PathBuf {
+    root().join("../shared/data")
+}
+
 /// Home folder of Cargo, with the sources of libraries.
 pub(crate) fn cargo() -> Option<PathBuf> {
     let own = env::var_os("CARGO_HOME").map(PathBuf::from);

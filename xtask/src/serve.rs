@@ -7,16 +7,27 @@ use std::process::Command;
 /// Number of ports to try before giving up.
 const TRIES: u16 = 100;
 
+/// How much of the page is optimised.
+#[derive(Clone, Copy)]
+pub(crate) enum Optimised {
+    /// Nothing: the quickest build.
+    Nothing,
+    /// The engine only: the page is large, and simulates almost as fast as the published one.
+    Engine,
+    /// The page as it is published.
+    Everything,
+}
+
 /// Serves the page until it is interrupted.
-pub(crate) fn serve(port: u16, dev: bool) -> Outcome {
+pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
     setup::for_page()?;
     let port = free_port(port)?;
     println!("Building the page, then serving it at http://127.0.0.1:{port}/ (Ctrl-C ends it).");
     println!("It is rebuilt as you save; reload to see the changes.");
-    hand_over(&mut trunk(port, dev)?)
+    hand_over(&mut trunk(port, optimised)?)
 }
 
-fn trunk(port: u16, dev: bool) -> Outcome<Command> {
+fn trunk(port: u16, optimised: Optimised) -> Outcome<Command> {
     let mut trunk = toolchain::page_command("trunk")?;
     trunk.args([
         "serve",
@@ -27,9 +38,11 @@ fn trunk(port: u16, dev: bool) -> Outcome<Command> {
     ]);
     // A folder of its own, so that a concurrent build or test does not change the served files.
     trunk.arg("--dist").arg(places::target().join("serve"));
-    if !dev {
-        trunk.arg("--release");
-    }
+    match optimised {
+        Optimised::Nothing => trunk.args(["--cargo-profile", "draft"]),
+        Optimised::Engine => trunk.args(["--cargo-profile", "serve"]),
+        Optimised::Everything => trunk.arg("--release"),
+    };
     Ok(trunk)
 }
 

@@ -3,12 +3,13 @@
 use crate::run::{command, printed, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
-use crate::{Outcome, build, fuzz, places, size};
+use crate::{Outcome, build, fuzz, package, places, size};
 use clap::ValueEnum;
 use serde_json::json;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::thread;
 
 /// A part of the tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -46,43 +47,45 @@ const FUZZ_SECONDS: u64 = 600;
 
 /// Runs one part, or all; `only` selects end-to-end tests, which run in `browser`.
 pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outcome {
-    let wanted = |this| part.is_none_or(|part| part == this);
-    if wanted(Part::Native) {
-        native(&[])?;
+    match part {
+        None => all_parts(&[], only, browser),
+        Some(Part::Native) => native(&[]),
+        Some(Part::Growth) => growth(),
+        Some(Part::Wasm) => wasm(),
+        Some(Part::E2e) => build::build().and_then(|()| end_to_end(only, browser)),
     }
-    if wanted(Part::Growth) {
-        growth()?;
-    }
-    if wanted(Part::Wasm) {
-        wasm()?;
-    }
-    if wanted(Part::E2e) {
-        end_to_end(only, browser)?;
-    }
-    Ok(())
 }
 
-/// Runs every part with the long campaigns, then the fuzz targets, and the end-to-end tests in Firefox too.
+/// Runs every part with the long campaigns, then the end-to-end tests in Firefox, the fuzz targets and the packages.
 pub(crate) fn full() -> Outcome {
-    native(&[("NETSPLIT_SEEDS", "100"), ("NETSPLIT_HISTORIES", "100000")])?;
-    growth()?;
-    wasm()?;
+    let campaigns = [("NETSPLIT_SEEDS", "100"), ("NETSPLIT_HISTORIES", "100000")];
+    all_parts(&campaigns, None, In::Chromium)?;
+    end_to_end(None, In::Firefox)?;
     fuzz::fuzz(None, FUZZ_SECONDS)?;
-    end_to_end(None, In::Chromium)?;
-    end_to_end(None, In::Firefox)
+    package::package()
+}
+
+/// The site is built beside the native tests: linking it and `wasm-opt` each use one core for minutes.
+fn all_parts(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> Outcome {
+    setup::for_page()?;
+    thread::scope(|scope| {
+        let site = scope.spawn(build::beside_tests);
+        let tests = native(environment).and_then(|()| growth());
+        let site = site.join().map_err(|_| "the site build panicked")?;
+        tests.and(site)
+    })?;
+    wasm()?;
+    end_to_end(only, browser)
 }
 
 fn native(environment: &[(&str, &str)]) -> Outcome {
     let advice =
         "A failing test prints its seed or its input: run it alone with `cargo test <name>`.";
-    let mut tests = if printed(&mut command("cargo", ["nextest", "--version"])).is_some() {
-        command("cargo", ["nextest", "run", "--no-tests=pass"])
-    } else {
-        command("cargo", ["test", "--lib", "--bins", "--tests"])
-    };
+    let mut tests = native_runner();
     // The logic of the page is tested natively too: only code that uses the browser needs one.
     tests.envs(environment.iter().copied());
     step(tests.args(["--workspace", "--no-fail-fast"]), advice)?;
+    with_shared_data(advice)?;
     let mut examples = command("cargo", ["test", "--workspace", "--doc"]);
     step(
         &mut examples,
@@ -90,13 +93,45 @@ fn native(environment: &[(&str, &str)]) -> Outcome {
     )
 }
 
-/// Builds the suites with a counter in every branch, in a folder of their own, and runs the tests that compare counts.
+fn has_nextest() -> bool {
+    printed(&mut command("cargo", ["nextest", "--version"])).is_some()
+}
+
+fn native_runner() -> Command {
+    if has_nextest() {
+        command("cargo", ["nextest", "run"])
+    } else {
+        command("cargo", ["test", "--lib", "--bins", "--tests"])
+    }
+}
+
+/// Runs the tests that need third-party data, if it is there. They are ignored otherwise, so they show as skipped.
+fn with_shared_data(advice: &str) -> Outcome {
+    let folder = places::shared_data();
+    if !folder.is_dir() {
+        println!(
+            "\nskipped: the `shared_data` tests, because {} does not exist",
+            folder.display()
+        );
+        return Ok(());
+    }
+    let mut tests = native_runner();
+    tests.args([
+        "--workspace",
+        "--no-fail-fast",
+        "shared_data",
+        "--",
+        "--ignored",
+    ]);
+    step(&mut tests, advice)
+}
+
+/// Builds the core with a counter in every branch, in a folder of its own, and runs the tests that compare counts.
 fn growth() -> Outcome {
     let folder = places::target().join("counted");
-    let mut tests = command("cargo", ["test", "--package", "netsplit-tests"]);
-    // Counts are compared with each other: what the optimiser leaves is as good, and takes half as long to compile.
-    tests.args(["--config", "profile.dev.package.netsplit-core.opt-level=1"]);
-    tests.args(["--test", "suites", "growth::with", "--", "--ignored"]);
+    let mut tests = command("cargo", ["test", "--package", "netsplit-growth"]);
+    // The counters are placed before optimisation, so an unoptimised build gives the same counts.
+    tests.args(["--profile", "draft", "with", "--", "--ignored"]);
     tests
         .env("RUSTFLAGS", "-C instrument-coverage")
         // Programs that run during the build have counters too, which are of no use.
@@ -157,7 +192,6 @@ fn end_to_end(only: Option<&str>, browser: In) -> Outcome {
         In::Chromium => ("CHROME", setup::for_end_to_end()?.program),
         In::Firefox => ("FIREFOX", setup::for_firefox()?),
     };
-    build::build()?;
     size::within_budget(&places::dist())?;
     let mut node = command("node", ["tests/e2e/run.mjs"]);
     node.args(only)

@@ -91,8 +91,8 @@ pub(crate) fn page_command(program: &str) -> Outcome<Command> {
 }
 
 /// Compiler flags for the page. A panic names its place, and places in libraries are in Cargo's home folder: with a fixed
-/// name for that, the same sources give the same program everywhere. The crate `site` divides the program by the names of its
-/// functions: they name the types that a generic function is compiled for. `None` if the folder cannot be found.
+/// name for that, the same sources give the same program everywhere. Symbols name the types of generic functions, which sorts similar
+/// code together and so helps gzip. `None` if the folder cannot be found.
 fn page_flags() -> Option<OsString> {
     let folder = places::cargo()?;
     let mut renamed = OsString::from("--remap-path-prefix=");

@@ -161,6 +161,9 @@ impl CargoTool {
             .arg("--root")
             .arg(places::tool(self.name, self.version)?);
         cargo.arg("--target-dir").arg(&scratch);
+        // These tools run for seconds, so full optimisation would cost more time than it saves.
+        cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1");
+        cargo.env("CARGO_PROFILE_RELEASE_LTO", "off");
         run(
             &mut cargo,
             "See the message of the compiler above; without a network, connect and try again.",

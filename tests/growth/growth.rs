@@ -61,8 +61,8 @@ fn run_and_judged() {
 /// Numbers of steps to run a scenario, and to judge the run.
 fn steps(scenario: &Value) -> (u64, u64) {
     let text = scenario.to_string();
-    let running = counted::steps_of("growth::only_run", SCENARIO, &text);
-    let both = counted::steps_of("growth::run_and_judged", SCENARIO, &text);
+    let running = counted::steps_of("only_run", SCENARIO, &text);
+    let both = counted::steps_of("run_and_judged", SCENARIO, &text);
     (running, both - running)
 }
 
