@@ -3,7 +3,7 @@
 //! Memory is counted by things, each at a fixed size, never by what a platform or an allocator makes of them: a run must end
 //! at the same event on every machine. The sizes are upper bounds, held to by a test.
 
-use super::event_loop::Simulation;
+use super::run::Simulation;
 use crate::recording::Budget;
 
 /// Memory is looked at every so many events: one event may begin a thousand calls.
@@ -26,7 +26,7 @@ impl Simulation {
     /// Number of protocol messages that are in flight or held at a link.
     #[doc(hidden)]
     pub fn payloads_in_flight(&self) -> u64 {
-        self.letters.count() as u64
+        self.transport.payload_count()
     }
 
     /// Returns the budget that is used up, if one is. Memory is looked at now and then, always at the same events.
@@ -46,9 +46,9 @@ impl Simulation {
         self.recorder.memory()
             + self.tasks.len() as u64 * TASK
             + self.calls.len() as u64 * CALL
-            + (self.queue.len() as u64 + self.held) * EVENT
-            + self.network.held() as u64 * HELD
-            + self.letters.count() as u64 * LETTER
+            + (self.queue.len() as u64 + self.faults.held_count()) * EVENT
+            + self.transport.held_count() * HELD
+            + self.transport.payload_count() * LETTER
             + self.records * RECORD
     }
 }
@@ -62,9 +62,9 @@ mod tests {
     use super::*;
     use crate::driver::TaskId;
 
-    use crate::simulation::call::Call;
     use crate::simulation::event::Event;
-    use crate::simulation::task::Task;
+    use crate::simulation::state::call::Call;
+    use crate::simulation::state::task::Task;
 
     /// Size of one thing in a map of slots.
     const fn slot<T>() -> u64 {

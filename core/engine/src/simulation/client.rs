@@ -2,31 +2,12 @@
 
 use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose};
 
-use super::call::{CallContext, Caller};
 use super::event::Event;
-use super::event_loop::Simulation;
-use crate::packet::Token;
+use super::run::Simulation;
+use super::state::call::{CallContext, Caller};
 use crate::plan::{Load, MixSettings, TypeSettings, WorkloadSettings};
 use crate::recording::What;
 use crate::vocabulary::{Outcome, RequestKind, Verb};
-
-/// A user who comes back: one who waits for each answer, or one of those whom an open loop has.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct User {
-    /// Requests that have ended.
-    sent: u32,
-    /// The value of the last write that was confirmed; 0 if there is none.
-    written: u32,
-    /// The position in a log up to which later reads must show everything; 0 if no answer has told.
-    seen: u32,
-}
-
-impl User {
-    /// An answer tells what later reads must show.
-    pub(super) fn see(&mut self, position: u32) {
-        self.seen = self.seen.max(position);
-    }
-}
 
 impl Simulation {
     /// Lets every client begin.
@@ -37,12 +18,12 @@ impl Simulation {
             };
             match &workload.load {
                 Load::Open { users, .. } => {
-                    self.users[client as usize] = vec![User::default(); *users as usize];
+                    self.clients.create_users(client, *users);
                     self.schedule_arrival(client, 0);
                 }
                 Load::Closed { users, .. } => {
                     let users = *users;
-                    self.users[client as usize] = vec![User::default(); users as usize];
+                    self.clients.create_users(client, users);
                     for user in 0..users {
                         self.schedule_thought(client, user, 0);
                     }
@@ -57,7 +38,7 @@ impl Simulation {
 
     /// Schedules the next request of an open loop.
     fn schedule_arrival(&mut self, client: u16, ordinal: u32) {
-        let gap = self.gaps[client as usize].take();
+        let gap = self.clients.next_gap(client);
         let Some(WorkloadSettings {
             load: Load::Open { curve, poisson, .. },
             ..
@@ -136,9 +117,12 @@ impl Simulation {
         let request = self
             .recorder
             .invoke(self.now, (client, user), kind, verb, key);
-        self.bring_versions(request, (client, user), key);
+        self.clients.bring_versions(request, (client, user), key);
         let value = match verb {
-            Verb::Read => self.token(client, user),
+            Verb::Read => {
+                let load = self.workload(client).map(|workload| &workload.load);
+                self.clients.token(client, user, load)
+            }
             Verb::Write | Verb::CompareAndSet | Verb::Event => self.recorder.value_of(request),
         };
         if traced {
@@ -160,17 +144,6 @@ impl Simulation {
         self.call(Caller::Client, process, route, 0, context);
     }
 
-    /// The token of a read: the least that it must show its user, as a value.
-    fn token(&self, client: u16, user: u32) -> u32 {
-        let load = self.workload(client).map(|workload| &workload.load);
-        let own = self.users[client as usize].get(user as usize);
-        match (load, own) {
-            (Some(Load::Closed { tokens: true, .. }), Some(own)) => own.written,
-            (_, Some(own)) => Token::Position(own.seen).value(),
-            (_, None) => 0,
-        }
-    }
-
     /// A client's request has ended.
     pub(super) fn complete(&mut self, context: CallContext, outcome: Outcome, value: u32) {
         let (client, user, arrived) = self.recorder.sender_of(context.request);
@@ -185,19 +158,15 @@ impl Simulation {
                 },
             );
         }
-        self.keep_versions((client, user), &context, outcome, value);
+        self.clients
+            .keep_versions((client, user), &context, outcome, value);
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.left(self.now, process, arrived);
         self.count_open(client, -1);
-        if let Some(own) = self.users[client as usize].get_mut(user as usize) {
-            own.sent += 1;
-            if context.verb.mutates() && outcome.is_success() {
-                own.written = context.value;
-            }
-            let ordinal = own.sent;
-            if self.goes_on(client, ordinal) {
-                self.schedule_thought(client, user, ordinal);
-            }
+        if let Some(ordinal) = self.clients.complete((client, user), &context, outcome)
+            && self.goes_on(client, ordinal)
+        {
+            self.schedule_thought(client, user, ordinal);
         }
     }
 
@@ -211,9 +180,8 @@ impl Simulation {
     }
 
     fn count_open(&mut self, client: u16, change: i32) {
-        let open = &mut self.open_requests[client as usize];
-        *open = open.saturating_add_signed(change);
-        let (process, open) = (self.shape.topology.nodes[client as usize].first, *open);
+        let open = self.clients.count_open(client, change);
+        let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.load(self.now, process, open, 0);
     }
 }

@@ -5,20 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use super::event_loop::Simulation;
+use super::run::Simulation;
 use crate::packet::{CallId, Request};
 use crate::vocabulary::{ConnectionChange, Observed, Outcome, ReportName};
-
-/// Connections of a process.
-#[derive(Default)]
-pub(super) struct Connections {
-    /// Those that it has accepted, each with the link from its caller.
-    accepted: BTreeMap<CallId, u32>,
-    /// Those that were lost with its host, and whose callers have not heard of it.
-    lost: BTreeMap<CallId, u32>,
-    /// Number of connections opened and closed so far.
-    pub(super) acts: u32,
-}
 
 impl Simulation {
     /// Somebody opens a connection to a process that serves.
@@ -39,12 +28,10 @@ impl Simulation {
     pub(super) fn accepts(&mut self, call: CallId, link: u32) -> bool {
         let process = self.receiver(link);
         let node = self.processes[process as usize].node;
-        let most = self.settings.nodes[node as usize].accepts;
-        let accepted = &mut self.processes[process as usize].connections.accepted;
-        let has_room = most.is_none_or(|most| (accepted.len() as u32) < most);
-        if has_room {
-            accepted.insert(call, link);
-        }
+        let max = self.settings.nodes[node as usize].accepts;
+        let has_room = self.processes[process as usize]
+            .connections
+            .accept(call, link, max);
         self.note_connections(
             process,
             if has_room {
@@ -61,33 +48,25 @@ impl Simulation {
         if !link.is_multiple_of(2) {
             return self.disconnected(process, self.route_of(link), call);
         }
-        let accepted = &mut self.processes[process as usize].connections.accepted;
-        if accepted.remove(&call).is_some() {
+        if self.processes[process as usize].connections.close(call) {
             self.note_connections(process, ConnectionChange::Closed);
         }
     }
 
     /// A process is gone. Its host, if it is there, closes the connections that it had accepted.
     pub(super) fn drop_connections_of(&mut self, process: u32, host_is_there: bool) {
-        let own = &mut self.processes[process as usize].connections;
-        let accepted = std::mem::take(&mut own.accepted);
-        if accepted.is_empty() {
+        let connections = &mut self.processes[process as usize].connections;
+        if connections.open() == 0 {
             return;
         }
+        let closed = connections.crash(host_is_there);
         self.note_connections(process, ConnectionChange::Closed);
-        if host_is_there {
-            self.close_all(accepted);
-        } else {
-            self.processes[process as usize]
-                .connections
-                .lost
-                .extend(accepted);
-        }
+        self.close_all(closed);
     }
 
     /// A process is up again, and knows none of the connections that were lost with its host.
     pub(super) fn close_lost_connections(&mut self, process: u32) {
-        let lost = std::mem::take(&mut self.processes[process as usize].connections.lost);
+        let lost = self.processes[process as usize].connections.take_lost();
         self.close_all(lost);
     }
 
@@ -98,7 +77,7 @@ impl Simulation {
     }
 
     fn note_connections(&mut self, process: u32, change: ConnectionChange) {
-        let open = self.processes[process as usize].connections.accepted.len() as u32;
+        let open = self.processes[process as usize].connections.open();
         let what = Observed::Connections { open, change };
         self.recorder.observe(self.now, process, what);
         let report = (ReportName::Connections, u64::from(open));

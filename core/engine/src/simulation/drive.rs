@@ -5,43 +5,13 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::Sequences;
 
 use super::event::Event;
-use super::event_loop::{Process, Simulation};
+use super::run::Simulation;
+use super::state::process::{Machine, Process};
 use crate::driver::{Conversation, Driver, Errand, Reach, Runtime, TaskId, TimerKey, Way};
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet, Request};
-use crate::plan::{Plan, ProcessPlan};
 use crate::recording::Stepped;
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
-
-/// The machine that a process runs beside its slots.
-pub(super) struct Machine {
-    /// The driver; `None` while it acts.
-    pub(super) driver: Option<Box<dyn Driver>>,
-    /// Number of times that it came up: work begun by an earlier life is of no use to this one.
-    life: u32,
-    /// Syncs so far, of all lives.
-    syncs: u64,
-    /// Pieces of work that it has under way beside the slots.
-    pub(super) working: u32,
-    /// Records on its disk.
-    records: u64,
-}
-
-impl Machine {
-    /// The machine of a process, if its plan has one.
-    pub(super) fn of(plan: &Plan, process: &ProcessPlan) -> Option<Self> {
-        let node = process.node as usize;
-        let processes = plan.shape.topology.nodes[node].replicas;
-        let machine = plan.settings[0].nodes[node].machine.as_ref()?;
-        Some(Self {
-            driver: Some(machine.driver(process.replica, processes)),
-            life: 0,
-            syncs: 0,
-            working: 0,
-            records: 0,
-        })
-    }
-}
 
 /// A process, as its driver reaches the rest.
 pub(super) struct Context<'a> {
@@ -102,7 +72,7 @@ impl Simulation {
 
     /// A timer of a driver has run out. A process that is gone has none.
     pub(super) fn timer(&mut self, process: u32, key: TimerKey) {
-        if self.conditions.processes[process as usize].is_running() {
+        if self.faults.process(process).is_running() {
             self.drive(process, |driver, run| driver.timer(key, run));
         }
     }
@@ -146,7 +116,7 @@ impl Simulation {
     pub(super) fn tell_machines_of_settings(&mut self) {
         for process in 0..self.processes.len() as u32 {
             // What one that stands still begins waits with it.
-            if self.conditions.processes[process as usize].is_running() {
+            if self.faults.process(process).is_running() {
                 self.drive(process, |driver, run| driver.configured(run));
             }
         }
@@ -162,7 +132,7 @@ impl Simulation {
     pub(super) fn leader_of(&self, node: u16) -> Option<u32> {
         let node = &self.shape.topology.nodes[node as usize];
         let leads = |process: u32| {
-            let condition = &self.conditions.processes[process as usize];
+            let condition = self.faults.process(process);
             let running = self.processes[process as usize].machine.as_ref();
             let driver = running?
                 .driver
@@ -198,13 +168,13 @@ impl Runtime for Context<'_> {
     }
 
     fn letters(&mut self) -> &mut Letters {
-        &mut self.run.letters
+        self.run.transport.payloads()
     }
 
     fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter) {
         let plan = self.run.shape.processes[self.process as usize];
         let Some(route) = self.run.shape.peer_routes[plan.node as usize] else {
-            return self.run.letters.discard(letter);
+            return self.run.transport.payloads().discard(letter);
         };
         let fortune = Fortune::of_request(plan.entity, to, ordinal);
         let link = self.run.shape.routes[route as usize].link(plan.replica, to);
@@ -224,38 +194,23 @@ impl Runtime for Context<'_> {
     }
 
     fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter) {
-        let plan = self.run.shape.routes[way.route as usize];
-        let Some(own) = self.run.conversations.get_mut(&conversation) else {
-            return self.run.letters.discard(letter);
-        };
-        let count = &mut own.letters[usize::from(way.back)];
-        *count += 1;
-        let place = u64::from(*count) << 1 | u64::from(way.back);
-        let (fortune, attempt, traced) = (
-            own.fortune.call(plan.entity, place),
-            own.attempt,
-            own.traced,
-        );
-        self.run.send(Packet {
-            fortune,
-            link: plan.link(way.caller, 0) ^ u32::from(way.back),
-            request: conversation as u32,
-            attempt,
-            kind,
-            traced,
-            body: Body::Letter(letter),
-        });
+        if let Some(packet) =
+            self.run
+                .transport
+                .conversation_packet(conversation, way, kind, letter)
+        {
+            self.run.send(packet);
+        }
     }
 
     fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation> {
-        self.run.conversations.get_mut(&conversation)
+        self.run.transport.conversation(conversation)
     }
 
     fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool) {
         self.run
-            .conversations
-            .entry(conversation)
-            .or_insert_with(|| Conversation::new(fortune, traced));
+            .transport
+            .begin_conversation(conversation, fortune, traced);
     }
 
     fn begin_own_conversation(&mut self, conversation: u64) {
@@ -270,7 +225,7 @@ impl Runtime for Context<'_> {
     }
 
     fn note_seen(&mut self, task: TaskId, position: u32) {
-        self.run.note_seen_by_task(task, position);
+        self.run.tasks.see(task, position);
     }
 
     fn note_version(&mut self, task: TaskId, version: u64) {
@@ -290,7 +245,7 @@ impl Runtime for Context<'_> {
     }
 
     fn call(&mut self, errand: &Errand) {
-        self.run.run_errand(self.process, errand);
+        self.run.start_outbound_call(self.process, errand);
     }
 
     fn start(&mut self, program: u16, request: &Request) {

@@ -1,140 +1,24 @@
 //! The simulation: takes the next event, lets the node that it concerns act, and takes down what happened.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use netsplit_base::luck::{Fortune, Luck, Seed};
+use netsplit_base::luck::{Luck, Seed};
 use netsplit_base::time::Instant;
 use netsplit_machines::events::Sequences;
-use netsplit_machines::traffic::{Gaps, LoadBalancer, Policy, Pool};
-use slotmap::SlotMap;
 
-use super::call::{Call, Caller, Cancelling, ErrandEnd, Learned, Versions};
-use super::client::User;
-use super::connections::Connections;
-use super::drive::Machine;
 use super::event::Event;
-use super::faults::Hit;
-use super::inside::Inside;
-use super::rollout::Rolling;
-use super::startup::Startup;
-use super::task::Task;
-use super::timers::Timers;
-use crate::driver::{Conversation, TaskId};
-use crate::gate::{GATES, Gate};
-use crate::kernel::{ActiveEffects, Class, Clock, Conditions, Network, Queue};
-use crate::letters::Letters;
-use crate::packet::CallId;
-use crate::plan::{Plan, Settings, Shape};
+use super::run::Simulation;
+use super::state::call::Caller;
+use super::state::calls::Calls;
+use super::state::clients::Clients;
+use super::state::faults::Faults;
+use super::state::policies::CallPolicies;
+use super::state::process::Process;
+use super::state::tasks::Tasks;
+use super::state::transport::Transport;
+use crate::kernel::{Class, Queue};
+use crate::plan::Plan;
 use crate::recording::{Budget, Level, Recorder, Recording};
-
-/// A run in progress.
-pub struct Simulation {
-    pub(super) plan: Arc<Plan>,
-    pub(super) shape: Arc<Shape>,
-    pub(super) settings: Arc<Settings>,
-    pub(super) luck: Luck,
-    /// The luck with which the run began.
-    pub(super) first_luck: Luck,
-    pub(super) now: Instant,
-    pub(super) queue: Queue<Event>,
-    pub(super) network: Network<Event>,
-    pub(super) conditions: Conditions,
-    /// The effects that make the conditions.
-    pub(super) effects: ActiveEffects,
-    /// Processes that stand still: only if there are any is each event looked at for whom it concerns.
-    pub(super) standing_still: u32,
-    /// Targets of each fault while it is active.
-    pub(super) active: Vec<Option<Hit>>,
-    pub(super) processes: Vec<Process>,
-    /// Records on the disks of all processes.
-    pub(super) records: u64,
-    /// Events that wait at processes that stand still.
-    pub(super) held: u64,
-    /// The gaps between the arrivals of each client node.
-    pub(super) gaps: Vec<Gaps>,
-    /// Requests in flight of each client node.
-    pub(super) open_requests: Vec<u32>,
-    /// The users of each closed loop.
-    pub(super) users: Vec<Vec<User>>,
-    /// Versions of keys that they have seen, if any store goes by them.
-    pub(super) versions: Option<Versions>,
-    /// Sequence numbers of events, if anybody goes by them.
-    pub(super) sequences: Sequences,
-    pub(super) load_balancers: Vec<LoadBalancer>,
-    /// The gates of each calling process of each route, made when they are first asked; places as in `load_balancers`.
-    pub(super) gates: Vec<[Option<Box<dyn Gate>>; GATES]>,
-    /// Knowledge of each from its attempts; places as in `load_balancers`.
-    pub(super) learned: Vec<Learned>,
-    pub(super) calls: SlotMap<CallId, Call>,
-    pub(super) tasks: SlotMap<TaskId, Task>,
-    /// The calls of each process.
-    pub(super) calls_of: Inside<CallId>,
-    /// The tasks of each process.
-    pub(super) tasks_of: Inside<TaskId>,
-    /// True if callees say when they begin to work on an attempt, because another one is tied to it.
-    pub(super) ties: bool,
-    /// True if something may be done twice: a call is retried or hedged.
-    pub(super) repeats: bool,
-    /// Writes that were carried out where they have their effect, if any may be repeated.
-    pub(super) executed: BTreeSet<Fortune>,
-    /// Tasks and calls that may be cancelled.
-    pub(super) cancelling: Cancelling,
-    /// Letters on their way.
-    pub(super) letters: Letters,
-    /// Notes on conversations, by number.
-    pub(super) conversations: BTreeMap<u64, Conversation>,
-    /// Tasks that were given a slot and have not begun.
-    pub(super) ready: VecDeque<TaskId>,
-    /// Ends of calls that machines have made and have not heard of.
-    pub(super) errands: VecDeque<ErrandEnd>,
-    /// Rolling updates that are under way, by the number of the fault.
-    pub(super) rollouts: BTreeMap<u32, Rolling>,
-    pub(super) recorder: Recorder,
-    end: Instant,
-    pub(super) events: u64,
-    pub(super) budget: u64,
-    pub(super) truncated: Option<Budget>,
-}
-
-/// A process of a node.
-pub(super) struct Process {
-    pub(super) node: u16,
-    pub(super) pool: Pool<TaskId>,
-    /// Time at which it came up.
-    pub(super) up_since: Instant,
-    /// Requests that wait for others beside the slots.
-    pub(super) parked: u32,
-    /// Events that reached it while it stood still.
-    pub(super) held: Vec<Event>,
-    /// The machine that it runs beside its slots, if any.
-    pub(super) machine: Option<Machine>,
-    /// The clock of its host.
-    pub(super) clock: Clock,
-    /// Its timers, if the rate of that clock may change.
-    pub(super) timers: Option<Timers>,
-    /// Connections that others hold to it.
-    pub(super) connections: Connections,
-    /// How its starts went.
-    pub(super) startup: Startup,
-}
-
-/// One load balancer for each calling process of each route. Only a callee's sole caller starts at the first process, since it
-/// cannot fall into lockstep with another.
-fn load_balancers(shape: &Shape) -> Vec<LoadBalancer> {
-    let mut callers = vec![0; shape.traits.len()];
-    for route in shape.routes.iter().filter(|route| route.from != route.to) {
-        callers[route.to as usize] += shape.replicas(route.from);
-    }
-    let of_routes = shape.routes.iter().flat_map(|route| {
-        let mut balancer = LoadBalancer::new(route.endpoints.0..route.endpoints.1);
-        if callers[route.to as usize] > 1 {
-            balancer = balancer.with_random_start();
-        }
-        std::iter::repeat_n(balancer, shape.replicas(route.from) as usize)
-    });
-    of_routes.collect()
-}
 
 /// How far a run is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -154,56 +38,23 @@ impl Simulation {
     /// A run of that plan, at its start.
     pub fn at_level(plan: Arc<Plan>, seed: Seed, level: Level) -> Self {
         let shape = Arc::clone(&plan.shape);
-        let processes = shape.processes.iter().map(|process| Process {
-            node: process.node,
-            pool: Pool::default(),
-            up_since: Instant::ZERO,
-            parked: 0,
-            held: Vec::new(),
-            machine: Machine::of(&plan, process),
-            clock: Clock::default(),
-            timers: None,
-            connections: Connections::default(),
-            startup: Startup::default(),
-        });
+        let processes = (0..shape.processes.len() as u32).map(|index| Process::new(&plan, index));
         let luck = Luck::new(seed);
-        let links = shape.topology.links.iter();
-        let gaps = shape.entities.iter().map(|entity| Gaps::new(luck, *entity));
         let mut simulation = Self {
             settings: Arc::clone(&plan.settings[0]),
             luck,
             first_luck: luck,
             now: Instant::ZERO,
             queue: Queue::new(),
-            network: Network::new(links.map(|link| link.from).collect()),
-            conditions: Conditions::usual(shape.processes.len(), shape.link_profiles.len()),
-            effects: ActiveEffects::none(shape.processes.len(), shape.link_profiles.len()),
-            standing_still: 0,
-            active: vec![None; plan.faults.len()],
+            transport: Transport::new(&shape),
+            faults: Faults::new(&plan),
+            clients: Clients::new(&plan, luck),
+            calls: Calls::new(&plan),
+            policies: CallPolicies::new(&plan),
+            tasks: Tasks::new(&plan),
             processes: processes.collect(),
             records: 0,
-            held: 0,
-            gaps: gaps.collect(),
-            open_requests: vec![0; shape.traits.len()],
-            users: vec![Vec::new(); shape.traits.len()],
-            versions: Versions::of_plan(&plan),
             sequences: Sequences::default(),
-            load_balancers: load_balancers(&shape),
-            gates: shape.load_balancers().map(|_| Default::default()).collect(),
-            learned: shape.load_balancers().map(|_| Learned::default()).collect(),
-            ties: plan.settings.iter().any(|settings| settings.may_tie()),
-            repeats: plan.settings.iter().any(|settings| settings.may_repeat()),
-            executed: BTreeSet::new(),
-            cancelling: Cancelling::default(),
-            calls: SlotMap::with_key(),
-            tasks: SlotMap::with_key(),
-            calls_of: Inside::new(&plan),
-            tasks_of: Inside::new(&plan),
-            letters: Letters::default(),
-            conversations: BTreeMap::new(),
-            ready: VecDeque::new(),
-            errands: VecDeque::new(),
-            rollouts: BTreeMap::new(),
             recorder: Recorder::new(&plan, level),
             end: Instant::ZERO + plan.duration,
             events: 0,
@@ -212,29 +63,11 @@ impl Simulation {
             shape,
             plan,
         };
-        simulation.place_callees();
-        simulation.start_timers();
         simulation.schedule_changes();
         simulation.start_machines();
         simulation.resume_processes();
         simulation.start_clients();
         simulation
-    }
-
-    /// Callers that ever turn to the nearest learn who that is.
-    fn place_callees(&mut self) {
-        for route in 0..self.shape.routes.len() as u16 {
-            let mut settings = self.plan.settings.iter();
-            let policy = |settings: &Arc<Settings>| settings.routes[route as usize].policy;
-            if settings.any(|settings| policy(settings) == Policy::Nearest) {
-                let from = self.shape.routes[route as usize].from;
-                for caller in 0..self.shape.replicas(from) {
-                    let first = self.shape.routes[route as usize].first_load_balancer;
-                    let distances = self.shape.distances(route, caller);
-                    self.load_balancers[(first + caller) as usize].place(&distances);
-                }
-            }
-        }
     }
 
     /// The same run, but it ends after so many events at the latest.
@@ -254,9 +87,7 @@ impl Simulation {
             && self.advance(1) == Progress::Running
         {}
         self.luck = Luck::new(seed);
-        for gaps in &mut self.gaps {
-            gaps.go_on_with(self.luck);
-        }
+        self.clients.reseed(self.luck);
         self
     }
 
@@ -340,12 +171,11 @@ impl Simulation {
     )]
     #[inline(always)]
     fn handle(&mut self, event: Event) {
-        if self.standing_still > 0
+        if self.faults.any_paused()
             && let Some(process) = self.process_of(&event)
-            && self.conditions.processes[process as usize].stands_still()
+            && self.faults.process(process).stands_still()
         {
-            self.processes[process as usize].held.push(event);
-            self.held += 1;
+            self.faults.hold(process, event);
             return;
         }
         match event {
@@ -445,13 +275,13 @@ impl Simulation {
     /// at once.
     fn begin_ready(&mut self) {
         loop {
-            while let Some(task) = self.ready.pop_front() {
+            while let Some(task) = self.tasks.pop_ready() {
                 self.advance_task(task);
             }
-            let Some(end) = self.errands.pop_front() else {
+            let Some(end) = self.calls.pop_result() else {
                 return;
             };
-            self.tell_of_errand(end);
+            self.deliver_outbound_result(end);
         }
     }
 
@@ -464,8 +294,8 @@ impl Simulation {
     pub(super) fn note_load(&mut self, process: u32) {
         let own = &self.processes[process as usize];
         let working = own.machine.as_ref().map_or(0, |machine| machine.working);
-        let (slots, queued) = (own.pool.busy(), own.pool.queued());
-        let busy = slots + own.parked + working;
+        let (slots, queued, parked) = self.tasks.load(process);
+        let busy = slots + parked + working;
         self.recorder
             .load_with_slots(self.now, process, busy, queued, slots);
     }

@@ -2,33 +2,13 @@
 
 use std::sync::Arc;
 
-use netsplit_base::sort;
-
 use super::event::Event;
-use super::event_loop::Simulation;
-use crate::kernel::{Class, Conditions, Effect, ProcessCondition};
-use crate::plan::{Change, ResolvedTarget, Turns};
+use super::run::Simulation;
+use super::state::faults::Targets;
+use super::state::transport::Output;
+use crate::kernel::{Class, Effect, ProcessCondition};
+use crate::plan::{Change, Turns};
 use crate::recording::What;
-use crate::vocabulary::Status;
-
-/// Targets of an active fault.
-#[derive(Clone, Debug)]
-pub(super) struct Hit {
-    processes: Vec<u32>,
-    links: Vec<u32>,
-}
-
-impl ProcessCondition {
-    /// The condition in one word.
-    pub fn status(&self) -> Status {
-        match (self.host_down, self.crashed, self.paused) {
-            (true, _, _) => Status::HostDown,
-            (false, true, _) => Status::Crashed,
-            (false, false, true) => Status::Paused,
-            (false, false, false) => Status::Up,
-        }
-    }
-}
 
 impl Simulation {
     /// Schedules all that the plan says will change.
@@ -58,14 +38,13 @@ impl Simulation {
                 Turns::Rollout(settings) => self.begin_rollout(fault, settings, &hit.processes),
             }
         } else if let Some(effect) = planned.effect {
-            self.effects
-                .begin(fault, effect, &hit.processes, &hit.links);
+            self.faults.apply(fault, effect, &hit);
             self.renew_conditions(&hit.processes, &hit.links);
             if effect == Effect::Flush {
                 self.flush(&hit.processes);
             }
         }
-        self.active[fault as usize] = Some(hit);
+        self.faults.activate(fault, hit);
     }
 
     fn flush(&mut self, processes: &[u32]) {
@@ -76,8 +55,7 @@ impl Simulation {
 
     fn end_fault(&mut self, fault: u32) {
         self.note_fault(fault, false);
-        if let Some(hit) = self.active[fault as usize].take() {
-            self.effects.end(fault, &hit.processes, &hit.links);
+        if let Some(hit) = self.faults.end(fault) {
             self.renew_conditions(&hit.processes, &hit.links);
         }
     }
@@ -95,10 +73,10 @@ impl Simulation {
     }
 
     /// The targets of a fault that begins; some depend on who leads at this moment.
-    fn hit_by(&mut self, fault: u32) -> Hit {
+    fn hit_by(&mut self, fault: u32) -> Targets {
         let plan = Arc::clone(&self.plan);
         let planned = &plan.faults[fault as usize];
-        let mut hit = Hit {
+        let mut hit = Targets {
             processes: planned.processes.clone(),
             links: planned.links.clone(),
         };
@@ -114,7 +92,7 @@ impl Simulation {
     /// More slots may have become free.
     fn use_new_slots(&mut self) {
         for process in 0..self.processes.len() as u32 {
-            let still = self.conditions.processes[process as usize].stands_still();
+            let still = self.faults.process(process).stands_still();
             if !still && !self.shape.is_client(self.processes[process as usize].node) {
                 self.start_waiting(process);
             }
@@ -123,15 +101,8 @@ impl Simulation {
 
     /// Computes the conditions of processes and links afresh, and lets whoever is hit act on the difference.
     pub(super) fn renew_conditions(&mut self, processes: &[u32], links: &[u32]) {
-        let renewed = processes.iter().map(|process| {
-            let new = self.effects.process(*process);
-            let condition = &mut self.conditions.processes[*process as usize];
-            (*process, std::mem::replace(condition, new), new)
-        });
-        let mut renewed: Vec<_> = renewed.collect();
-        let healed = self.renew_links(links);
-        // In one order, however the fault lists its targets.
-        sort::by_key(&mut renewed, |(process, ..)| *process);
+        let renewed = self.faults.renew_processes(processes);
+        let healed = self.faults.renew_links(links);
         for (process, old, new) in renewed {
             let status = self.status_after(process, &old, &new);
             if self.status_of(process, &old) != status {
@@ -139,20 +110,9 @@ impl Simulation {
             }
             self.change_process(process, old, new);
         }
-        self.release_held(&healed);
-    }
-
-    /// Computes the conditions of links afresh. Returns those that are cut no more.
-    fn renew_links(&mut self, links: &[u32]) -> Vec<u32> {
-        let mut healed = Vec::new();
-        for link in links {
-            let new = self.effects.link(*link);
-            let old = std::mem::replace(&mut self.conditions.links[*link as usize], new);
-            if old.cut && !new.cut {
-                healed.push(*link);
-            }
-        }
-        healed
+        let mut out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+        self.transport
+            .release_held(&healed, &self.settings, &mut out);
     }
 
     fn change_process(&mut self, process: u32, old: ProcessCondition, new: ProcessCondition) {
@@ -175,20 +135,15 @@ impl Simulation {
             self.change_rate(process, new.clock_rate);
         }
         match (old.stands_still(), new.stands_still()) {
-            (false, true) => self.standing_still += 1,
-            (true, false) => {
-                self.standing_still -= 1;
-                self.resume_process(process);
-            }
+            (false, true) => self.faults.count_pause(),
+            (true, false) => self.resume_process(process),
             (true, true) | (false, false) => {}
         }
     }
 
     /// A process stands still no more: it goes on, or it is gone and its host refuses what waited.
     fn resume_process(&mut self, process: u32) {
-        let held = std::mem::take(&mut self.processes[process as usize].held);
-        self.held -= held.len() as u64;
-        for event in held {
+        for event in self.faults.resume(process) {
             self.schedule(self.now, event);
         }
         if !self.shape.is_client(self.processes[process as usize].node) {
@@ -203,32 +158,6 @@ impl Simulation {
         self.crash_machine(process);
         self.drop_connections_of(process, host_is_there);
         self.stop_starting(process);
-        self.forget_held_by(process);
-    }
-}
-
-impl crate::plan::Plan {
-    /// How everything is while those faults are active, given what those hit whose targets were not known before.
-    /// Whom faults that hit in turn have down at the moment is not among it: that is known only in the run.
-    pub fn conditions(
-        &self,
-        is_active: impl Fn(usize) -> bool,
-        resolved_targets: &[ResolvedTarget],
-    ) -> Conditions {
-        let mut conditions =
-            Conditions::usual(self.shape.processes.len(), self.shape.link_profiles.len());
-        for (index, fault) in self.faults.iter().enumerate() {
-            let lasting = fault.effect.filter(|_| fault.turns.is_none());
-            if let (true, Some(effect)) = (is_active(index), lasting) {
-                conditions.add(effect, &fault.processes, &fault.links);
-                for hit in resolved_targets
-                    .iter()
-                    .filter(|hit| hit.fault as usize == index)
-                {
-                    conditions.add(effect, &hit.processes, &hit.links);
-                }
-            }
-        }
-        conditions
+        self.transport.forget_held_by(process);
     }
 }

@@ -1,4 +1,25 @@
-//! Nodes of a diagram, run on the kernel: clients, balancers, services, stores and sagas.
+//! Runs the nodes of a diagram on the kernel: clients, load balancers, services, stores and sagas.
+//!
+//! The folder has three layers, and imports only point downwards.
+//!
+//! 1. Handlers add methods to [`Simulation`] and coordinate its parts. They call each other through it.
+//!    - `event_loop`: the public API and event dispatch; `budget` and `unfinished` end a run.
+//!    - `client` issues requests, `call` runs their attempts, `delivery` dispatches packets, and `task` executes them.
+//!    - `drive` runs protocol drivers; `timers`, `connections` and `startup` serve single processes.
+//!    - `faults`, `outages` and `rollout` inject failures.
+//! 2. `run` defines [`Simulation`]: the clock, the event queue, the recorder and the parts below.
+//! 3. `state` defines the parts, and `event` the events. A part keeps its fields private and never sees [`Simulation`].
+//!
+//! | part | owns |
+//! |---|---|
+//! | `Calls` | calls in flight, their cancellation index, results for drivers |
+//! | `CallPolicies` | load balancers, gates, retry limits, hedging, outlier detection, endpoint lists |
+//! | `Tasks` | requests inside processes, worker pools, the run queue |
+//! | `Transport` | the network, payloads in flight, conversations |
+//! | `Faults` | active faults, process and link conditions, held events, rolling updates |
+//! | `Clients` | arrival gaps, users, session state |
+//!
+//! The order of scheduled events and recorder calls determines the digest of a run. Handling an event must not allocate.
 
 mod budget;
 mod call;
@@ -9,13 +30,15 @@ mod drive;
 mod event;
 mod event_loop;
 mod faults;
-mod inside;
 mod outages;
 mod rollout;
+mod run;
 mod startup;
+mod state;
 mod task;
 mod timers;
 mod unfinished;
 
 pub use event::Event;
-pub use event_loop::{Progress, Simulation};
+pub use event_loop::Progress;
+pub use run::Simulation;

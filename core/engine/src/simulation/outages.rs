@@ -8,13 +8,12 @@
 //! Each of these times is a draw of its own, by the process and how often it has failed: who fails when depends on
 //! nothing else that happens.
 
-use netsplit_base::luck::{self, DrawKey, Purpose};
-use netsplit_base::time::Span;
+use netsplit_base::luck::{DrawKey, Purpose};
 
 use super::event::{Event, Outage};
-use super::event_loop::Simulation;
+use super::run::Simulation;
 use crate::kernel::Class;
-use crate::plan::{Outages, Turns};
+use crate::plan::Turns;
 
 impl Simulation {
     /// A fault begins: the processes that it hits are up, and will fail.
@@ -30,17 +29,10 @@ impl Simulation {
 
     /// A process fails, or is back.
     pub(super) fn fail_or_return(&mut self, outage: Outage) {
-        let fault = outage.fault as usize;
-        let (Some(_), Some(effect)) = (&self.active[fault], self.plan.faults[fault].effect) else {
+        if !self.faults.apply_outage(outage, &self.plan) {
             return;
-        };
-        let process = [outage.process];
-        if outage.is_failure() {
-            self.effects.begin(outage.fault, effect, &process, &[]);
-        } else {
-            self.effects.end(outage.fault, &process, &[]);
         }
-        self.renew_conditions(&process, &[]);
+        self.renew_conditions(&[outage.process], &[]);
         self.schedule_outage(Outage {
             number: outage.number + 1,
             ..outage
@@ -55,21 +47,5 @@ impl Simulation {
             let at = self.now + outage.after(outages, share);
             self.queue.schedule(at, Class::Fault, Event::Outage(outage));
         }
-    }
-}
-
-impl Outage {
-    fn is_failure(self) -> bool {
-        self.number.is_multiple_of(2)
-    }
-
-    /// Time until the next change of the process: the exponential distribution, inverted.
-    fn after(self, outages: Outages, share: f64) -> Span {
-        let mean = if self.is_failure() {
-            outages.mttf
-        } else {
-            outages.mttr
-        };
-        mean.scaled(-luck::ln(share))
     }
 }

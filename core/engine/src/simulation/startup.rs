@@ -10,25 +10,12 @@
 
 use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_base::time::Span;
-use netsplit_machines::resilience::{Probed, StartupProbe};
+use netsplit_machines::resilience::Probed;
 
 use super::event::Event;
-use super::event_loop::Simulation;
-use crate::kernel::{Effect, ProcessCondition};
+use super::run::Simulation;
+use crate::kernel::ProcessCondition;
 use crate::vocabulary::{Observed, StartupChange, Status};
-
-/// State of the starts of a process.
-#[derive(Default)]
-pub(super) struct Startup {
-    /// True while it is not ready.
-    is_going_on: bool,
-    /// Number of starts and stops of the process: plans made before the last one are void.
-    starts: u32,
-    probe: StartupProbe,
-}
-
-/// In place of the number of a fault: a process is stopped by its supervisor.
-const SUPERVISOR: u32 = u32::MAX;
 
 impl Simulation {
     /// The run begins, and all processes have been up for long. Those that could not have what they need are restarted.
@@ -55,7 +42,7 @@ impl Simulation {
     /// True if a process runs and is not ready.
     #[inline]
     pub(super) fn is_starting(&self, process: u32) -> bool {
-        self.processes[process as usize].startup.is_going_on
+        self.processes[process as usize].startup.is_starting()
     }
 
     /// The condition of a process in one word.
@@ -98,7 +85,7 @@ impl Simulation {
         let boot = settings
             .takes
             .sample(self.luck.draw(entity, Purpose::Boot, key));
-        self.processes[process as usize].startup.is_going_on = true;
+        self.processes[process as usize].startup.begin();
         self.note_startup(process, StartupChange::Begun);
         self.schedule(self.now + boot, Event::Booted { process, starts });
     }
@@ -108,9 +95,7 @@ impl Simulation {
         if self.has_probe(process) {
             self.note_startup(process, StartupChange::Stopped);
         }
-        let own = &mut self.processes[process as usize].startup;
-        own.starts += 1;
-        if !std::mem::take(&mut own.is_going_on) {
+        if self.processes[process as usize].startup.stop() {
             self.count_serving(process, -1);
         }
     }
@@ -132,7 +117,7 @@ impl Simulation {
         if self.processes[process as usize].startup.starts != starts {
             return;
         }
-        let answers = !self.conditions.processes[process as usize].stands_still();
+        let answers = !self.faults.process(process).stands_still();
         let is_ready = answers && self.is_complete(process);
         let own = &mut self.processes[process as usize];
         let Some(settings) = &self.settings.nodes[own.node as usize].startup else {
@@ -155,8 +140,8 @@ impl Simulation {
     }
 
     fn serve(&mut self, process: u32) {
-        self.processes[process as usize].startup.is_going_on = false;
-        let status = self.conditions.processes[process as usize].status();
+        self.processes[process as usize].startup.finish();
+        let status = self.faults.process(process).status();
         self.recorder.status(self.now, process, status);
         self.note_startup(process, StartupChange::Done);
         self.drive(process, |driver, run| driver.ready(run));
@@ -170,8 +155,7 @@ impl Simulation {
 
     /// Stops a process, and starts it again after so long.
     pub(super) fn restart_after(&mut self, process: u32, wait: Span) {
-        self.effects
-            .begin(SUPERVISOR, Effect::Crash, &[process], &[]);
+        self.faults.stop_process(process);
         self.renew_conditions(&[process], &[]);
         let starts = self.processes[process as usize].startup.starts;
         self.schedule(self.now + wait, Event::Restart { process, starts });
@@ -182,7 +166,7 @@ impl Simulation {
         if self.processes[process as usize].startup.starts != starts {
             return;
         }
-        self.effects.end(SUPERVISOR, &[process], &[]);
+        self.faults.start_process(process);
         self.renew_conditions(&[process], &[]);
     }
 }

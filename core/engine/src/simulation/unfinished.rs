@@ -1,6 +1,6 @@
 //! Collects the work that is unfinished when a run ends.
 
-use super::event_loop::Simulation;
+use super::run::Simulation;
 use crate::recording::Unfinished;
 
 impl Simulation {
@@ -16,7 +16,7 @@ impl Simulation {
             for request in driver.iter().flat_map(|driver| driver.deferred_requests()) {
                 unfinished.add_work(request, process.node);
             }
-            if !self.conditions.processes[index].is_running()
+            if !self.faults.process(index as u32).is_running()
                 || driver.is_some_and(|driver| driver.is_recovering())
             {
                 unfinished.add_unready(index as u32);

@@ -7,55 +7,22 @@
 //!
 //! Only attempts that may be cancelled are remembered here, so that the others cost nothing.
 
-use std::collections::BTreeMap;
-
-use super::{Attempt, Call, Caller};
 use crate::driver::TaskId;
 use crate::packet::{Body, CallId, Packet, Request};
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{Attempt, Call};
 use crate::vocabulary::{MessageKind, Outcome};
-
-/// Tasks and calls that may be cancelled.
-#[derive(Default)]
-pub(in crate::simulation) struct Cancelling {
-    /// The task of each attempt.
-    tasks: BTreeMap<(CallId, u16), TaskId>,
-    /// The calls that each task has made, whether they have ended or not.
-    calls: BTreeMap<TaskId, Vec<CallId>>,
-}
 
 impl Simulation {
     /// True if callers on this route tell the callee when they give up a call.
-    pub(super) fn cancels(&self, route: u16) -> bool {
+    pub(in crate::simulation) fn cancels(&self, route: u16) -> bool {
         self.settings.routes[route as usize].cancels
-    }
-
-    /// A request has become a task.
-    pub(in crate::simulation) fn note_task(&mut self, task: TaskId, request: &Request) {
-        if self.cancels(self.route_of(request.link)) {
-            let attempt = (request.call, request.attempt);
-            self.cancelling.tasks.insert(attempt, task);
-        }
     }
 
     /// A task is over.
     pub(in crate::simulation) fn forget_task(&mut self, task: TaskId, request: &Request) {
-        if !self.cancelling.tasks.is_empty() {
-            let attempt = (request.call, request.attempt);
-            self.cancelling.tasks.remove(&attempt);
-        }
-        if !self.cancelling.calls.is_empty() {
-            self.cancelling.calls.remove(&task);
-        }
-    }
-
-    /// A call begins, which ends with the task that waits for it.
-    pub(super) fn note_call(&mut self, id: CallId, caller: Caller, route: u16) {
-        if let Some(task) = caller.task()
-            && self.cancels(route)
-        {
-            self.cancelling.calls.entry(task).or_default().push(id);
-        }
+        self.tasks.forget_cancellable(request);
+        self.calls.forget_cancellable(task);
     }
 
     /// Tells the callee of an attempt that nobody waits for it any more, if the caller does that.
@@ -78,13 +45,7 @@ impl Simulation {
 
     /// A fan-out has enough answers: cancels its outstanding calls, if their route has `cancel`.
     pub(in crate::simulation) fn cancel_outstanding(&mut self, task: TaskId) {
-        let calls = self.cancelling.calls.remove(&task).unwrap_or_default();
-        // Detached first, so that the end of one call cannot resume the task through another.
-        for id in &calls {
-            if let Some(call) = self.calls.get_mut(*id) {
-                call.caller = Caller::Nobody;
-            }
-        }
+        let calls = self.calls.detach_from(task);
         // Last first: a call that still waits for a permit or a connection must not get the one that an earlier call frees.
         for id in calls.into_iter().rev() {
             self.end(id, Outcome::Cancelled, 0);
@@ -93,12 +54,12 @@ impl Simulation {
 
     /// Nobody waits for an attempt any more: its task ends where it is, and with it the calls that it waits for.
     pub(in crate::simulation) fn cancelled(&mut self, call: CallId, attempt: u16) {
-        let Some(task) = self.cancelling.tasks.remove(&(call, attempt)) else {
+        let Some(task) = self.tasks.take_cancellable(call, attempt) else {
             return;
         };
-        let calls = self.cancelling.calls.remove(&task);
+        let calls = self.calls.take_cancellable(task);
         self.stop_task(task);
-        for call in calls.unwrap_or_default() {
+        for call in calls {
             self.end(call, Outcome::Cancelled, 0);
         }
     }

@@ -10,14 +10,12 @@
 //! A connection has the name of the call by which it was opened. That call passes no gate, and is no attempt of anybody's.
 
 use netsplit_base::luck::{DrawKey, Fortune, Purpose};
-use netsplit_base::time::Span;
-use netsplit_machines::resilience::Deadline;
 
-use super::{Attempt, Call, CallContext, Caller, Tickets, UnderWay};
 use crate::gate::{Connection, GATES};
 use crate::packet::{Body, CallId, Packet, Request, TimeLeft};
 use crate::simulation::event::Event;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Outcome, Verb};
 
 impl Simulation {
@@ -51,7 +49,7 @@ impl Simulation {
 
     /// The call by which a connection is opened, to a process that the caller chooses.
     fn new_connection(&mut self, process: u32, route: u16, gate: u8) -> (CallId, Call) {
-        let number = self.next_connection(process);
+        let number = self.processes[process as usize].connections.next_number();
         let (entity, place) = (
             self.shape.processes[process as usize].entity,
             self.shape.routes[route as usize].entity,
@@ -61,43 +59,23 @@ impl Simulation {
         let key = DrawKey::leg(fortune, 0, 0);
         let draw = self.luck.draw(place, Purpose::Balance, key);
         let policy = self.settings.routes[route as usize].policy;
-        let callee = self.load_balancer(process, route).spread(policy, draw, &[]);
-        let mut under_way = UnderWay::default();
-        under_way.add(Attempt {
-            number: 1,
-            callee,
-            tickets: Tickets::default(),
-            sent: self.now,
-            is_second: false,
-            has_begun: false,
-        });
-        let call = Call {
-            caller: Caller::Gate(gate),
-            process,
-            route,
-            attempt: 1,
-            redirections: 0,
-            callee,
-            under_way,
-            at_gate: None,
-            waited: Span::ZERO,
-            number: None,
-            deadline: Deadline::NONE,
-            is_retry: false,
-            context: CallContext {
-                fortune,
-                lineage: fortune,
-                request: NO_REQUEST,
-                key: 0,
-                value: 0,
-                verb: Verb::Read,
-                original: false,
-                traced: self.is_traced(entity, key),
-            },
+        let callee = self
+            .policies
+            .load_balancer(process, route)
+            .spread(policy, draw, &[]);
+        let context = CallContext {
+            fortune,
+            lineage: fortune,
+            request: NO_REQUEST,
+            key: 0,
+            value: 0,
+            verb: Verb::Read,
+            original: false,
+            traced: self.is_traced(entity, key),
         };
-        let id = self.calls.insert(call);
-        self.calls_of.add(process, id, &self.calls);
-        (id, call)
+        let mut call = Call::new(Caller::Gate(gate), process, route, callee, context);
+        call.start_attempt(callee, Tickets::default(), self.now);
+        (self.calls.insert(call), call)
     }
 
     /// A connection is open, or it was refused, or nobody has answered in time.
@@ -137,7 +115,8 @@ impl Simulation {
 
     /// Nobody opens a connection any more by this call.
     fn forget_connecting(&mut self, call: &Call, outcome: Outcome) {
-        self.load_balancer(call.process, call.route)
+        self.policies
+            .load_balancer(call.process, call.route)
             .done(call.callee, outcome.is_success());
     }
 
@@ -161,7 +140,7 @@ impl Simulation {
 
     /// A caller closes a connection, if its host is still there.
     pub(super) fn disconnect(&mut self, process: u32, route: u16, connection: Connection) {
-        if self.conditions.processes[process as usize].host_down {
+        if self.faults.process(process).host_down {
             return;
         }
         let caller = self.shape.processes[process as usize].replica;
@@ -173,7 +152,7 @@ impl Simulation {
     pub(in crate::simulation) fn send_close(&mut self, link: u32, call: CallId) {
         let sender = self.shape.topology.links[link as usize].from;
         let entity = self.shape.processes[sender as usize].entity;
-        let number = self.next_connection(sender);
+        let number = self.processes[sender as usize].connections.next_number();
         let fortune = Fortune::of_request(entity, link, number);
         self.send(Packet {
             fortune,
@@ -192,13 +171,6 @@ impl Simulation {
             let caller = (process, route, NO_REQUEST);
             self.at_gate(caller, gate, |own, run| own.disconnected(call, run));
         }
-    }
-
-    /// Names the luck of what a process does with connections.
-    fn next_connection(&mut self, process: u32) -> u32 {
-        let own = &mut self.processes[process as usize];
-        own.connections.acts += 1;
-        own.connections.acts
     }
 
     /// Lets the gates of a process that hold connections begin.

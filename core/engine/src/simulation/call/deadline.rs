@@ -4,9 +4,9 @@
 
 use netsplit_machines::resilience::Deadline;
 
-use super::Caller;
 use crate::packet::Request;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::Caller;
 
 impl Simulation {
     /// Deadline of a call on a route, by the caller's clock.

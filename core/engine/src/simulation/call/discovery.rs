@@ -3,11 +3,11 @@
 //! The question is a call like any other, and nothing waits for it: until the answer comes the old list holds.
 
 use netsplit_machines::resilience::Deadline;
-use netsplit_machines::traffic::{Endpoints, Listing};
+use netsplit_machines::traffic::Listing;
 
-use super::{Call, Caller};
 use crate::driver::Errand;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{Call, Caller};
 use crate::vocabulary::{Observed, Outcome, Verb};
 
 impl Simulation {
@@ -17,10 +17,7 @@ impl Simulation {
             return Vec::new();
         }
         self.look_up(process, route);
-        let (first, last) = self.shape.routes[route as usize].endpoints;
-        let own = &self.learned[self.place(process, route)].endpoints;
-        let listed = own.as_ref().map_or(Listing(u32::MAX), Endpoints::listed);
-        (first..last).filter(|place| !listed.has(*place)).collect()
+        self.policies.unlisted(process, route)
     }
 
     /// Asks the registry for the processes of a callee, if the caller's list of them is too old.
@@ -28,10 +25,8 @@ impl Simulation {
         let Some(settings) = self.settings.routes[route as usize].discovery else {
             return;
         };
-        let (now, place) = (self.local_now(process), self.place(process, route));
-        let own = &mut self.learned[place].endpoints;
-        let own = own.get_or_insert_with(|| Endpoints::new(now));
-        let Some(number) = own.ask(now) else {
+        let now = self.local_now(process);
+        let Some(number) = self.policies.start_lookup(process, route, now) else {
             return;
         };
         let errand = Errand {
@@ -65,11 +60,12 @@ impl Simulation {
         value: u32,
     ) {
         let now = self.local_now(call.process);
-        let place = self.place(call.process, route);
+
         let settings = self.settings.routes[route as usize].discovery;
-        if let (Some(settings), Some(own)) = (settings, &mut self.learned[place].endpoints) {
+        if let Some(settings) = settings {
             let listed = (outcome == Outcome::Success).then_some(Listing(value));
-            own.learn(listed, now + settings.refresh);
+            self.policies
+                .finish_lookup(call.process, route, listed, now + settings.refresh);
         }
     }
 
@@ -80,7 +76,7 @@ impl Simulation {
         }
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + callee;
-        if !self.conditions.processes[callee as usize].is_running() || self.is_starting(callee) {
+        if !self.faults.process(callee).is_running() || self.is_starting(callee) {
             let what = Observed::Misdirected { callee };
             self.recorder.observe(self.now, process, what);
         }

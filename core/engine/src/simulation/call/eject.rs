@@ -1,8 +1,6 @@
 //! Outlier ejection: single processes of a callee that keep failing are left out for a time.
 
-use netsplit_machines::resilience::Ejection;
-
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
 use crate::vocabulary::{Observed, Outcome};
 
 impl Simulation {
@@ -11,7 +9,7 @@ impl Simulation {
         let now = self.local_now(process);
         let unlisted = self.unlisted(process, route);
         let mut all = unlisted.clone();
-        let out = self.ejection(process, route);
+        let out = self.policies.ejection(&self.settings, process, route);
         for left_out in out.map_or(&[][..], |own| own.out(now)).iter().chain(&last) {
             if let Err(place) = all.binary_search(left_out) {
                 all.insert(place, *left_out);
@@ -34,7 +32,8 @@ impl Simulation {
         // Whoever does not lead is well.
         let is_well = outcome.is_sound() || outcome == Outcome::NotLeader;
         let lasts = self
-            .ejection(process, route)
+            .policies
+            .ejection(&self.settings, process, route)
             .and_then(|own| own.ended(now, callee, is_well));
         if let Some(lasts) = lasts {
             let node = self.shape.routes[route as usize].to;
@@ -42,15 +41,5 @@ impl Simulation {
             let what = Observed::Ejected { callee, lasts };
             self.recorder.observe(self.now, process, what);
         }
-    }
-
-    fn ejection(&mut self, process: u32, route: u16) -> Option<&mut Ejection> {
-        let settings = self.settings.routes[route as usize].eject?;
-        let place = self.place(process, route);
-        let (first, last) = self.shape.routes[route as usize].endpoints;
-        let own = &mut self.learned[place].ejection;
-        let own = own.get_or_insert_with(|| Ejection::new(settings, first, last - first).into());
-        own.configure(settings);
-        Some(own)
     }
 }

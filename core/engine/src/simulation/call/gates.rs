@@ -5,24 +5,13 @@ use std::sync::Arc;
 use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
-use super::{Call, Learned};
-use crate::gate::{Admission, Caller, Connection, GATES, Gate, Ticket};
+use crate::gate::{Admission, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::recording::Asked;
 use crate::simulation::event::Event;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{Call, Tickets};
 use crate::vocabulary::{BreakerState, Cause, Feedback, NO_REQUEST, Observed, Outcome};
-
-/// The tickets of an attempt, one for each gate that it has passed.
-pub(super) type Tickets = [Option<Ticket>; GATES];
-
-/// An attempt that waits at a gate.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct AtGate {
-    gate: u8,
-    /// Tickets of the gates before, and of this one once it may go on.
-    tickets: Tickets,
-}
 
 /// A calling process on one route, as its gates reach the rest.
 pub(super) struct Context<'a> {
@@ -120,8 +109,7 @@ impl Simulation {
         gate: usize,
         act: impl FnOnce(&mut dyn Gate, &mut Context<'_>) -> R,
     ) -> Option<R> {
-        let place = self.place(process, route);
-        let kept = self.gates[place][gate].take();
+        let kept = self.policies.take_gate(process, route, gate);
         let settings = self.settings.routes[route as usize].gates[gate].as_deref();
         let mut own = match (kept, settings) {
             (None, None) => return None,
@@ -143,7 +131,7 @@ impl Simulation {
                 call: CallId::default(),
             },
         );
-        run.gates[place][gate] = Some(own);
+        run.policies.put_gate(process, route, gate, own);
         Some(result)
     }
 
@@ -173,8 +161,8 @@ impl Simulation {
         gate: u8,
         number: u32,
     ) {
-        let (place, gate) = (self.place(process, route), usize::from(gate));
-        if self.gates[place][gate].is_some() {
+        let gate = usize::from(gate);
+        if self.policies.has_gate(process, route, gate) {
             let caller = (process, route, NO_REQUEST);
             self.at_gate(caller, gate, |own, run| own.woken(number, run));
         }
@@ -229,22 +217,16 @@ impl Simulation {
 
     /// An attempt has its ticket, and goes on after a time.
     fn pass_after(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
-        if let Some(call) = self.calls.get_mut(id) {
-            let gate = gate as u8;
-            call.at_gate = Some(AtGate { gate, tickets });
+        if let Some(call) = self.calls.wait_at_gate(id, gate, tickets) {
             let process = call.process;
             self.schedule_locally(process, wait, Event::Admitted { call: id });
         }
     }
 
     fn wait_at(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
-        let Some(call) = self.calls.get_mut(id) else {
+        let Some(call) = self.calls.wait_at_gate(id, gate, tickets) else {
             return;
         };
-        call.at_gate = Some(AtGate {
-            gate: gate as u8,
-            tickets,
-        });
         let (process, attempt, deadline) = (call.process, call.attempt, call.deadline);
         let wait = deadline.limit(self.local_now(process), Some(wait));
         if let Some(wait) = wait {
@@ -306,19 +288,10 @@ impl Simulation {
     /// Lets those go on that waited at a gate and may pass now.
     pub(super) fn call_up_waiting(&mut self, caller: (u32, u16, u32), gate: usize) {
         while let Some(Some((next, ticket))) = self.at_gate(caller, gate, |own, _| own.next()) {
-            self.call_up(next, gate, ticket);
-        }
-    }
-
-    /// A call that waited has its ticket. It goes on as the next event, not by recursion: it may be refused further on.
-    fn call_up(&mut self, id: CallId, gate: usize, ticket: Ticket) {
-        if let Some(at) = self
-            .calls
-            .get_mut(id)
-            .and_then(|call| call.at_gate.as_mut())
-        {
-            at.tickets[gate] = Some(ticket);
-            self.schedule(self.now, Event::Admitted { call: id });
+            // An event instead of recursion: a later gate may refuse the call.
+            if self.calls.grant_ticket(next, gate, ticket) {
+                self.schedule(self.now, Event::Admitted { call: next });
+            }
         }
     }
 
@@ -362,14 +335,8 @@ impl Simulation {
             self.processes[process as usize].node,
         );
         for &route in &shape.routes_of[node as usize] {
-            let place = self.place(process, route);
             let now = self.local_now(process);
-            let endpoints = self.learned[place].endpoints.take();
-            self.learned[place] = Learned {
-                endpoints: endpoints.map(|own| own.restarted(now)),
-                ..Learned::default()
-            };
-            let gates = std::mem::take(&mut self.gates[place]).into_iter();
+            let gates = self.policies.crash(process, route, now).into_iter();
             for (index, mut gate) in gates
                 .enumerate()
                 .filter_map(|(index, own)| Some((index, own?)))

@@ -1,12 +1,11 @@
 //! Hedging: a second attempt while the first is still under way; the answer that comes first counts.
 
 use netsplit_base::time::Span;
-use netsplit_machines::resilience::Hedging;
 
-use super::{AT_ONCE, Call, Tickets};
 use crate::packet::CallId;
 use crate::simulation::event::Event;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{AT_ONCE, Tickets};
 
 impl Simulation {
     /// An attempt was sent: a second one follows if it takes too long.
@@ -16,7 +15,9 @@ impl Simulation {
         };
         let now = self.local_now(call.process);
         if call.under_way.count() == 1
-            && let Some(hedging) = self.hedging(call.process, call.route)
+            && let Some(hedging) = self
+                .policies
+                .hedging(&self.settings, call.process, call.route)
         {
             let wait = hedging.delay(now);
             let attempt = call.attempt;
@@ -35,7 +36,9 @@ impl Simulation {
         }
         let now = self.local_now(call.process);
         let has_begun = call.under_way.get(attempt).is_some_and(|one| one.has_begun);
-        let hedging = self.hedging(call.process, call.route);
+        let hedging = self
+            .policies
+            .hedging(&self.settings, call.process, call.route);
         if hedging.is_some_and(|hedging| hedging.try_second(has_begun, now)) {
             self.pass_gates(id, Tickets::default(), 0);
         }
@@ -43,36 +46,15 @@ impl Simulation {
 
     /// The callee has begun to work on an attempt: the one that is tied to it ends, wherever it is.
     pub(in crate::simulation) fn begun(&mut self, id: CallId, attempt: u16) {
-        let Some(call) = self.calls.get_mut(id) else {
-            return;
-        };
-        let Some(under_way) = call.under_way.begin(attempt) else {
-            return;
-        };
-        let others = Call {
-            under_way,
-            at_gate: call.at_gate.take(),
-            ..*call
-        };
-        if others.is_pending() {
+        if let Some(others) = self.calls.keep_only(id, attempt) {
             self.abandon_rest(id, &others);
         }
     }
 
     /// A first attempt was answered after so long, or not waited for any longer.
     pub(super) fn note_time(&mut self, caller: (u32, u16, u32), after: Span) {
-        if let Some(hedging) = self.hedging(caller.0, caller.1) {
+        if let Some(hedging) = self.policies.hedging(&self.settings, caller.0, caller.1) {
             hedging.answered(after);
         }
-    }
-
-    /// The caller's record of the times of its attempts, if it hedges.
-    fn hedging(&mut self, process: u32, route: u16) -> Option<&mut Hedging> {
-        let settings = self.settings.routes[route as usize].hedge?;
-        let place = self.place(process, route);
-        let hedging = &mut self.learned[place].hedging;
-        let hedging = hedging.get_or_insert_with(|| Hedging::new(settings).into());
-        hedging.configure(settings);
-        Some(hedging)
     }
 }

@@ -12,226 +12,25 @@ mod connect;
 mod deadline;
 mod discovery;
 mod eject;
-mod errand;
 mod gates;
 mod hedge;
+mod outbound;
 mod retry;
 mod session;
-mod steps;
 
-use netsplit_base::luck::{DrawKey, Fortune, Purpose};
-use netsplit_base::time::{Instant, Span};
-use netsplit_machines::resilience::{Deadline, Ejection, Hedging, RetryLimits};
-use netsplit_machines::traffic::{Endpoints, LoadBalancer};
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::time::Instant;
 
 use super::event::Event;
-use super::event_loop::Simulation;
-use crate::driver::TaskId;
+use super::run::Simulation;
+use super::state::call::{Attempt, Call, CallContext, Caller, Tickets};
+use super::state::calls::OutboundResult;
 use crate::packet::{CallId, Request, TimeLeft};
-use crate::recording::StoreCall;
+use crate::recording::{Stepped, StoreCall};
 use crate::vocabulary::{NO_REQUEST, Outcome, Verb, written_by};
-pub(super) use cancel::Cancelling;
-pub(super) use errand::ErrandEnd;
-use gates::{AtGate, Tickets};
-pub(super) use session::Versions;
-
-/// A call that somebody waits for.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Call {
-    /// The caller that waits for it.
-    pub(super) caller: Caller,
-    /// The process that calls.
-    pub(super) process: u32,
-    route: u16,
-    /// The present attempt, from 1; redirections count.
-    attempt: u16,
-    /// Number of times that it was sent to another process of the callee because that one leads.
-    redirections: u16,
-    /// Process of the callee that the last attempt went to.
-    callee: u32,
-    under_way: UnderWay,
-    /// The gate at which the next attempt waits, if it does.
-    at_gate: Option<AtGate>,
-    /// The wait before the present attempt.
-    waited: Span,
-    /// Its number among the calls to stores, if it is one.
-    number: Option<u32>,
-    /// Deadline of the call, by the caller's clock.
-    deadline: Deadline,
-    /// True if the present attempt is a retry.
-    is_retry: bool,
-    context: CallContext,
-}
-
-/// Knowledge of a calling process from its attempts on one route, each part made when it is first asked.
-#[derive(Default)]
-pub(super) struct Learned {
-    /// Of its calls and retries, if they are limited.
-    retry_limits: Option<Box<RetryLimits>>,
-    /// Of single processes of the callee, if it leaves some out.
-    ejection: Option<Box<Ejection>>,
-    /// Of the times of its attempts, if it hedges.
-    hedging: Option<Box<Hedging>>,
-    /// Of the processes of the callee, if it has them from a registry.
-    endpoints: Option<Endpoints>,
-}
-
-/// An attempt that is under way.
-#[derive(Clone, Copy, Debug)]
-struct Attempt {
-    /// Its number, from 1.
-    number: u16,
-    /// The process of the callee that it went to.
-    callee: u32,
-    tickets: Tickets,
-    sent: Instant,
-    /// True if another one was under way when it was sent.
-    is_second: bool,
-    /// True if its callee has said that it works on it.
-    has_begun: bool,
-}
-
-/// The attempts of a call that are under way.
-#[derive(Clone, Copy, Debug, Default)]
-struct UnderWay([Option<Attempt>; AT_ONCE]);
-
-/// Attempts of one call that may be under way at once.
-const AT_ONCE: usize = 2;
-
-impl UnderWay {
-    fn get(&self, number: u16) -> Option<&Attempt> {
-        let mut attempts = self.0.iter().flatten();
-        attempts.find(|attempt| attempt.number == number)
-    }
-
-    fn add(&mut self, attempt: Attempt) {
-        let free = self.0.iter_mut().find(|place| place.is_none());
-        debug_assert!(
-            free.is_some(),
-            "more attempts under way than a call may have"
-        );
-        if let Some(place) = free {
-            *place = Some(attempt);
-        }
-    }
-
-    /// Notes that the callee works on an attempt, and takes out the other one. Returns nothing if that attempt is not under way.
-    fn begin(&mut self, number: u16) -> Option<Self> {
-        let is_begun = |attempt: &Attempt| attempt.number == number;
-        let begun = self.0.iter_mut().flatten().find(|one| is_begun(one))?;
-        begun.has_begun = true;
-        let others = self.0.map(|one| one.filter(|one| !is_begun(one)));
-        self.0 = self.0.map(|one| one.filter(is_begun));
-        Some(Self(others))
-    }
-
-    fn count(&self) -> usize {
-        self.0.iter().flatten().count()
-    }
-
-    fn take(&mut self, number: u16) -> Option<Attempt> {
-        let mut places = self.0.iter_mut();
-        let place = places.find(|place| place.is_some_and(|attempt| attempt.number == number));
-        place.and_then(Option::take)
-    }
-}
-
-/// The caller that waits for a call.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Caller {
-    /// A client: the call is the whole request.
-    Client,
-    /// Nobody: whatever becomes of it.
-    Nobody,
-    /// A task that goes on when the call has ended.
-    Task {
-        /// The task.
-        task: TaskId,
-        /// The instruction of its program that makes the call.
-        place: u16,
-    },
-    /// The machine of the calling process.
-    Machine {
-        /// The number of the call, at the machine.
-        number: u32,
-        /// The task on whose behalf it calls, if there is one.
-        task: Option<TaskId>,
-    },
-    /// That gate of the caller, to which the call opens a connection.
-    Gate(u8),
-    /// The calling process itself: it asks a registry whom it can call.
-    Lookup {
-        /// The route that it asks for.
-        route: u16,
-    },
-}
-
-impl Caller {
-    /// The task that waits for the call, itself or through its machine.
-    pub(super) fn task(self) -> Option<TaskId> {
-        match self {
-            Self::Client | Self::Nobody | Self::Gate(_) | Self::Lookup { .. } => None,
-            Self::Task { task, .. } => Some(task),
-            Self::Machine { task, .. } => task,
-        }
-    }
-}
-
-/// The operation that is asked for, passed on from call to call.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct CallContext {
-    pub(super) fortune: Fortune,
-    /// As the fortune, but the same for all attempts on the way: what tells a repeated write from a new one.
-    pub(super) lineage: Fortune,
-    pub(super) request: u32,
-    pub(super) key: u32,
-    /// As in [`Request::value`].
-    pub(super) value: u32,
-    pub(super) verb: Verb,
-    /// Neither a retry nor because of one.
-    pub(super) original: bool,
-    pub(super) traced: bool,
-}
 
 /// The most hints that one call follows; where leaders change faster, the caller had better try anew.
 const REDIRECTIONS: u16 = 3;
-
-impl Call {
-    /// The client's request that it is for.
-    pub(super) fn request(&self) -> u32 {
-        self.context.request
-    }
-
-    /// The luck of the operation, the same for all its attempts.
-    pub(super) fn lineage(&self) -> Fortune {
-        self.context.lineage
-    }
-
-    /// True if that attempt is under way.
-    pub(super) fn is_at(&self, attempt: u16) -> bool {
-        self.under_way.get(attempt).is_some()
-    }
-
-    /// True if an attempt may still bring an answer.
-    fn is_pending(&self) -> bool {
-        self.under_way.count() > 0 || self.at_gate.is_some()
-    }
-
-    /// The calling process, the route, and the client's request.
-    fn by(&self) -> (u32, u16, u32) {
-        (self.process, self.route, self.request())
-    }
-
-    /// Attempts so far; a redirection is none.
-    fn made(&self) -> u16 {
-        self.attempt - self.redirections
-    }
-
-    /// True if the present attempt is the first one of a call that no retry has caused.
-    fn is_original(&self) -> bool {
-        self.context.original && self.made() == 1
-    }
-}
 
 impl Simulation {
     /// Calls along a route. `place` tells apart the calls of one handler.
@@ -247,38 +46,38 @@ impl Simulation {
             .fortune
             .call(self.shape.routes[route as usize].entity, place);
         // The upper half of the place names the attempt.
-        let lineage = if self.repeats {
+        let lineage = if self.calls.may_repeat() {
             let entity = self.shape.routes[route as usize].entity;
             context.lineage.call(entity, place & u64::from(u32::MAX))
         } else {
             fortune
         };
+        let callee = self.shape.routes[route as usize].endpoints.0;
+        let context = CallContext {
+            fortune,
+            lineage,
+            ..context
+        };
         let call = Call {
-            caller,
-            process,
-            route,
-            attempt: 0,
-            redirections: 0,
-            callee: self.shape.routes[route as usize].endpoints.0,
-            under_way: UnderWay::default(),
-            at_gate: None,
-            waited: Span::ZERO,
             number: self.note_store_call(route, &context),
             deadline: self.deadline_of_call(caller, process, route),
-            is_retry: false,
-            context: CallContext {
-                fortune,
-                lineage,
-                ..context
-            },
+            ..Call::new(caller, process, route, callee, context)
         };
         let id = self.calls.insert(call);
-        self.calls_of.add(process, id, &self.calls);
-        self.note_call(id, caller, route);
-        self.note_called(id, caller.task(), (route, context.request));
+        if let Some(task) = caller.task()
+            && self.cancels(route)
+        {
+            self.calls.track_cancellable(task, id);
+        }
+        let called = Stepped::Called {
+            call: id,
+            by: caller.task(),
+            route,
+        };
+        self.recorder.step(self.now, context.request, called);
         if self.settings.routes[route as usize].retry_limits.is_some() {
             let now = self.local_now(process);
-            if let Some(limits) = self.retry_limits(process, route) {
+            if let Some(limits) = self.policies.retry_limits(&self.settings, process, route) {
                 limits.call_begins(now);
             }
         }
@@ -318,7 +117,8 @@ impl Simulation {
         };
         let (process, route, request) = call.by();
         let is_late = self.is_over(process, call.deadline);
-        self.note_due(id, request);
+        self.recorder
+            .step(self.now, request, Stepped::Due { call: id });
         // Only after a wait: no call begins after its deadline.
         if is_late {
             return self.end(id, Outcome::Timeout, 0);
@@ -342,7 +142,7 @@ impl Simulation {
         if self.settings.routes[route as usize].binds
             && let Some(callee) = self.bound_to(id, tickets)
         {
-            self.load_balancer(process, route).bind(callee);
+            self.policies.load_balancer(process, route).bind(callee);
             return self.send_attempt(id, callee, tickets);
         }
         let left_out;
@@ -356,7 +156,7 @@ impl Simulation {
         let (policy, spreads) = (settings.policy, settings.spreads_reads && !verb.mutates());
         let entity = self.shape.routes[route as usize].entity;
         let draw = self.luck.draw(entity, Purpose::Balance, key);
-        let load_balancer = self.load_balancer(process, route);
+        let load_balancer = self.policies.load_balancer(process, route);
         let callee = if spreads {
             load_balancer.spread(policy, draw, avoid)
         } else {
@@ -366,33 +166,12 @@ impl Simulation {
         self.send_attempt(id, callee, tickets);
     }
 
-    /// The balancer with which a process chooses among the callee's processes on a route.
-    fn load_balancer(&mut self, process: u32, route: u16) -> &mut LoadBalancer {
-        let place = self.place(process, route);
-        &mut self.load_balancers[place]
-    }
-
-    /// Index of the load balancer and of the breaker of a process for a route.
-    fn place(&self, process: u32, route: u16) -> usize {
-        self.shape.load_balancer(process, route)
-    }
-
     fn send_attempt(&mut self, id: CallId, callee: u32, tickets: Tickets) {
         let now = self.now;
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        call.attempt += 1;
-        call.callee = callee;
-        let is_second = call.under_way.count() > 0;
-        call.under_way.add(Attempt {
-            number: call.attempt,
-            callee,
-            tickets,
-            sent: now,
-            is_second,
-            has_begun: false,
-        });
+        call.start_attempt(callee, tickets, now);
         let Call {
             process,
             route,
@@ -403,7 +182,12 @@ impl Simulation {
         } = *call;
         let original = call.is_original();
         self.recorder.attempt(self.now, route, original);
-        self.note_sent(id, context.request, attempt, callee);
+        let sent = Stepped::Sent {
+            call: id,
+            attempt,
+            callee,
+        };
+        self.recorder.step(self.now, context.request, sent);
         let settings = &self.settings.routes[route as usize];
         let limit = deadline.limit(self.local_now(process), settings.timeout);
         let caller = self.shape.processes[process as usize].replica;
@@ -429,9 +213,15 @@ impl Simulation {
         }
     }
 
-    /// A response reached the caller. One to an attempt that was given up finds nobody waiting.
-    pub(super) fn answered(&mut self, id: CallId, attempt: u16, outcome: Outcome, value: u32) {
-        self.settle(id, attempt, outcome, value);
+    /// An attempt is over for its caller.
+    #[inline]
+    fn note_over(&mut self, call: CallId, request: u32, attempt: u16, how: Outcome) {
+        let over = Stepped::Over {
+            call,
+            attempt,
+            outcome: how,
+        };
+        self.recorder.step(self.now, request, over);
     }
 
     /// An attempt has taken as long as it may, unless it has ended.
@@ -447,7 +237,7 @@ impl Simulation {
     }
 
     /// An attempt has ended, if it was under way: try again, or tell the caller.
-    fn settle(&mut self, id: CallId, attempt: u16, outcome: Outcome, value: u32) {
+    pub(super) fn settle(&mut self, id: CallId, attempt: u16, outcome: Outcome, value: u32) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -495,7 +285,7 @@ impl Simulation {
         };
         let was_retry = std::mem::replace(&mut call.is_retry, false);
         let (process, route) = (call.process, call.route);
-        if let Some(limits) = self.retry_limits(process, route) {
+        if let Some(limits) = self.policies.retry_limits(&self.settings, process, route) {
             limits.attempt_ended(outcome.is_sound(), was_retry);
         }
     }
@@ -508,8 +298,12 @@ impl Simulation {
         if call.is_pending() {
             self.abandon_rest(id, &call);
         }
-        self.note_ended(id, &call);
-        if let Some(limits) = self.retry_limits(call.process, call.route) {
+        self.recorder
+            .step(self.now, call.request(), Stepped::Ended { call: id });
+        if let Some(limits) = self
+            .policies
+            .retry_limits(&self.settings, call.process, call.route)
+        {
             limits.call_ends();
         }
         if let Some(number) = call.number {
@@ -527,7 +321,7 @@ impl Simulation {
             Caller::Nobody | Caller::Gate(_) => {}
             Caller::Lookup { route } => self.learn_endpoints(&call, route, outcome, value),
             Caller::Task { task, place } => self.resume(task, place, outcome, value),
-            Caller::Machine { number, .. } => self.errands.push_back(ErrandEnd {
+            Caller::Machine { number, .. } => self.calls.push_result(OutboundResult {
                 process: call.process,
                 number,
                 outcome,
@@ -538,7 +332,7 @@ impl Simulation {
 
     /// Nobody waits any more for the attempts of a call that are under way, or at a gate.
     fn abandon_rest(&mut self, id: CallId, call: &Call) {
-        for attempt in call.under_way.0.into_iter().flatten() {
+        for attempt in call.under_way.attempts() {
             self.abandon(id, call, attempt);
         }
         self.leave_gate(id, call);
@@ -562,13 +356,14 @@ impl Simulation {
         };
         call.redirections += 1;
         let (process, route) = (call.process, call.route);
-        self.load_balancer(process, route).prefer(leader);
+        self.policies.load_balancer(process, route).prefer(leader);
         self.send_attempt(id, leader, tickets);
     }
 
     fn forget_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
         let (process, route, _) = caller;
-        self.load_balancer(process, route)
+        self.policies
+            .load_balancer(process, route)
             .done(attempt.callee, outcome.is_sound());
         if self.settings.routes[route as usize].eject.is_some() {
             self.note_health(caller, attempt.callee, outcome);
@@ -581,7 +376,7 @@ impl Simulation {
 
     /// A process is gone, and with it the calls that it waited for.
     pub(super) fn drop_calls_of(&mut self, process: u32) {
-        for id in self.calls_of.take(process, &self.calls) {
+        for id in self.calls.take_ids_of(process) {
             let Some(call) = self.calls.remove(id) else {
                 continue;
             };
@@ -589,7 +384,7 @@ impl Simulation {
                 self.give_up_connecting(id, &call);
                 continue;
             }
-            for attempt in call.under_way.0.into_iter().flatten() {
+            for attempt in call.under_way.attempts() {
                 // Its gates are gone too: there is nobody to tell.
                 let tickets = Tickets::default();
                 let attempt = Attempt { tickets, ..attempt };

@@ -2,12 +2,12 @@
 
 use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_base::time::Span;
-use netsplit_machines::resilience::{CallKind, RetryLimits};
+use netsplit_machines::resilience::CallKind;
 
-use super::Call;
 use crate::packet::CallId;
 use crate::simulation::event::Event;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::Call;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
@@ -29,7 +29,9 @@ impl Simulation {
             return false;
         }
         let now = self.local_now(call.process);
-        let limits = self.retry_limits(call.process, call.route);
+        let limits = self
+            .policies
+            .retry_limits(&self.settings, call.process, call.route);
         if limits.is_some_and(|limits| !limits.try_retry(now)) {
             return false;
         }
@@ -65,15 +67,5 @@ impl Simulation {
         settings
             .retry
             .next(made, call.waited, failure, operation, draw)
-    }
-
-    /// A process's record of its calls and retries on a route, if they are limited.
-    pub(super) fn retry_limits(&mut self, process: u32, route: u16) -> Option<&mut RetryLimits> {
-        let settings = self.settings.routes[route as usize].retry_limits?;
-        let place = self.place(process, route);
-        let limits = &mut self.learned[place].retry_limits;
-        let limits = limits.get_or_insert_with(|| RetryLimits::new(settings).into());
-        limits.configure(settings);
-        Some(limits)
     }
 }

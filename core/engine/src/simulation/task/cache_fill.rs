@@ -3,10 +3,10 @@
 //! A store answers a read with the value of some write, which shows how old the answer is. A database or a plain service answers
 //! without a value. The cache then keeps the value of the read that loaded it, which dates the entry just as well.
 
-use super::Task;
 use crate::driver::TaskId;
 use crate::plan::{DataPath, Op};
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::task::Task;
 use crate::vocabulary::{LOADED, NO_REQUEST, Verb, written_by};
 
 impl Simulation {

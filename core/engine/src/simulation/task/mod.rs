@@ -10,216 +10,49 @@
 
 mod cache_fill;
 mod effects;
-mod machine;
 mod slots;
 
-use netsplit_base::luck::{DrawKey, Fortune, Purpose, Sampler};
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::luck::{DrawKey, Purpose, Sampler};
+use netsplit_base::time::Span;
 use netsplit_machines::resilience::Deadline;
 
-use super::call::{CallContext, Caller};
 use super::event::Event;
-use super::event_loop::Simulation;
+use super::run::Simulation;
+use super::state::call::Caller;
+use super::state::task::{Stand, Task};
 use crate::driver::{Deed, TaskId};
-use crate::packet::{Order, Request, Token};
+use crate::packet::Request;
 use crate::plan::{Alternative, Failures, Op, Program, Put};
 use crate::recording::Stepped;
-use crate::vocabulary::{DROP, EventId, Outcome, RequestKind, Verb};
-
-/// A request inside a process.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Task {
-    /// The process that it is in.
-    pub(super) process: u32,
-    /// Time of arrival there.
-    pub(super) arrived: Instant,
-    /// The request, as it came.
-    pub(super) request: Request,
-    /// Its type.
-    kind: RequestKind,
-    /// The instruction of its program that it is at.
-    place: u16,
-    /// Calls that it waits for.
-    waiting: u16,
-    /// The failure of one of these calls that decides how it ends.
-    failure: Option<Outcome>,
-    /// True if a fallback stood in for the answer to one of them.
-    used_fallback: bool,
-    /// End of its caller's patience, as far as the request says, by the clock here.
-    pub(super) deadline: Deadline,
-    /// Calls of the present instruction that have succeeded, where not all must.
-    answered: u16,
-    /// True if it has waited long enough for all of them.
-    is_impatient: bool,
-    /// The piece of work that it is at, or was at last, and when that began.
-    work: Span,
-    began: Instant,
-    /// True if that piece ends before it is done, because nobody waits for it any longer.
-    is_cut_off: bool,
-    /// The value that the calls have read; 0 if none.
-    value: u32,
-    /// Topics of events that go with its acknowledgement, a byte for each.
-    enclosed: u32,
-    /// Token of the lock that it has; 0 if none.
-    token: u32,
-    /// The position in a log that its calls have seen; 0 if none has told.
-    pub(super) seen: u32,
-    /// The failure of the last instruction that was replaced by its alternative.
-    raised: Option<Outcome>,
-    /// Its place in the process.
-    pub(super) stand: Stand,
-    /// The luck of its operation, the same for all attempts.
-    lineage: Fortune,
-}
-
-/// Place of a task in its process.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Stand {
-    /// It holds a slot, or waits for one.
-    Slot,
-    /// It waits for others beside the slots.
-    Parked,
-    /// A machine has started it with one of its node's background programs, and nobody waits for an answer.
-    Background(u16),
-}
-
-impl Task {
-    /// True if a machine has started it.
-    pub(super) fn is_background(&self) -> bool {
-        matches!(self.stand, Stand::Background(_))
-    }
-
-    /// Context for the calls of an instruction: the operation of the request, unless the instruction says otherwise.
-    fn context(&self, op: &Op) -> CallContext {
-        let request = &self.request;
-        let (verb, value) = match op {
-            Op::Work(_)
-            | Op::Calls(_)
-            | Op::Async(_)
-            | Op::Gather { .. }
-            | Op::Fail(_)
-            | Op::Act
-            | Op::Pass { .. }
-            | Op::Consult(_)
-            | Op::Raise
-            | Op::Enclose(_)
-            | Op::Jump(_) => request.passed_on(),
-            Op::HandOn(_) => (request.verb, request.value),
-            Op::Publish { topic, .. } => (Verb::Event, EventId::new(*topic, 0).0),
-            // A read may say which write it must include.
-            Op::Read(_) if request.verb == Verb::Read => (Verb::Read, request.value),
-            Op::Read(_) => (Verb::Read, 0),
-            Op::CompareAndSet(_) => (Verb::CompareAndSet, self.value),
-            Op::Transaction { number, .. } => {
-                let (transaction, token) = (*number, self.token);
-                (Verb::Write, Order { transaction, token }.value())
-            }
-            Op::Lock(_) => (Verb::Write, 0),
-            Op::Unlock(_) => (Verb::Write, self.token),
-            Op::Put { what, .. } => (Verb::Write, self.value_to_keep(*what)),
-        };
-        let value = if verb == Verb::Read {
-            Token::of(value).after(self.seen).value()
-        } else {
-            value
-        };
-        CallContext {
-            fortune: request.fortune,
-            lineage: self.lineage,
-            request: request.request,
-            key: request.key,
-            value,
-            verb,
-            original: request.original,
-            traced: request.traced,
-        }
-    }
-
-    /// A value that a cache is to keep; 0 where there is none to be found.
-    fn value_to_keep(&self, what: Put) -> u32 {
-        match what {
-            Put::Found => self.value,
-            Put::Written => self.request.written(),
-            Put::Nothing => DROP,
-        }
-    }
-
-    /// A call has ended: the task has what it brought, or fails by how it ended.
-    fn take_answer(&mut self, outcome: Outcome, value: u32, is_read: bool) {
-        self.waiting = self.waiting.saturating_sub(1);
-        self.used_fallback |= outcome == Outcome::Fallback;
-        // Who has had too many requests says when to come back, which is no value.
-        if (value != 0 || is_read) && outcome != Outcome::TooManyRequests {
-            self.value = value;
-        }
-        if outcome.is_success() {
-            self.answered += 1;
-        } else {
-            self.fail(outcome);
-        }
-    }
-
-    /// Of several answers, fewer than all will do: at once, after a time, or when no more can come.
-    fn take_enough(&mut self, need: u16, at_once: bool) {
-        let may_go_on = at_once || self.is_impatient || self.waiting == 0;
-        if may_go_on && self.answered >= need {
-            self.used_fallback |= self.waiting > 0 || self.failure.is_some();
-            (self.waiting, self.failure) = (0, None);
-        }
-    }
-
-    /// An instruction has failed, and something else is done instead.
-    fn turn_to(&mut self, alternative: Alternative, failure: Outcome) {
-        self.used_fallback |= alternative.is_partial;
-        self.raised = Some(failure);
-    }
-
-    /// Hands on what is for the asker to deal with, such as a conflict; any other failure weighs more, and is an error to others. A machine
-    /// of the same process hears it as it is.
-    fn fail(&mut self, outcome: Outcome) {
-        let is_told = outcome.is_of_asker() || self.is_background();
-        let handed_on = is_told && self.failure.is_none();
-        self.failure = Some(if handed_on { outcome } else { Outcome::Error });
-    }
-}
+use crate::vocabulary::{EventId, Outcome};
 
 impl Simulation {
     /// A request that arrives in a process.
     fn task(&self, process: u32, request: Request) -> Task {
         let kind = request.event().map(EventId::topic);
-        Task {
+        let kind = kind.unwrap_or_else(|| self.recorder.kind_of(request.request));
+        Task::new(
             process,
-            arrived: self.now,
             request,
-            kind: kind.unwrap_or_else(|| self.recorder.kind_of(request.request)),
-            place: 0,
-            waiting: 0,
-            failure: None,
-            used_fallback: false,
-            deadline: Deadline::NONE,
-            answered: 0,
-            is_impatient: false,
-            work: Span::ZERO,
-            began: Instant::ZERO,
-            is_cut_off: false,
-            value: 0,
-            enclosed: 0,
-            token: 0,
-            seen: 0,
-            raised: None,
-            stand: Stand::Slot,
-            lineage: self.lineage_of(&request),
-        }
+            kind,
+            self.calls.lineage_of(&request),
+            self.now,
+        )
     }
 
-    /// True if a fault makes the process answer this request with an error.
-    fn fails_by_itself(&self, process: u32, request: &Request) -> bool {
-        self.errs(process, DrawKey::leg(request.fortune, request.attempt, 0))
+    /// The machine of a process has something done.
+    pub(super) fn start_background(&mut self, process: u32, program: u16, request: Request) {
+        let task = Task {
+            stand: Stand::Background(program),
+            ..self.task(process, request)
+        };
+        let id = self.tasks.insert(task);
+        self.tasks.push_ready(id);
     }
 
     /// True if a fault makes the process fail at what has this key.
     pub(super) fn errs(&self, process: u32, key: DrawKey) -> bool {
-        let share = self.conditions.processes[process as usize].errors;
+        let share = self.faults.process(process).errors;
         let entity = self.shape.processes[process as usize].entity;
         share > 0.0 && self.luck.draw(entity, Purpose::Error, key).chance(share)
     }
@@ -344,7 +177,7 @@ impl Simulation {
         {
             task.turn_to(alternative, failure);
         }
-        self.ready.push_back(id);
+        self.tasks.push_ready(id);
     }
 
     /// How a handler makes a request fail, if it does. What the request is to blame for meets every attempt.
@@ -404,7 +237,7 @@ impl Simulation {
             return None;
         }
         let left = task.deadline.left(self.local_now(task.process))?;
-        Some(self.conditions.processes[task.process as usize].true_span(left))
+        Some(self.faults.process(task.process).true_span(left))
     }
 
     fn time_of_work(&self, task: &Task, sampler: &Sampler) -> Span {
@@ -413,7 +246,8 @@ impl Simulation {
         let own = &self.processes[task.process as usize];
         let pace = self.settings.nodes[own.node as usize].pace;
         pace.map_or(work, |pace| {
-            work.scaled(pace.factor(own.pool.busy(), self.now - own.up_since))
+            let (busy, ..) = self.tasks.load(task.process);
+            work.scaled(pace.factor(busy, self.now - own.up_since))
         })
     }
 
@@ -423,7 +257,7 @@ impl Simulation {
         let draw = self
             .luck
             .draw(self.shape.entities[node as usize], Purpose::Work, key);
-        let slowness = self.conditions.processes[process as usize].slowness;
+        let slowness = self.faults.process(process).slowness;
         let work = sampler.sample(draw);
         if slowness == 1.0 {
             work

@@ -1,21 +1,22 @@
 //! Slots: who gets one, who waits for it or is sent away, and who leaves.
 
+use netsplit_base::luck::DrawKey;
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::Deadline;
 use netsplit_machines::traffic::{Admission, Next};
 
-use super::{Stand, Task};
 use crate::driver::TaskId;
 use crate::packet::Request;
 use crate::recording::Stepped;
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::task::{Stand, Task};
 use crate::vocabulary::{Outcome, RequestKind};
 
 impl Simulation {
     /// A request reached a process that runs.
     pub(in crate::simulation) fn accept(&mut self, request: Request) {
         let process = self.receiver(request.link);
-        if self.fails_by_itself(process, &request) {
+        if self.errs(process, DrawKey::leg(request.fortune, request.attempt, 0)) {
             return self.send(request.response(Outcome::Error, 0));
         }
         let task = Task {
@@ -40,19 +41,16 @@ impl Simulation {
     fn queue_task(&mut self, task: Task, priority: u8) {
         let (process, request) = (task.process, task.request);
         let settings = self.settings.nodes[self.processes[process as usize].node as usize].pool;
-        let id = self.tasks.insert(task);
-        self.tasks_of.add(process, id, &self.tasks);
-        let pool = &mut self.processes[process as usize].pool;
-        match pool.arrive(id, self.now, priority, &settings) {
+        let (id, admission) = self.tasks.admit(task, self.now, priority, &settings);
+        match admission {
             Admission::Started => self.begin(id),
             Admission::Queued => {}
             Admission::Displaced(other) => self.shed(other),
-            Admission::Rejected => {
-                self.tasks.remove(id);
-                return self.send(request.response(Outcome::Rejected, 0));
-            }
+            Admission::Rejected => return self.send(request.response(Outcome::Rejected, 0)),
         }
-        self.note_task(id, &request);
+        if self.cancels(self.route_of(request.link)) {
+            self.tasks.track_cancellable(id, &request);
+        }
         let entered = Stepped::Entered {
             task: id,
             call: request.call,
@@ -66,8 +64,8 @@ impl Simulation {
     /// A request has a slot. Where attempts are tied its caller is told, unless nobody waits any more.
     #[inline]
     fn begin(&mut self, id: TaskId) {
-        self.ready.push_back(id);
-        if self.ties {
+        self.tasks.push_ready(id);
+        if self.tasks.may_be_tied() {
             self.tell_begun(id);
         }
     }
@@ -107,7 +105,7 @@ impl Simulation {
             return;
         };
         self.note_left(id, &task);
-        let is_told = self.repeats && self.recorder.keeps_all();
+        let is_told = self.calls.may_repeat() && self.recorder.keeps_all();
         if is_told && outcome.is_success() && task.request.verb.mutates() {
             self.note_execution(&task);
         }
@@ -125,11 +123,9 @@ impl Simulation {
 
     /// Takes a task out of its process, and gives its slot to the next.
     pub(super) fn remove_task(&mut self, id: TaskId) -> Option<Task> {
-        let task = self.tasks.remove(id)?;
-        match task.stand {
-            Stand::Slot => self.processes[task.process as usize].pool.leave(),
-            Stand::Parked => self.processes[task.process as usize].parked -= 1,
-            Stand::Background(_) => return Some(task),
+        let task = self.tasks.finish(id)?;
+        if task.is_background() {
+            return Some(task);
         }
         self.forget_task(id, &task.request);
         self.recorder.left(self.now, task.process, task.arrived);
@@ -159,13 +155,7 @@ impl Simulation {
 
     /// Gives the slot of a task to the next, while it waits for others.
     pub(in crate::simulation) fn park(&mut self, id: TaskId) {
-        let Some(task) = self.tasks.get_mut(id) else {
-            return;
-        };
-        if std::mem::replace(&mut task.stand, Stand::Parked) == Stand::Slot {
-            let process = task.process;
-            self.processes[process as usize].parked += 1;
-            self.processes[process as usize].pool.leave();
+        if let Some(process) = self.tasks.park(id) {
             self.start_waiting(process);
         }
     }
@@ -174,10 +164,7 @@ impl Simulation {
     pub(in crate::simulation) fn start_waiting(&mut self, process: u32) {
         let node = self.processes[process as usize].node;
         let settings = self.settings.nodes[node as usize].pool;
-        while let Some(next) = self.processes[process as usize]
-            .pool
-            .next(self.now, &settings)
-        {
+        while let Some(next) = self.tasks.dequeue(process, self.now, &settings) {
             match next {
                 Next::Starts(next) => self.begin(next),
                 Next::Shed(next) => self.shed(next),
@@ -189,7 +176,7 @@ impl Simulation {
     /// A process is gone, and with it the requests inside. If its host is still there it breaks their
     /// connections, which callers notice.
     pub(in crate::simulation) fn drop_tasks_of(&mut self, process: u32, host_is_there: bool) {
-        for id in self.tasks_of.take(process, &self.tasks) {
+        for id in self.tasks.take_ids_of(process) {
             let Some(task) = self.tasks.remove(id) else {
                 continue;
             };
@@ -202,8 +189,7 @@ impl Simulation {
                 self.send(task.request.response(Outcome::Refused, 0));
             }
         }
-        self.processes[process as usize].pool = netsplit_machines::traffic::Pool::default();
-        self.processes[process as usize].parked = 0;
+        self.tasks.reset_workers(process);
         self.note_load(process);
     }
 }

@@ -2,26 +2,16 @@
 
 use netsplit_base::luck::{DrawKey, Fortune};
 
-use super::{CallContext, Caller};
 use crate::driver::Errand;
-use crate::simulation::event_loop::Simulation;
-use crate::vocabulary::{NO_REQUEST, Outcome, written_by};
-
-/// The end of such a call, which its machine hears of once it is done with what it is at.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::simulation) struct ErrandEnd {
-    /// The calling process.
-    pub(super) process: u32,
-    /// The number of the call, at the machine.
-    pub(super) number: u32,
-    pub(super) outcome: Outcome,
-    pub(super) value: u32,
-}
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{CallContext, Caller};
+use crate::simulation::state::calls::OutboundResult;
+use crate::vocabulary::{NO_REQUEST, written_by};
 
 impl Simulation {
     /// The machine of a process calls another node.
-    pub(in crate::simulation) fn run_errand(&mut self, process: u32, errand: &Errand) {
-        let asked = errand.task.and_then(|task| self.context_of_task(task));
+    pub(in crate::simulation) fn start_outbound_call(&mut self, process: u32, errand: &Errand) {
+        let asked = errand.task.and_then(|task| self.tasks.call_context(task));
         let (attempt, context) =
             asked.unwrap_or_else(|| (0, self.context_of_none(process, errand)));
         let caller = Caller::Machine {
@@ -59,7 +49,7 @@ impl Simulation {
     }
 
     /// Tells a machine how its call has ended.
-    pub(in crate::simulation) fn tell_of_errand(&mut self, end: ErrandEnd) {
+    pub(in crate::simulation) fn deliver_outbound_result(&mut self, end: OutboundResult) {
         self.drive(end.process, |driver, run| {
             driver.called(end.number, end.outcome, end.value, run);
         });

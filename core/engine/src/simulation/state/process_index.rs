@@ -6,9 +6,9 @@ use slotmap::{Key, SlotMap};
 use crate::plan::Plan;
 
 /// Keys of what each process has begun. Those of what has ended since are dropped when a list is full.
-pub(super) struct Inside<K>(Vec<Vec<K>>);
+pub(super) struct ProcessIndex<K>(Vec<Vec<K>>);
 
-impl<K: Key> Inside<K> {
+impl<K: Key> ProcessIndex<K> {
     /// Empty lists; none if no process can stop, so that calls cost nothing more.
     pub(super) fn new(plan: &Plan) -> Self {
         let mut nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
@@ -60,19 +60,19 @@ mod tests {
     #[test]
     fn what_has_ended_is_dropped_and_the_rest_is_in_order() {
         let mut all = SlotMap::<TaskId, u32>::with_key();
-        let mut inside = Inside(vec![Vec::new(); 2]);
+        let mut index = ProcessIndex(vec![Vec::new(); 2]);
         for number in 0..1000 {
             let key = all.insert(number);
-            inside.add(number % 2, key, &all);
+            index.add(number % 2, key, &all);
             if number % 10 != 0 {
                 all.remove(key);
             }
         }
-        assert!(inside.0[0].capacity() < 400, "ended work piles up");
-        let left = inside.take(0, &all);
+        assert!(index.0[0].capacity() < 400, "ended work piles up");
+        let left = index.take(0, &all);
         let expected: Vec<_> = all.keys().collect();
         assert_eq!(left, expected);
-        assert!(inside.take(0, &all).is_empty());
-        assert!(inside.take(1, &all).is_empty());
+        assert!(index.take(0, &all).is_empty());
+        assert!(index.take(1, &all).is_empty());
     }
 }

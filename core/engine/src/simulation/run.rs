@@ -1,0 +1,47 @@
+//! The state of a run, composed of its parts.
+
+use std::sync::Arc;
+
+use netsplit_base::luck::Luck;
+use netsplit_base::time::Instant;
+use netsplit_machines::events::Sequences;
+
+use super::event::Event;
+use super::state::calls::Calls;
+use super::state::clients::Clients;
+use super::state::faults::Faults;
+use super::state::policies::CallPolicies;
+use super::state::process::Process;
+use super::state::tasks::Tasks;
+use super::state::transport::Transport;
+use crate::kernel::Queue;
+use crate::plan::{Plan, Settings, Shape};
+use crate::recording::{Budget, Recorder};
+
+/// A run in progress.
+pub struct Simulation {
+    pub(super) plan: Arc<Plan>,
+    pub(super) shape: Arc<Shape>,
+    pub(super) settings: Arc<Settings>,
+    pub(super) luck: Luck,
+    /// The luck with which the run began.
+    pub(super) first_luck: Luck,
+    pub(super) now: Instant,
+    pub(super) queue: Queue<Event>,
+    pub(super) transport: Transport,
+    pub(super) faults: Faults,
+    pub(super) clients: Clients,
+    pub(super) calls: Calls,
+    pub(super) policies: CallPolicies,
+    pub(super) tasks: Tasks,
+    pub(super) processes: Vec<Process>,
+    /// Records on the disks of all processes.
+    pub(super) records: u64,
+    /// Sequence numbers of events, if a consumer uses them.
+    pub(super) sequences: Sequences,
+    pub(super) recorder: Recorder,
+    pub(super) end: Instant,
+    pub(super) events: u64,
+    pub(super) budget: u64,
+    pub(super) truncated: Option<Budget>,
+}

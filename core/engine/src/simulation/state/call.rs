@@ -1,0 +1,248 @@
+//! The state of a single call and its attempts.
+
+use netsplit_base::luck::Fortune;
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::resilience::Deadline;
+
+use crate::driver::TaskId;
+use crate::gate::{GATES, Ticket};
+use crate::vocabulary::Verb;
+
+/// A call that somebody waits for.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Call {
+    /// The caller that waits for it.
+    pub(crate) caller: Caller,
+    /// The process that calls.
+    pub(crate) process: u32,
+    pub(crate) route: u16,
+    /// The present attempt, from 1; redirections count.
+    pub(crate) attempt: u16,
+    /// Number of times that it was sent to another process of the callee because that one leads.
+    pub(crate) redirections: u16,
+    /// Process of the callee that the last attempt went to.
+    pub(crate) callee: u32,
+    pub(crate) under_way: UnderWay,
+    /// The gate at which the next attempt waits, if it does.
+    pub(crate) at_gate: Option<AtGate>,
+    /// The wait before the present attempt.
+    pub(crate) waited: Span,
+    /// Its number among the calls to stores, if it is one.
+    pub(crate) number: Option<u32>,
+    /// Deadline of the call, by the caller's clock.
+    pub(crate) deadline: Deadline,
+    /// True if the present attempt is a retry.
+    pub(crate) is_retry: bool,
+    pub(crate) context: CallContext,
+}
+
+/// An attempt that is under way.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Attempt {
+    /// Its number, from 1.
+    pub(crate) number: u16,
+    /// The process of the callee that it went to.
+    pub(crate) callee: u32,
+    pub(crate) tickets: Tickets,
+    pub(crate) sent: Instant,
+    /// True if another one was under way when it was sent.
+    pub(crate) is_second: bool,
+    /// True if its callee has said that it works on it.
+    pub(crate) has_begun: bool,
+}
+
+/// The tickets of an attempt, one for each gate that it has passed.
+pub(crate) type Tickets = [Option<Ticket>; GATES];
+
+/// An attempt that waits at a gate.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct AtGate {
+    pub(crate) gate: u8,
+    /// Tickets of the gates before, and of this one once it may go on.
+    pub(crate) tickets: Tickets,
+}
+
+/// The attempts of a call that are under way.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct UnderWay([Option<Attempt>; AT_ONCE]);
+
+/// Attempts of one call that may be under way at once.
+pub(crate) const AT_ONCE: usize = 2;
+
+impl UnderWay {
+    pub(crate) fn attempts(self) -> impl Iterator<Item = Attempt> {
+        self.0.into_iter().flatten()
+    }
+
+    pub(crate) fn get(&self, number: u16) -> Option<&Attempt> {
+        let mut attempts = self.0.iter().flatten();
+        attempts.find(|attempt| attempt.number == number)
+    }
+
+    pub(crate) fn add(&mut self, attempt: Attempt) {
+        let free = self.0.iter_mut().find(|place| place.is_none());
+        debug_assert!(
+            free.is_some(),
+            "more attempts under way than a call may have"
+        );
+        if let Some(place) = free {
+            *place = Some(attempt);
+        }
+    }
+
+    /// Notes that the callee works on an attempt, and takes out the other one. Returns nothing if that attempt is not under way.
+    pub(crate) fn begin(&mut self, number: u16) -> Option<Self> {
+        let is_begun = |attempt: &Attempt| attempt.number == number;
+        let begun = self.0.iter_mut().flatten().find(|one| is_begun(one))?;
+        begun.has_begun = true;
+        let others = self.0.map(|one| one.filter(|one| !is_begun(one)));
+        self.0 = self.0.map(|one| one.filter(is_begun));
+        Some(Self(others))
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        self.0.iter().flatten().count()
+    }
+
+    pub(crate) fn take(&mut self, number: u16) -> Option<Attempt> {
+        let mut places = self.0.iter_mut();
+        let place = places.find(|place| place.is_some_and(|attempt| attempt.number == number));
+        place.and_then(Option::take)
+    }
+}
+
+/// The caller that waits for a call.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Caller {
+    /// A client: the call is the whole request.
+    Client,
+    /// Nobody: whatever becomes of it.
+    Nobody,
+    /// A task that goes on when the call has ended.
+    Task {
+        /// The task.
+        task: TaskId,
+        /// The instruction of its program that makes the call.
+        place: u16,
+    },
+    /// The machine of the calling process.
+    Machine {
+        /// The number of the call, at the machine.
+        number: u32,
+        /// The task on whose behalf it calls, if there is one.
+        task: Option<TaskId>,
+    },
+    /// That gate of the caller, to which the call opens a connection.
+    Gate(u8),
+    /// The calling process itself: it asks a registry whom it can call.
+    Lookup {
+        /// The route that it asks for.
+        route: u16,
+    },
+}
+
+impl Caller {
+    /// The task that waits for the call, itself or through its machine.
+    pub(crate) fn task(self) -> Option<TaskId> {
+        match self {
+            Self::Client | Self::Nobody | Self::Gate(_) | Self::Lookup { .. } => None,
+            Self::Task { task, .. } => Some(task),
+            Self::Machine { task, .. } => task,
+        }
+    }
+}
+
+/// The operation that is asked for, passed on from call to call.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CallContext {
+    pub(crate) fortune: Fortune,
+    /// As the fortune, but the same for all attempts on the way: what tells a repeated write from a new one.
+    pub(crate) lineage: Fortune,
+    pub(crate) request: u32,
+    pub(crate) key: u32,
+    /// As in [`Request::value`].
+    pub(crate) value: u32,
+    pub(crate) verb: Verb,
+    /// Neither a retry nor because of one.
+    pub(crate) original: bool,
+    pub(crate) traced: bool,
+}
+
+impl Call {
+    /// A call before its first attempt, without a deadline.
+    #[inline]
+    pub(crate) fn new(
+        caller: Caller,
+        process: u32,
+        route: u16,
+        callee: u32,
+        context: CallContext,
+    ) -> Self {
+        Self {
+            caller,
+            process,
+            route,
+            attempt: 0,
+            redirections: 0,
+            callee,
+            under_way: UnderWay::default(),
+            at_gate: None,
+            waited: Span::ZERO,
+            number: None,
+            deadline: Deadline::NONE,
+            is_retry: false,
+            context,
+        }
+    }
+
+    /// Puts the next attempt in flight.
+    #[inline]
+    pub(crate) fn start_attempt(&mut self, callee: u32, tickets: Tickets, now: Instant) {
+        self.attempt += 1;
+        self.callee = callee;
+        let is_second = self.under_way.count() > 0;
+        self.under_way.add(Attempt {
+            number: self.attempt,
+            callee,
+            tickets,
+            sent: now,
+            is_second,
+            has_begun: false,
+        });
+    }
+
+    /// The client's request that it is for.
+    pub(crate) fn request(&self) -> u32 {
+        self.context.request
+    }
+
+    /// The luck of the operation, the same for all its attempts.
+    pub(crate) fn lineage(&self) -> Fortune {
+        self.context.lineage
+    }
+
+    /// True if that attempt is under way.
+    pub(crate) fn is_at(&self, attempt: u16) -> bool {
+        self.under_way.get(attempt).is_some()
+    }
+
+    /// True if an attempt may still bring an answer.
+    pub(crate) fn is_pending(&self) -> bool {
+        self.under_way.count() > 0 || self.at_gate.is_some()
+    }
+
+    /// The calling process, the route, and the client's request.
+    pub(crate) fn by(&self) -> (u32, u16, u32) {
+        (self.process, self.route, self.request())
+    }
+
+    /// Attempts so far; a redirection is none.
+    pub(crate) fn made(&self) -> u16 {
+        self.attempt - self.redirections
+    }
+
+    /// True if the present attempt is the first one of a call that no retry has caused.
+    pub(crate) fn is_original(&self) -> bool {
+        self.context.original && self.made() == 1
+    }
+}

@@ -1,0 +1,199 @@
+//! The calls in flight.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use netsplit_base::luck::Fortune;
+use slotmap::SlotMap;
+
+use super::call::{AtGate, Call, Caller, Tickets};
+use super::process_index::ProcessIndex;
+use super::tasks::Tasks;
+use crate::driver::TaskId;
+use crate::gate::Ticket;
+use crate::packet::{CallId, Request};
+use crate::plan::Plan;
+use crate::vocabulary::Outcome;
+
+/// The result of a call that a driver made. It is queued until the driver has returned.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct OutboundResult {
+    /// The calling process.
+    pub(crate) process: u32,
+    /// The driver's number for the call.
+    pub(crate) number: u32,
+    pub(crate) outcome: Outcome,
+    pub(crate) value: u32,
+}
+
+/// All calls in flight, indexed by process and by the task that can cancel them.
+pub(crate) struct Calls {
+    all: SlotMap<CallId, Call>,
+    by_process: ProcessIndex<CallId>,
+    /// The calls of each task on routes with `cancel`, including finished calls.
+    cancellable: BTreeMap<TaskId, Vec<CallId>>,
+    /// Results that drivers have not received yet.
+    results: VecDeque<OutboundResult>,
+    may_repeat: bool,
+}
+
+impl Calls {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        Self {
+            all: SlotMap::with_key(),
+            by_process: ProcessIndex::new(plan),
+            cancellable: BTreeMap::new(),
+            results: VecDeque::new(),
+            may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn insert(&mut self, call: Call) -> CallId {
+        let process = call.process;
+        let id = self.all.insert(call);
+        self.by_process.add(process, id, &self.all);
+        id
+    }
+
+    #[inline]
+    pub(crate) fn get(&self, id: CallId) -> Option<&Call> {
+        self.all.get(id)
+    }
+
+    #[inline]
+    pub(crate) fn get_mut(&mut self, id: CallId) -> Option<&mut Call> {
+        self.all.get_mut(id)
+    }
+
+    #[inline]
+    pub(crate) fn remove(&mut self, id: CallId) -> Option<Call> {
+        self.all.remove(id)
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    pub(crate) fn values(&self) -> impl Iterator<Item = &Call> {
+        self.all.values()
+    }
+
+    /// Returns the calls of a crashed process, in key order, and clears its index.
+    pub(crate) fn take_ids_of(&mut self, process: u32) -> Vec<CallId> {
+        self.by_process.take(process, &self.all)
+    }
+
+    /// True if any route retries or hedges.
+    #[inline]
+    pub(crate) fn may_repeat(&self) -> bool {
+        self.may_repeat
+    }
+
+    /// The random key that all attempts of a request's operation share.
+    #[inline]
+    pub(crate) fn lineage_of(&self, request: &Request) -> Fortune {
+        let call = self.all.get(request.call).filter(|_| self.may_repeat);
+        call.map_or(request.fortune, Call::lineage)
+    }
+
+    /// True if the caller still waits for the attempt that sent this request.
+    #[inline]
+    pub(crate) fn awaits(&self, request: &Request) -> bool {
+        self.all
+            .get(request.call)
+            .is_some_and(|call| call.is_at(request.attempt))
+    }
+
+    /// True if a call is part of something that nobody was meant to wait for: it is wanted, however late it is.
+    pub(crate) fn is_detached(&self, call: CallId, tasks: &Tasks) -> bool {
+        let mut next = Some(call);
+        while let Some(call) = next.and_then(|id| self.all.get(id)) {
+            next = match call.caller {
+                Caller::Nobody
+                | Caller::Gate(_)
+                | Caller::Lookup { .. }
+                | Caller::Machine { task: None, .. } => {
+                    return true;
+                }
+                Caller::Client => None,
+                Caller::Task { task, .. }
+                | Caller::Machine {
+                    task: Some(task), ..
+                } => match tasks.get(task) {
+                    Some(task) if task.is_background() => return true,
+                    task => task.map(|task| task.request.call),
+                },
+            };
+        }
+        false
+    }
+
+    /// Registers a call that is cancelled together with its task.
+    pub(crate) fn track_cancellable(&mut self, task: TaskId, id: CallId) {
+        self.cancellable.entry(task).or_default().push(id);
+    }
+
+    #[inline]
+    pub(crate) fn forget_cancellable(&mut self, task: TaskId) {
+        if !self.cancellable.is_empty() {
+            self.cancellable.remove(&task);
+        }
+    }
+
+    pub(crate) fn take_cancellable(&mut self, task: TaskId) -> Vec<CallId> {
+        self.cancellable.remove(&task).unwrap_or_default()
+    }
+
+    /// Takes the cancellable calls of a task and detaches them, so that ending them cannot resume the task.
+    pub(crate) fn detach_from(&mut self, task: TaskId) -> Vec<CallId> {
+        let calls = self.take_cancellable(task);
+        for id in &calls {
+            if let Some(call) = self.all.get_mut(*id) {
+                call.caller = Caller::Nobody;
+            }
+        }
+        calls
+    }
+
+    /// Parks the next attempt of a call at a gate.
+    pub(crate) fn wait_at_gate(
+        &mut self,
+        id: CallId,
+        gate: usize,
+        tickets: Tickets,
+    ) -> Option<&Call> {
+        let call = self.all.get_mut(id)?;
+        let gate = gate as u8;
+        call.at_gate = Some(AtGate { gate, tickets });
+        Some(call)
+    }
+
+    /// Gives a waiting call its ticket. Returns false if the call no longer waits.
+    pub(crate) fn grant_ticket(&mut self, id: CallId, gate: usize, ticket: Ticket) -> bool {
+        let Some(at) = self.all.get_mut(id).and_then(|call| call.at_gate.as_mut()) else {
+            return false;
+        };
+        at.tickets[gate] = Some(ticket);
+        true
+    }
+
+    /// Keeps only the tied attempt that has begun. Returns a copy of the call with the other attempts, if there are any.
+    pub(crate) fn keep_only(&mut self, id: CallId, attempt: u16) -> Option<Call> {
+        let call = self.all.get_mut(id)?;
+        let others = Call {
+            under_way: call.under_way.begin(attempt)?,
+            at_gate: call.at_gate.take(),
+            ..*call
+        };
+        others.is_pending().then_some(others)
+    }
+
+    pub(crate) fn push_result(&mut self, result: OutboundResult) {
+        self.results.push_back(result);
+    }
+
+    #[inline]
+    pub(crate) fn pop_result(&mut self) -> Option<OutboundResult> {
+        self.results.pop_front()
+    }
+}

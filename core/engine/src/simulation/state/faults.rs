@@ -1,0 +1,276 @@
+//! Active faults, and the conditions of processes and links that result from them.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use netsplit_base::luck::{self};
+use netsplit_base::sort;
+use netsplit_base::time::Span;
+
+use crate::kernel::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
+use crate::plan::{Outages, Plan, ResolvedTarget, Rollout};
+use crate::simulation::event::{Event, Outage};
+use crate::vocabulary::Status;
+
+/// Targets of an active fault.
+#[derive(Clone, Debug)]
+pub(crate) struct Targets {
+    pub(crate) processes: Vec<u32>,
+    pub(crate) links: Vec<u32>,
+}
+
+/// In place of the number of a fault: a process is stopped by its supervisor.
+const SUPERVISOR: u32 = u32::MAX;
+
+/// A rolling update that is under way.
+struct RolloutState {
+    settings: Rollout,
+    target: BTreeSet<u32>,
+    /// Processes of the target that serve.
+    serving: u32,
+    /// Those that are still old.
+    old: VecDeque<u32>,
+}
+
+/// The active faults and their effects.
+pub(crate) struct Faults {
+    /// Derived from `effects` by [`Self::renew_processes`] and [`Self::renew_links`].
+    conditions: Conditions,
+    effects: ActiveEffects,
+    /// The targets of each fault while it is active.
+    active: Vec<Option<Targets>>,
+    /// Rolling updates in progress, by fault.
+    rollouts: BTreeMap<u32, RolloutState>,
+    /// The number of paused processes.
+    paused: u32,
+    /// By process: events that arrived while it was paused.
+    held: Vec<Vec<Event>>,
+    held_count: u64,
+}
+
+impl Faults {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let (processes, links) = (plan.shape.processes.len(), plan.shape.link_profiles.len());
+        Self {
+            conditions: Conditions::usual(processes, links),
+            effects: ActiveEffects::none(processes, links),
+            active: vec![None; plan.faults.len()],
+            rollouts: BTreeMap::new(),
+            paused: 0,
+            held: vec![Vec::new(); processes],
+            held_count: 0,
+        }
+    }
+
+    #[inline]
+    pub(crate) fn process(&self, process: u32) -> &ProcessCondition {
+        &self.conditions.processes[process as usize]
+    }
+
+    #[inline]
+    pub(crate) fn link(&self, link: u32) -> LinkCondition {
+        self.conditions.links[link as usize]
+    }
+
+    /// Applies the effect of a fault to its targets.
+    pub(crate) fn apply(&mut self, fault: u32, effect: Effect, targets: &Targets) {
+        self.effects
+            .begin(fault, effect, &targets.processes, &targets.links);
+    }
+
+    /// Marks a fault as active until [`Self::end`].
+    pub(crate) fn activate(&mut self, fault: u32, targets: Targets) {
+        self.active[fault as usize] = Some(targets);
+    }
+
+    /// Removes the effect of a fault. Returns its targets if it was active.
+    pub(crate) fn end(&mut self, fault: u32) -> Option<Targets> {
+        let targets = self.active[fault as usize].take()?;
+        self.effects.end(fault, &targets.processes, &targets.links);
+        Some(targets)
+    }
+
+    /// Takes a process down or brings it back. Returns false if the fault has ended.
+    pub(crate) fn apply_outage(&mut self, outage: Outage, plan: &Plan) -> bool {
+        let fault = outage.fault as usize;
+        let (Some(_), Some(effect)) = (&self.active[fault], plan.faults[fault].effect) else {
+            return false;
+        };
+        let process = [outage.process];
+        if outage.is_failure() {
+            self.effects.begin(outage.fault, effect, &process, &[]);
+        } else {
+            self.effects.end(outage.fault, &process, &[]);
+        }
+        true
+    }
+
+    /// The supervisor stops a process.
+    pub(crate) fn stop_process(&mut self, process: u32) {
+        self.effects
+            .begin(SUPERVISOR, Effect::Crash, &[process], &[]);
+    }
+
+    /// The supervisor starts a stopped process. Other faults may keep it down.
+    pub(crate) fn start_process(&mut self, process: u32) {
+        self.effects.end(SUPERVISOR, &[process], &[]);
+    }
+
+    /// Recomputes the conditions of processes. Returns the old and the new condition of each, sorted by process.
+    pub(crate) fn renew_processes(
+        &mut self,
+        processes: &[u32],
+    ) -> Vec<(u32, ProcessCondition, ProcessCondition)> {
+        let renewed = processes.iter().map(|process| {
+            let new = self.effects.process(*process);
+            let condition = &mut self.conditions.processes[*process as usize];
+            (*process, std::mem::replace(condition, new), new)
+        });
+        let mut renewed: Vec<_> = renewed.collect();
+        sort::by_key(&mut renewed, |(process, ..)| *process);
+        renewed
+    }
+
+    /// Computes the conditions of links afresh. Returns those that are cut no more.
+    pub(crate) fn renew_links(&mut self, links: &[u32]) -> Vec<u32> {
+        let mut healed = Vec::new();
+        for link in links {
+            let new = self.effects.link(*link);
+            let old = std::mem::replace(&mut self.conditions.links[*link as usize], new);
+            if old.cut && !new.cut {
+                healed.push(*link);
+            }
+        }
+        healed
+    }
+
+    /// True if any process is paused. Otherwise the event loop skips the check for held events.
+    #[inline]
+    pub(crate) fn any_paused(&self) -> bool {
+        self.paused > 0
+    }
+
+    pub(crate) fn count_pause(&mut self) {
+        self.paused += 1;
+    }
+
+    /// Keeps an event until its process resumes.
+    #[inline]
+    pub(crate) fn hold(&mut self, process: u32, event: Event) {
+        self.held[process as usize].push(event);
+        self.held_count += 1;
+    }
+
+    /// Ends the pause of a process and returns its held events.
+    pub(crate) fn resume(&mut self, process: u32) -> Vec<Event> {
+        self.paused -= 1;
+        let held = std::mem::take(&mut self.held[process as usize]);
+        self.held_count -= held.len() as u64;
+        held
+    }
+
+    pub(crate) fn held_count(&self) -> u64 {
+        self.held_count
+    }
+
+    /// Starts a rolling update of `target`. `old` lists the processes that serve.
+    pub(crate) fn begin_rollout(
+        &mut self,
+        fault: u32,
+        settings: Rollout,
+        target: &[u32],
+        old: VecDeque<u32>,
+    ) {
+        let rollout = RolloutState {
+            settings,
+            target: target.iter().copied().collect(),
+            serving: old.len() as u32,
+            old,
+        };
+        self.rollouts.insert(fault, rollout);
+    }
+
+    /// Counts a process that starts or stops serving. Returns the rolling updates that include it.
+    pub(crate) fn count_serving(&mut self, process: u32, change: i32) -> Vec<u32> {
+        let all = self.rollouts.iter_mut();
+        let affected = all.filter(|(_, rollout)| rollout.target.contains(&process));
+        let affected = affected.map(|(fault, rollout)| {
+            rollout.serving = rollout.serving.saturating_add_signed(change);
+            *fault
+        });
+        affected.collect()
+    }
+
+    /// The next process that a rolling update may stop, and its boot time. Removes a finished update.
+    pub(crate) fn next_to_replace(
+        &mut self,
+        fault: u32,
+        is_starting: impl Fn(u32) -> bool,
+    ) -> Option<(u32, Span)> {
+        let rollout = self.rollouts.get_mut(&fault)?;
+        let Some(&next) = rollout.old.front() else {
+            self.rollouts.remove(&fault);
+            return None;
+        };
+        // A process that does not serve can be replaced at any time.
+        let serves = self.conditions.processes[next as usize].is_running() && !is_starting(next);
+        if serves && rollout.serving <= rollout.settings.serve {
+            return None;
+        }
+        rollout.old.pop_front();
+        Some((next, rollout.settings.boot))
+    }
+}
+
+impl ProcessCondition {
+    /// The condition in one word.
+    pub fn status(&self) -> Status {
+        match (self.host_down, self.crashed, self.paused) {
+            (true, _, _) => Status::HostDown,
+            (false, true, _) => Status::Crashed,
+            (false, false, true) => Status::Paused,
+            (false, false, false) => Status::Up,
+        }
+    }
+}
+
+impl Plan {
+    /// How everything is while those faults are active, given what those hit whose targets were not known before.
+    /// Whom faults that hit in turn have down at the moment is not among it: that is known only in the run.
+    pub fn conditions(
+        &self,
+        is_active: impl Fn(usize) -> bool,
+        resolved_targets: &[ResolvedTarget],
+    ) -> Conditions {
+        let mut conditions =
+            Conditions::usual(self.shape.processes.len(), self.shape.link_profiles.len());
+        for (index, fault) in self.faults.iter().enumerate() {
+            let lasting = fault.effect.filter(|_| fault.turns.is_none());
+            if let (true, Some(effect)) = (is_active(index), lasting) {
+                conditions.add(effect, &fault.processes, &fault.links);
+                for hit in resolved_targets
+                    .iter()
+                    .filter(|hit| hit.fault as usize == index)
+                {
+                    conditions.add(effect, &hit.processes, &hit.links);
+                }
+            }
+        }
+        conditions
+    }
+}
+
+impl Outage {
+    fn is_failure(self) -> bool {
+        self.number.is_multiple_of(2)
+    }
+
+    /// Time until the next change of the process: the exponential distribution, inverted.
+    pub(crate) fn after(self, outages: Outages, share: f64) -> Span {
+        let mean = if self.is_failure() {
+            outages.mttf
+        } else {
+            outages.mttr
+        };
+        mean.scaled(-luck::ln(share))
+    }
+}

@@ -1,0 +1,13 @@
+//! The state of a run. Each part owns its data, and none depends on `Simulation`.
+
+pub(super) mod call;
+pub(super) mod calls;
+pub(super) mod clients;
+mod dependencies;
+pub(super) mod faults;
+pub(super) mod policies;
+pub(super) mod process;
+mod process_index;
+pub(super) mod task;
+pub(super) mod tasks;
+pub(super) mod transport;

@@ -1,0 +1,206 @@
+//! Call policies: the state that each calling process keeps for each of its routes.
+
+use std::sync::Arc;
+
+use netsplit_base::time::Instant;
+use netsplit_machines::resilience::{Ejection, Hedging, RetryLimits};
+use netsplit_machines::traffic::{Endpoints, Listing, LoadBalancer, Policy};
+
+use crate::gate::{GATES, Gate};
+use crate::plan::{Plan, Settings, Shape};
+
+/// Knowledge of a calling process from its attempts on one route, each part made when it is first asked.
+#[derive(Default)]
+struct RouteState {
+    /// Of its calls and retries, if they are limited.
+    retry_limits: Option<Box<RetryLimits>>,
+    /// Of single processes of the callee, if it leaves some out.
+    ejection: Option<Box<Ejection>>,
+    /// Of the times of its attempts, if it hedges.
+    hedging: Option<Box<Hedging>>,
+    /// Of the processes of the callee, if it has them from a registry.
+    endpoints: Option<Endpoints>,
+}
+
+/// Load balancers, gates, retry limits, hedging, outlier detection and endpoint lists.
+///
+/// Each vector has one entry per calling process and route, at the index [`Shape::load_balancer`].
+pub(crate) struct CallPolicies {
+    shape: Arc<Shape>,
+    load_balancers: Vec<LoadBalancer>,
+    /// Each gate is created on first use.
+    gates: Vec<[Option<Box<dyn Gate>>; GATES]>,
+    routes: Vec<RouteState>,
+}
+
+impl CallPolicies {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let shape = &plan.shape;
+        let mut policies = Self {
+            shape: Arc::clone(shape),
+            load_balancers: load_balancers(shape),
+            gates: shape.load_balancers().map(|_| Default::default()).collect(),
+            routes: shape
+                .load_balancers()
+                .map(|_| RouteState::default())
+                .collect(),
+        };
+        policies.set_distances(plan);
+        policies
+    }
+
+    /// Gives distances to the load balancers that ever use the `nearest` policy.
+    fn set_distances(&mut self, plan: &Plan) {
+        for (index, route) in plan.shape.routes.iter().enumerate() {
+            let mut settings = plan.settings.iter();
+            if settings.any(|settings| settings.routes[index].policy == Policy::Nearest) {
+                for caller in 0..plan.shape.replicas(route.from) {
+                    let distances = plan.shape.distances(index as u16, caller);
+                    self.load_balancers[(route.first_load_balancer + caller) as usize]
+                        .place(&distances);
+                }
+            }
+        }
+    }
+
+    #[inline]
+    fn route_mut(&mut self, process: u32, route: u16) -> &mut RouteState {
+        &mut self.routes[self.shape.load_balancer(process, route)]
+    }
+
+    #[inline]
+    pub(crate) fn load_balancer(&mut self, process: u32, route: u16) -> &mut LoadBalancer {
+        &mut self.load_balancers[self.shape.load_balancer(process, route)]
+    }
+
+    /// The retry limits of a caller, if the route has any.
+    #[inline]
+    pub(crate) fn retry_limits(
+        &mut self,
+        settings: &Settings,
+        process: u32,
+        route: u16,
+    ) -> Option<&mut RetryLimits> {
+        let settings = settings.routes[route as usize].retry_limits?;
+        let state = &mut self.route_mut(process, route).retry_limits;
+        let state = state.get_or_insert_with(|| RetryLimits::new(settings).into());
+        state.configure(settings);
+        Some(state)
+    }
+
+    /// The hedging state of a caller, if the route hedges.
+    #[inline]
+    pub(crate) fn hedging(
+        &mut self,
+        settings: &Settings,
+        process: u32,
+        route: u16,
+    ) -> Option<&mut Hedging> {
+        let settings = settings.routes[route as usize].hedge?;
+        let state = &mut self.route_mut(process, route).hedging;
+        let state = state.get_or_insert_with(|| Hedging::new(settings).into());
+        state.configure(settings);
+        Some(state)
+    }
+
+    /// The outlier detector of a caller, if the route has one.
+    #[inline]
+    pub(crate) fn ejection(
+        &mut self,
+        settings: &Settings,
+        process: u32,
+        route: u16,
+    ) -> Option<&mut Ejection> {
+        let settings = settings.routes[route as usize].eject?;
+        let (first, last) = self.shape.routes[route as usize].endpoints;
+        let state = &mut self.route_mut(process, route).ejection;
+        let state =
+            state.get_or_insert_with(|| Ejection::new(settings, first, last - first).into());
+        state.configure(settings);
+        Some(state)
+    }
+
+    /// Starts a registry lookup if the endpoint list is stale, and returns its number.
+    pub(crate) fn start_lookup(&mut self, process: u32, route: u16, now: Instant) -> Option<u32> {
+        let endpoints = &mut self.route_mut(process, route).endpoints;
+        endpoints
+            .get_or_insert_with(|| Endpoints::new(now))
+            .ask(now)
+    }
+
+    /// Stores the result of a registry lookup; `None` if it failed.
+    pub(crate) fn finish_lookup(
+        &mut self,
+        process: u32,
+        route: u16,
+        listed: Option<Listing>,
+        expires: Instant,
+    ) {
+        if let Some(endpoints) = &mut self.route_mut(process, route).endpoints {
+            endpoints.learn(listed, expires);
+        }
+    }
+
+    /// The callee's replicas that are missing from the caller's endpoint list, in order.
+    pub(crate) fn unlisted(&self, process: u32, route: u16) -> Vec<u32> {
+        let (first, last) = self.shape.routes[route as usize].endpoints;
+        let endpoints = &self.routes[self.shape.load_balancer(process, route)].endpoints;
+        let listed = endpoints
+            .as_ref()
+            .map_or(Listing(u32::MAX), Endpoints::listed);
+        (first..last).filter(|place| !listed.has(*place)).collect()
+    }
+
+    pub(crate) fn has_gate(&self, process: u32, route: u16, gate: usize) -> bool {
+        self.gates[self.shape.load_balancer(process, route)][gate].is_some()
+    }
+
+    /// Takes a gate out while it acts. [`Self::put_gate`] returns it.
+    #[inline]
+    pub(crate) fn take_gate(
+        &mut self,
+        process: u32,
+        route: u16,
+        gate: usize,
+    ) -> Option<Box<dyn Gate>> {
+        self.gates[self.shape.load_balancer(process, route)][gate].take()
+    }
+
+    #[inline]
+    pub(crate) fn put_gate(&mut self, process: u32, route: u16, index: usize, gate: Box<dyn Gate>) {
+        self.gates[self.shape.load_balancer(process, route)][index] = Some(gate);
+    }
+
+    /// Resets a route after its caller crashed, and returns its gates. Only the endpoint list is persistent.
+    pub(crate) fn crash(
+        &mut self,
+        process: u32,
+        route: u16,
+        now: Instant,
+    ) -> [Option<Box<dyn Gate>>; GATES] {
+        let state = self.route_mut(process, route);
+        let endpoints = state.endpoints.take().map(|list| list.restarted(now));
+        *state = RouteState {
+            endpoints,
+            ..RouteState::default()
+        };
+        std::mem::take(&mut self.gates[self.shape.load_balancer(process, route)])
+    }
+}
+
+/// One load balancer for each calling process of each route. Only a callee's sole caller starts at the first process, since it
+/// cannot fall into lockstep with another.
+fn load_balancers(shape: &Shape) -> Vec<LoadBalancer> {
+    let mut callers = vec![0; shape.traits.len()];
+    for route in shape.routes.iter().filter(|route| route.from != route.to) {
+        callers[route.to as usize] += shape.replicas(route.from);
+    }
+    let of_routes = shape.routes.iter().flat_map(|route| {
+        let mut balancer = LoadBalancer::new(route.endpoints.0..route.endpoints.1);
+        if callers[route.to as usize] > 1 {
+            balancer = balancer.with_random_start();
+        }
+        std::iter::repeat_n(balancer, shape.replicas(route.from) as usize)
+    });
+    of_routes.collect()
+}

@@ -1,0 +1,207 @@
+//! The state of a process: its driver, clock, timers, connections and startup.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::resilience::StartupProbe;
+
+use crate::driver::Driver;
+use crate::kernel::{Clock, Effect};
+use crate::packet::CallId;
+use crate::plan::{Plan, ProcessPlan};
+use crate::simulation::event::Event;
+
+/// A process of a node.
+pub(crate) struct Process {
+    pub(crate) node: u16,
+    /// Time at which it came up.
+    pub(crate) up_since: Instant,
+    /// The machine that it runs beside its slots, if any.
+    pub(crate) machine: Option<Machine>,
+    /// The clock of its host.
+    pub(crate) clock: Clock,
+    /// Its timers, if the rate of that clock may change.
+    pub(crate) timers: Option<Timers>,
+    /// Connections that others hold to it.
+    pub(crate) connections: Connections,
+    /// How its starts went.
+    pub(crate) startup: Startup,
+}
+
+impl Process {
+    pub(crate) fn new(plan: &Plan, index: u32) -> Self {
+        let process = &plan.shape.processes[index as usize];
+        Self {
+            node: process.node,
+            up_since: Instant::ZERO,
+            machine: Machine::of(plan, process),
+            clock: Clock::default(),
+            timers: plan.clock_may_drift(index).then(Timers::default),
+            connections: Connections::default(),
+            startup: Startup::default(),
+        }
+    }
+}
+
+/// The machine that a process runs beside its slots.
+pub(crate) struct Machine {
+    /// The driver; `None` while it acts.
+    pub(crate) driver: Option<Box<dyn Driver>>,
+    /// Number of times that it came up: work begun by an earlier life is of no use to this one.
+    pub(crate) life: u32,
+    /// Syncs so far, of all lives.
+    pub(crate) syncs: u64,
+    /// Pieces of work that it has under way beside the slots.
+    pub(crate) working: u32,
+    /// Records on its disk.
+    pub(crate) records: u64,
+}
+
+impl Machine {
+    /// The machine of a process, if its plan has one.
+    pub(crate) fn of(plan: &Plan, process: &ProcessPlan) -> Option<Self> {
+        let node = process.node as usize;
+        let processes = plan.shape.topology.nodes[node].replicas;
+        let machine = plan.settings[0].nodes[node].machine.as_ref()?;
+        Some(Self {
+            driver: Some(machine.driver(process.replica, processes)),
+            life: 0,
+            syncs: 0,
+            working: 0,
+            records: 0,
+        })
+    }
+}
+
+/// State of the starts of a process.
+#[derive(Default)]
+pub(crate) struct Startup {
+    /// True while it is not ready.
+    is_going_on: bool,
+    /// Number of starts and stops of the process: plans made before the last one are void.
+    pub(crate) starts: u32,
+    pub(crate) probe: StartupProbe,
+}
+
+impl Startup {
+    /// True while the process runs but is not ready.
+    #[inline]
+    pub(crate) fn is_starting(&self) -> bool {
+        self.is_going_on
+    }
+
+    pub(crate) fn begin(&mut self) {
+        self.is_going_on = true;
+    }
+
+    pub(crate) fn finish(&mut self) {
+        self.is_going_on = false;
+    }
+
+    /// Invalidates pending startup events. Returns true if the process was serving.
+    pub(crate) fn stop(&mut self) -> bool {
+        self.starts += 1;
+        !std::mem::take(&mut self.is_going_on)
+    }
+}
+
+/// Connections of a process.
+#[derive(Default)]
+pub(crate) struct Connections {
+    /// Those that it has accepted, each with the link from its caller.
+    accepted: BTreeMap<CallId, u32>,
+    /// Those that were lost with its host, and whose callers have not heard of it.
+    lost: BTreeMap<CallId, u32>,
+    /// Number of connections opened and closed so far.
+    acts: u32,
+}
+
+impl Connections {
+    /// Accepts a connection unless `max` are open.
+    pub(crate) fn accept(&mut self, call: CallId, link: u32, max: Option<u32>) -> bool {
+        let has_room = max.is_none_or(|max| self.open() < max);
+        if has_room {
+            self.accepted.insert(call, link);
+        }
+        has_room
+    }
+
+    /// Returns true if the connection was open.
+    pub(crate) fn close(&mut self, call: CallId) -> bool {
+        self.accepted.remove(&call).is_some()
+    }
+
+    pub(crate) fn open(&self) -> u32 {
+        self.accepted.len() as u32
+    }
+
+    /// Drops all connections. Returns those that the host closes at once: none if it is down.
+    pub(crate) fn crash(&mut self, host_is_up: bool) -> BTreeMap<CallId, u32> {
+        if !host_is_up {
+            self.lost.append(&mut self.accepted);
+        }
+        std::mem::take(&mut self.accepted)
+    }
+
+    pub(crate) fn take_lost(&mut self) -> BTreeMap<CallId, u32> {
+        std::mem::take(&mut self.lost)
+    }
+
+    /// Numbers the next open or close, for its random draws.
+    pub(crate) fn next_number(&mut self) -> u32 {
+        self.acts += 1;
+        self.acts
+    }
+}
+
+/// The timers of a process whose clock may change its rate.
+#[derive(Default)]
+pub(crate) struct Timers {
+    /// A clock that never jumps: a timer measures time that passes.
+    passed: Clock,
+    /// By number of the timer: its end by that clock, and the event that follows.
+    running: BTreeMap<u32, (Instant, Event)>,
+    /// Timers so far.
+    count: u32,
+    /// Changes of the rate so far: an event that was scheduled before the last one is void.
+    version: u32,
+}
+
+impl Timers {
+    /// Starts a timer. Returns its number and the current version.
+    pub(crate) fn start(&mut self, now: Instant, span: Span, event: Event) -> (u32, u32) {
+        self.count += 1;
+        let due = self.passed.shows(now) + span;
+        self.running.insert(self.count, (due, event));
+        (self.count, self.version)
+    }
+
+    /// The event of an expired timer, unless the clock rate changed after it was scheduled.
+    pub(crate) fn expire(&mut self, number: u32, version: u32) -> Option<Event> {
+        if self.version != version {
+            return None;
+        }
+        self.running.remove(&number).map(|(_, event)| event)
+    }
+
+    /// Changes the clock rate. Returns the new version and the remaining local time of each timer.
+    pub(crate) fn change_rate(&mut self, now: Instant, rate: f64) -> (u32, Vec<(u32, Span)>) {
+        self.passed.adjust(now, 0, rate);
+        self.version += 1;
+        let local = self.passed.shows(now);
+        let running = self.running.iter();
+        let left = running.map(|(number, (due, _))| (*number, *due - local));
+        (self.version, left.collect())
+    }
+}
+
+impl Plan {
+    /// True if a fault may change the rate of a process's clock.
+    fn clock_may_drift(&self, process: u32) -> bool {
+        let mut faults = self.faults.iter();
+        faults.any(|fault| {
+            let changes = matches!(fault.effect, Some(Effect::Clock { rate, .. }) if rate != 1.0);
+            changes && (fault.dynamic_target.is_some() || fault.processes.contains(&process))
+        })
+    }
+}

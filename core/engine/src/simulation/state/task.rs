@@ -1,0 +1,201 @@
+//! The state of a single task: a request inside a process.
+
+use netsplit_base::luck::Fortune;
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::resilience::Deadline;
+
+use super::call::CallContext;
+use crate::packet::{Order, Request, Token};
+use crate::plan::{Alternative, Op, Put};
+use crate::vocabulary::{DROP, EventId, Outcome, RequestKind, Verb};
+
+/// A request inside a process.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Task {
+    /// The process that it is in.
+    pub(crate) process: u32,
+    /// Time of arrival there.
+    pub(crate) arrived: Instant,
+    /// The request, as it came.
+    pub(crate) request: Request,
+    /// Its type.
+    pub(crate) kind: RequestKind,
+    /// The instruction of its program that it is at.
+    pub(crate) place: u16,
+    /// Calls that it waits for.
+    pub(crate) waiting: u16,
+    /// The failure of one of these calls that decides how it ends.
+    pub(crate) failure: Option<Outcome>,
+    /// True if a fallback stood in for the answer to one of them.
+    pub(crate) used_fallback: bool,
+    /// End of its caller's patience, as far as the request says, by the clock here.
+    pub(crate) deadline: Deadline,
+    /// Calls of the present instruction that have succeeded, where not all must.
+    pub(crate) answered: u16,
+    /// True if it has waited long enough for all of them.
+    pub(crate) is_impatient: bool,
+    /// The piece of work that it is at, or was at last, and when that began.
+    pub(crate) work: Span,
+    pub(crate) began: Instant,
+    /// True if that piece ends before it is done, because nobody waits for it any longer.
+    pub(crate) is_cut_off: bool,
+    /// The value that the calls have read; 0 if none.
+    pub(crate) value: u32,
+    /// Topics of events that go with its acknowledgement, a byte for each.
+    pub(crate) enclosed: u32,
+    /// Token of the lock that it has; 0 if none.
+    pub(crate) token: u32,
+    /// The position in a log that its calls have seen; 0 if none has told.
+    pub(crate) seen: u32,
+    /// The failure of the last instruction that was replaced by its alternative.
+    pub(crate) raised: Option<Outcome>,
+    /// Its place in the process.
+    pub(crate) stand: Stand,
+    /// The luck of its operation, the same for all attempts.
+    pub(crate) lineage: Fortune,
+}
+
+/// Place of a task in its process.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Stand {
+    /// It holds a slot, or waits for one.
+    Slot,
+    /// It waits for others beside the slots.
+    Parked,
+    /// A machine has started it with one of its node's background programs, and nobody waits for an answer.
+    Background(u16),
+}
+
+impl Task {
+    /// A task at its first instruction.
+    #[inline]
+    pub(crate) fn new(
+        process: u32,
+        request: Request,
+        kind: RequestKind,
+        lineage: Fortune,
+        arrived: Instant,
+    ) -> Self {
+        Self {
+            process,
+            arrived,
+            request,
+            kind,
+            place: 0,
+            waiting: 0,
+            failure: None,
+            used_fallback: false,
+            deadline: Deadline::NONE,
+            answered: 0,
+            is_impatient: false,
+            work: Span::ZERO,
+            began: Instant::ZERO,
+            is_cut_off: false,
+            value: 0,
+            enclosed: 0,
+            token: 0,
+            seen: 0,
+            raised: None,
+            stand: Stand::Slot,
+            lineage,
+        }
+    }
+
+    /// True if a machine has started it.
+    pub(crate) fn is_background(&self) -> bool {
+        matches!(self.stand, Stand::Background(_))
+    }
+
+    /// Context for the calls of an instruction: the operation of the request, unless the instruction says otherwise.
+    pub(crate) fn context(&self, op: &Op) -> CallContext {
+        let request = &self.request;
+        let (verb, value) = match op {
+            Op::Work(_)
+            | Op::Calls(_)
+            | Op::Async(_)
+            | Op::Gather { .. }
+            | Op::Fail(_)
+            | Op::Act
+            | Op::Pass { .. }
+            | Op::Consult(_)
+            | Op::Raise
+            | Op::Enclose(_)
+            | Op::Jump(_) => request.passed_on(),
+            Op::HandOn(_) => (request.verb, request.value),
+            Op::Publish { topic, .. } => (Verb::Event, EventId::new(*topic, 0).0),
+            // A read may say which write it must include.
+            Op::Read(_) if request.verb == Verb::Read => (Verb::Read, request.value),
+            Op::Read(_) => (Verb::Read, 0),
+            Op::CompareAndSet(_) => (Verb::CompareAndSet, self.value),
+            Op::Transaction { number, .. } => {
+                let (transaction, token) = (*number, self.token);
+                (Verb::Write, Order { transaction, token }.value())
+            }
+            Op::Lock(_) => (Verb::Write, 0),
+            Op::Unlock(_) => (Verb::Write, self.token),
+            Op::Put { what, .. } => (Verb::Write, self.value_to_keep(*what)),
+        };
+        let value = if verb == Verb::Read {
+            Token::of(value).after(self.seen).value()
+        } else {
+            value
+        };
+        CallContext {
+            fortune: request.fortune,
+            lineage: self.lineage,
+            request: request.request,
+            key: request.key,
+            value,
+            verb,
+            original: request.original,
+            traced: request.traced,
+        }
+    }
+
+    /// A value that a cache is to keep; 0 where there is none to be found.
+    pub(crate) fn value_to_keep(&self, what: Put) -> u32 {
+        match what {
+            Put::Found => self.value,
+            Put::Written => self.request.written(),
+            Put::Nothing => DROP,
+        }
+    }
+
+    /// A call has ended: the task has what it brought, or fails by how it ended.
+    pub(crate) fn take_answer(&mut self, outcome: Outcome, value: u32, is_read: bool) {
+        self.waiting = self.waiting.saturating_sub(1);
+        self.used_fallback |= outcome == Outcome::Fallback;
+        // Who has had too many requests says when to come back, which is no value.
+        if (value != 0 || is_read) && outcome != Outcome::TooManyRequests {
+            self.value = value;
+        }
+        if outcome.is_success() {
+            self.answered += 1;
+        } else {
+            self.fail(outcome);
+        }
+    }
+
+    /// Of several answers, fewer than all will do: at once, after a time, or when no more can come.
+    pub(crate) fn take_enough(&mut self, need: u16, at_once: bool) {
+        let may_go_on = at_once || self.is_impatient || self.waiting == 0;
+        if may_go_on && self.answered >= need {
+            self.used_fallback |= self.waiting > 0 || self.failure.is_some();
+            (self.waiting, self.failure) = (0, None);
+        }
+    }
+
+    /// An instruction has failed, and something else is done instead.
+    pub(crate) fn turn_to(&mut self, alternative: Alternative, failure: Outcome) {
+        self.used_fallback |= alternative.is_partial;
+        self.raised = Some(failure);
+    }
+
+    /// Hands on what is for the asker to deal with, such as a conflict; any other failure weighs more, and is an error to others. A machine
+    /// of the same process hears it as it is.
+    pub(crate) fn fail(&mut self, outcome: Outcome) {
+        let is_told = outcome.is_of_asker() || self.is_background();
+        let handed_on = is_told && self.failure.is_none();
+        self.failure = Some(if handed_on { outcome } else { Outcome::Error });
+    }
+}

@@ -1,0 +1,219 @@
+//! The tasks of all processes, and the worker pools that run them.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use netsplit_base::luck::Fortune;
+use netsplit_base::time::Instant;
+use netsplit_machines::traffic::{Admission, Next, Pool, PoolSettings};
+use slotmap::SlotMap;
+
+use super::call::CallContext;
+use super::process_index::ProcessIndex;
+use super::task::{Stand, Task};
+use crate::driver::TaskId;
+use crate::packet::{CallId, Request};
+use crate::plan::Plan;
+
+/// The workers of one process.
+#[derive(Default)]
+struct Workers {
+    pool: Pool<TaskId>,
+    /// Tasks that wait without holding a worker.
+    parked: u32,
+}
+
+/// All tasks, their worker pools and the run queue.
+pub(crate) struct Tasks {
+    all: SlotMap<TaskId, Task>,
+    by_process: ProcessIndex<TaskId>,
+    /// By process.
+    workers: Vec<Workers>,
+    /// Tasks that can run their next instruction.
+    ready: VecDeque<TaskId>,
+    /// The task of each attempt on a route with `cancel`.
+    cancellable: BTreeMap<(CallId, u16), TaskId>,
+    /// Writes that were executed, if any write may be repeated.
+    executed: BTreeSet<Fortune>,
+    may_be_tied: bool,
+}
+
+impl Tasks {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let processes = plan.shape.processes.iter();
+        Self {
+            all: SlotMap::with_key(),
+            by_process: ProcessIndex::new(plan),
+            workers: processes.map(|_| Workers::default()).collect(),
+            ready: VecDeque::new(),
+            cancellable: BTreeMap::new(),
+            executed: BTreeSet::new(),
+            may_be_tied: plan.settings.iter().any(|settings| settings.may_tie()),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn insert(&mut self, task: Task) -> TaskId {
+        let process = task.process;
+        let id = self.all.insert(task);
+        self.by_process.add(process, id, &self.all);
+        id
+    }
+
+    #[inline]
+    pub(crate) fn get(&self, id: TaskId) -> Option<&Task> {
+        self.all.get(id)
+    }
+
+    #[inline]
+    pub(crate) fn get_mut(&mut self, id: TaskId) -> Option<&mut Task> {
+        self.all.get_mut(id)
+    }
+
+    #[inline]
+    pub(crate) fn remove(&mut self, id: TaskId) -> Option<Task> {
+        self.all.remove(id)
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    pub(crate) fn values(&self) -> impl Iterator<Item = &Task> {
+        self.all.values()
+    }
+
+    /// Returns the tasks of a crashed process, in key order, and clears its index.
+    pub(crate) fn take_ids_of(&mut self, process: u32) -> Vec<TaskId> {
+        self.by_process.take(process, &self.all)
+    }
+
+    /// True if any route ties its hedged requests, so that callees report when they start work.
+    #[inline]
+    pub(crate) fn may_be_tied(&self) -> bool {
+        self.may_be_tied
+    }
+
+    /// Adds a task and offers it to the pool of its process. A rejected task is removed again.
+    #[inline]
+    pub(crate) fn admit(
+        &mut self,
+        task: Task,
+        now: Instant,
+        priority: u8,
+        settings: &PoolSettings,
+    ) -> (TaskId, Admission<TaskId>) {
+        let process = task.process;
+        let id = self.insert(task);
+        let admission = self.workers[process as usize]
+            .pool
+            .arrive(id, now, priority, settings);
+        if matches!(admission, Admission::Rejected) {
+            self.all.remove(id);
+        }
+        (id, admission)
+    }
+
+    /// The next queued task of a process to start or to shed.
+    #[inline]
+    pub(crate) fn dequeue(
+        &mut self,
+        process: u32,
+        now: Instant,
+        settings: &PoolSettings,
+    ) -> Option<Next<TaskId>> {
+        self.workers[process as usize].pool.next(now, settings)
+    }
+
+    /// Removes a running task and frees its worker.
+    #[inline]
+    pub(crate) fn finish(&mut self, id: TaskId) -> Option<Task> {
+        let task = self.all.remove(id)?;
+        let workers = &mut self.workers[task.process as usize];
+        match task.stand {
+            Stand::Slot => workers.pool.leave(),
+            Stand::Parked => workers.parked -= 1,
+            Stand::Background(_) => {}
+        }
+        Some(task)
+    }
+
+    /// Parks a task. Returns its process if that frees a worker.
+    pub(crate) fn park(&mut self, id: TaskId) -> Option<u32> {
+        let task = self.all.get_mut(id)?;
+        if std::mem::replace(&mut task.stand, Stand::Parked) != Stand::Slot {
+            return None;
+        }
+        let workers = &mut self.workers[task.process as usize];
+        workers.parked += 1;
+        workers.pool.leave();
+        Some(task.process)
+    }
+
+    /// Empties the pool of a crashed process.
+    pub(crate) fn reset_workers(&mut self, process: u32) {
+        self.workers[process as usize] = Workers::default();
+    }
+
+    /// The numbers of busy workers, queued tasks and parked tasks of a process.
+    #[inline]
+    pub(crate) fn load(&self, process: u32) -> (u32, u32, u32) {
+        let Workers { pool, parked } = &self.workers[process as usize];
+        (pool.busy(), pool.queued(), *parked)
+    }
+
+    #[inline]
+    pub(crate) fn push_ready(&mut self, id: TaskId) {
+        self.ready.push_back(id);
+    }
+
+    #[inline]
+    pub(crate) fn pop_ready(&mut self) -> Option<TaskId> {
+        self.ready.pop_front()
+    }
+
+    /// Registers a task whose caller may cancel it.
+    pub(crate) fn track_cancellable(&mut self, id: TaskId, request: &Request) {
+        self.cancellable.insert((request.call, request.attempt), id);
+    }
+
+    #[inline]
+    pub(crate) fn forget_cancellable(&mut self, request: &Request) {
+        if !self.cancellable.is_empty() {
+            self.take_cancellable(request.call, request.attempt);
+        }
+    }
+
+    pub(crate) fn take_cancellable(&mut self, call: CallId, attempt: u16) -> Option<TaskId> {
+        self.cancellable.remove(&(call, attempt))
+    }
+
+    /// Records the execution of a write. Returns false if another attempt had executed it.
+    pub(crate) fn record_execution(&mut self, task: &Task) -> bool {
+        self.executed.insert(task.lineage)
+    }
+
+    /// Raises the log position that the response of a task reports.
+    pub(crate) fn see(&mut self, id: TaskId, position: u32) {
+        if let Some(task) = self.all.get_mut(id) {
+            task.seen = task.seen.max(position);
+        }
+    }
+
+    /// The context for a call that a driver makes on behalf of a task, with the task's attempt number.
+    pub(crate) fn call_context(&self, id: TaskId) -> Option<(u16, CallContext)> {
+        let Task {
+            request, lineage, ..
+        } = self.all.get(id)?;
+        let context = CallContext {
+            fortune: request.fortune,
+            lineage: *lineage,
+            request: request.request,
+            key: request.key,
+            value: request.value,
+            verb: request.verb,
+            original: request.original,
+            traced: request.traced,
+        };
+        Some((request.attempt, context))
+    }
+}

@@ -1,0 +1,309 @@
+//! Transport: moves packets over links, and stores protocol payloads while they are in flight.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use netsplit_base::luck::{Fortune, Luck, Purpose};
+use netsplit_base::time::Instant;
+
+use crate::driver::{Conversation, Way};
+use crate::kernel::{Class, LinkCondition, MessageLuck, Network, Queue, Transit};
+use crate::letters::{Letter, Letters};
+use crate::packet::{Body, Packet};
+use crate::plan::{Settings, Shape};
+use crate::recording::{MessageNote, Recorder};
+use crate::simulation::event::Event;
+use crate::vocabulary::MessageKind;
+
+/// Size of a letter between processes of one node on the wire, in bytes.
+const PEER_SIZE: u64 = 500;
+
+impl Packet {
+    fn note(&self) -> MessageNote {
+        MessageNote {
+            link: self.link,
+            request: self.request,
+            kind: self.kind,
+            attempt: self.attempt,
+        }
+    }
+
+    /// Number that tells the luck of its way from that of other attempts. Each letter has a luck of its own.
+    fn leg(&self) -> u16 {
+        match self.body {
+            Body::Request { .. }
+            | Body::Response { .. }
+            | Body::Cancel { .. }
+            | Body::Begun { .. }
+            | Body::Close { .. } => self.attempt,
+            Body::Letter(_) => 0,
+        }
+    }
+}
+
+/// Where the transport schedules deliveries and records them.
+pub(crate) struct Output<'a> {
+    now: Instant,
+    queue: &'a mut Queue<Event>,
+    recorder: &'a mut Recorder,
+}
+
+impl<'a> Output<'a> {
+    #[inline]
+    pub(crate) fn new(
+        now: Instant,
+        queue: &'a mut Queue<Event>,
+        recorder: &'a mut Recorder,
+    ) -> Self {
+        Self {
+            now,
+            queue,
+            recorder,
+        }
+    }
+
+    #[expect(
+        clippy::inline_always,
+        reason = "nearly every packet travels, and is written where it stays"
+    )]
+    #[inline(always)]
+    fn travel(&mut self, packet: Packet, arrives: Instant) {
+        if packet.traced {
+            self.recorder.sent(self.now, packet.note(), arrives);
+        }
+        self.queue
+            .schedule(arrives, Class::Normal, Event::Deliver(packet));
+    }
+
+    fn note_lost(&mut self, packet: &Packet) {
+        if packet.traced {
+            self.recorder.lost(self.now, packet.note());
+        }
+    }
+
+    #[inline]
+    pub(crate) fn note_received(&mut self, packet: &Packet) {
+        if packet.traced {
+            self.recorder.received(self.now, packet.note());
+        }
+    }
+}
+
+/// The network, the payloads in flight and the conversations between drivers.
+pub(crate) struct Transport {
+    shape: Arc<Shape>,
+    network: Network<Event>,
+    payloads: Letters,
+    conversations: BTreeMap<u64, Conversation>,
+}
+
+impl Transport {
+    pub(crate) fn new(shape: &Arc<Shape>) -> Self {
+        let links = shape.topology.links.iter();
+        Self {
+            shape: Arc::clone(shape),
+            network: Network::new(links.map(|link| link.from).collect()),
+            payloads: Letters::default(),
+            conversations: BTreeMap::new(),
+        }
+    }
+
+    /// Sends or retransmits a packet over a link in the given condition.
+    #[inline]
+    pub(crate) fn send(
+        &mut self,
+        packet: Packet,
+        luck: Luck,
+        settings: &Settings,
+        condition: LinkCondition,
+        mut out: Output<'_>,
+    ) {
+        match self.transmit(&packet, out.now, luck, settings, condition) {
+            Transit::Arrives(at, second) => {
+                out.travel(packet, at);
+                if let Some(second) = second {
+                    self.duplicate(packet, second, out);
+                }
+            }
+            Transit::Lost => self.lose(packet, out),
+            Transit::Held => self.hold(packet, out),
+        }
+    }
+
+    /// Decides the fate of a packet that leaves now. Fortune, attempt and direction name the luck of it.
+    #[inline]
+    fn transmit(
+        &mut self,
+        packet: &Packet,
+        now: Instant,
+        luck: Luck,
+        settings: &Settings,
+        mut condition: LinkCondition,
+    ) -> Transit {
+        let place = packet.link as usize;
+        let route = self.shape.topology.links[place].route as usize;
+        let luck = MessageLuck {
+            luck,
+            entity: self.shape.routes[route].entity,
+            fortune: packet.fortune,
+            attempt: packet.leg(),
+            answer: packet.kind.is_response(),
+        };
+        let profile = &settings.profiles[self.shape.link_profiles[place] as usize];
+
+        if let Some(longer) = settings.message_times[route].of(packet.kind) {
+            condition.extra = condition.extra + longer.sample(luck.draw(Purpose::Kind, 0));
+        }
+
+        let size = || size_on(&self.shape, settings, packet.link, route);
+        self.network
+            .send(now, packet.link, profile, condition, size, luck)
+    }
+
+    /// Handles a packet on a partitioned link: a stream keeps it for retransmission, other links lose it.
+    pub(crate) fn block(&mut self, packet: Packet, settings: &Settings, out: Output<'_>) {
+        let profile = self.shape.link_profiles[packet.link as usize];
+        if settings.profiles[profile as usize].stream {
+            self.hold(packet, out);
+        } else {
+            self.lose(packet, out);
+        }
+    }
+
+    /// The packet arrives once more; a letter is copied with it.
+    #[cold]
+    fn duplicate(&mut self, packet: Packet, arrives: Instant, mut out: Output<'_>) {
+        let body = match packet.body {
+            Body::Letter(letter) => self.payloads.copy(letter).map(Body::Letter),
+            Body::Request { .. }
+            | Body::Response { .. }
+            | Body::Cancel { .. }
+            | Body::Begun { .. }
+            | Body::Close { .. } => Some(packet.body),
+        };
+        if let Some(body) = body {
+            out.travel(Packet { body, ..packet }, arrives);
+        }
+    }
+
+    pub(crate) fn lose(&mut self, packet: Packet, mut out: Output<'_>) {
+        out.note_lost(&packet);
+        self.discard(&packet);
+    }
+
+    /// A stream keeps a packet that does not get through, and tries again.
+    fn hold(&mut self, packet: Packet, mut out: Output<'_>) {
+        out.note_lost(&packet);
+        self.network
+            .hold(packet.link, out.now, Event::Deliver(packet));
+    }
+
+    /// Nobody will read it.
+    fn discard(&mut self, packet: &Packet) {
+        if let Body::Letter(letter) = packet.body {
+            self.payloads.discard(letter);
+        }
+    }
+
+    /// A process is gone, and with it what its streams kept.
+    pub(crate) fn forget_held_by(&mut self, process: u32) {
+        for forgotten in self.network.forget(process) {
+            if let Event::Deliver(Packet {
+                body: Body::Letter(letter),
+                ..
+            }) = forgotten
+            {
+                self.payloads.discard(letter);
+            }
+        }
+    }
+
+    /// Links healed: what streams kept for them is tried again.
+    pub(crate) fn release_held(
+        &mut self,
+        healed: &[u32],
+        settings: &Settings,
+        out: &mut Output<'_>,
+    ) {
+        let shape = &self.shape;
+        let with_first_wait = |link: &u32| {
+            let profile = shape.link_profiles[*link as usize];
+            (*link, settings.profiles[profile as usize].retransmit)
+        };
+        let healed = healed.iter().map(with_first_wait);
+        for (next, kept) in self.network.release(out.now, healed) {
+            let Event::Deliver(packet) = kept else {
+                continue;
+            };
+            match next {
+                Some(next) => out
+                    .queue
+                    .schedule(next, Class::Normal, Event::Resend(packet)),
+                None => self.discard(&packet),
+            }
+        }
+    }
+
+    #[inline]
+    pub(crate) fn payloads(&mut self) -> &mut Letters {
+        &mut self.payloads
+    }
+
+    pub(crate) fn payload_count(&self) -> u64 {
+        self.payloads.count() as u64
+    }
+
+    /// The number of packets that streams keep for retransmission.
+    pub(crate) fn held_count(&self) -> u64 {
+        self.network.held() as u64
+    }
+
+    pub(crate) fn conversation(&mut self, id: u64) -> Option<&mut Conversation> {
+        self.conversations.get_mut(&id)
+    }
+
+    /// Opens a conversation, unless it exists.
+    pub(crate) fn begin_conversation(&mut self, id: u64, fortune: Fortune, traced: bool) {
+        self.conversations
+            .entry(id)
+            .or_insert_with(|| Conversation::new(fortune, traced));
+    }
+
+    /// Wraps the next payload of a conversation in a packet. Discards the payload if the conversation is unknown.
+    pub(crate) fn conversation_packet(
+        &mut self,
+        id: u64,
+        way: Way,
+        kind: MessageKind,
+        payload: Letter,
+    ) -> Option<Packet> {
+        let route = &self.shape.routes[way.route as usize];
+        let Some(conversation) = self.conversations.get_mut(&id) else {
+            self.payloads.discard(payload);
+            return None;
+        };
+        let count = &mut conversation.letters[usize::from(way.back)];
+        *count += 1;
+        let place = u64::from(*count) << 1 | u64::from(way.back);
+        Some(Packet {
+            fortune: conversation.fortune.call(route.entity, place),
+            link: route.link(way.caller, 0) ^ u32::from(way.back),
+            request: id as u32,
+            attempt: conversation.attempt,
+            kind,
+            traced: conversation.traced,
+            body: Body::Letter(payload),
+        })
+    }
+}
+
+/// Size of what travels on a link, in bytes: requests go out on even links, responses come back on odd ones.
+fn size_on(shape: &Shape, settings: &Settings, link: u32, route: usize) -> u64 {
+    if shape.is_between_peers(route as u16) {
+        PEER_SIZE
+    } else if link.is_multiple_of(2) {
+        settings.routes[route].request_size
+    } else {
+        settings.routes[route].response_size
+    }
+}
