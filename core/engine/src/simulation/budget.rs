@@ -49,7 +49,7 @@ impl Simulation {
             + (self.queue.len() as u64 + self.faults.held_count()) * EVENT
             + self.transport.held_count() * HELD
             + self.transport.payload_count() * LETTER
-            + self.records * RECORD
+            + self.processes.records() * RECORD
     }
 }
 

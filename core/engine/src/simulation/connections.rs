@@ -16,7 +16,7 @@ impl Simulation {
             return self.send(request.response(Outcome::Refused, 0));
         }
         let process = self.receiver(request.link);
-        let node = self.processes[process as usize].node;
+        let node = self.processes[process].node;
         if self.settings.nodes[node as usize].accepts.is_some() {
             self.greet(*request);
         } else {
@@ -27,11 +27,9 @@ impl Simulation {
     /// Gives a connection a place at its callee. Returns false if there is none.
     pub(super) fn accepts(&mut self, call: CallId, link: u32) -> bool {
         let process = self.receiver(link);
-        let node = self.processes[process as usize].node;
+        let node = self.processes[process].node;
         let max = self.settings.nodes[node as usize].accepts;
-        let has_room = self.processes[process as usize]
-            .connections
-            .accept(call, link, max);
+        let has_room = self.processes[process].connections.accept(call, link, max);
         self.note_connections(
             process,
             if has_room {
@@ -48,14 +46,14 @@ impl Simulation {
         if !link.is_multiple_of(2) {
             return self.disconnected(process, self.route_of(link), call);
         }
-        if self.processes[process as usize].connections.close(call) {
+        if self.processes[process].connections.close(call) {
             self.note_connections(process, ConnectionChange::Closed);
         }
     }
 
     /// A process is gone. Its host, if it is there, closes the connections that it had accepted.
     pub(super) fn drop_connections_of(&mut self, process: u32, host_is_there: bool) {
-        let connections = &mut self.processes[process as usize].connections;
+        let connections = &mut self.processes[process].connections;
         if connections.open() == 0 {
             return;
         }
@@ -66,7 +64,7 @@ impl Simulation {
 
     /// A process is up again, and knows none of the connections that were lost with its host.
     pub(super) fn close_lost_connections(&mut self, process: u32) {
-        let lost = self.processes[process as usize].connections.take_lost();
+        let lost = self.processes[process].connections.take_lost();
         self.close_all(lost);
     }
 
@@ -77,7 +75,7 @@ impl Simulation {
     }
 
     fn note_connections(&mut self, process: u32, change: ConnectionChange) {
-        let open = self.processes[process as usize].connections.open();
+        let open = self.processes[process].connections.open();
         let what = Observed::Connections { open, change };
         self.recorder.observe(self.now, process, what);
         let report = (ReportName::Connections, u64::from(open));

@@ -71,7 +71,7 @@ impl Simulation {
                     original,
                     traced: packet.traced,
                 };
-                if condition.crashed || self.is_starting(process) {
+                if condition.crashed || self.processes.is_starting(process) {
                     self.send(request.response(Outcome::Refused, 0));
                 } else if packet.kind == MessageKind::Connect {
                     self.accept_connection(&request);

@@ -6,7 +6,6 @@ use netsplit_machines::events::Sequences;
 
 use super::event::Event;
 use super::run::Simulation;
-use super::state::process::{Machine, Process};
 use crate::driver::{Conversation, Driver, Errand, Reach, Runtime, TaskId, TimerKey, Way};
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet, Request};
@@ -26,38 +25,29 @@ impl Simulation {
         process: u32,
         act: impl FnOnce(&mut dyn Driver, &mut Context<'_>),
     ) {
-        let Some(mut driver) = self.machine(process).and_then(|own| own.driver.take()) else {
+        let Some(mut driver) = self.processes.take_driver(process) else {
             return;
         };
         act(&mut *driver, &mut Context { run: self, process });
-        if let Some(own) = &mut self.processes[process as usize].machine {
-            self.records -= own.records;
-            own.records = driver.records();
-            self.records += own.records;
-            own.driver = Some(driver);
-        }
-    }
-
-    fn machine(&mut self, process: u32) -> Option<&mut Machine> {
-        self.processes[process as usize].machine.as_mut()
+        self.processes.put_driver(process, driver);
     }
 
     /// Lets every driver begin.
     pub(super) fn start_machines(&mut self) {
-        for process in 0..self.processes.len() as u32 {
+        for process in self.processes.ids() {
             self.recover_machine(process);
         }
     }
 
     /// A process is up and reads what its disk has.
     pub(super) fn recover_machine(&mut self, process: u32) {
-        let life = self.machine(process).map_or(0, |own| own.life);
+        let life = self.processes.machine(process).map_or(0, |own| own.life);
         self.drive(process, |driver, run| driver.recover(life, run));
     }
 
     /// A process is gone: the disk keeps what it has.
     pub(super) fn crash_machine(&mut self, process: u32) {
-        if let Some(own) = self.machine(process) {
+        if let Some(own) = self.processes.machine(process) {
             own.life += 1;
         }
         self.drive(process, |driver, run| driver.crash(run));
@@ -65,7 +55,11 @@ impl Simulation {
 
     /// A disk has finished a sync, unless its process crashed meanwhile.
     pub(super) fn synced(&mut self, process: u32, life: u32) {
-        if self.machine(process).is_some_and(|own| own.life == life) {
+        if self
+            .processes
+            .machine(process)
+            .is_some_and(|own| own.life == life)
+        {
             self.drive(process, |driver, run| driver.synced(run));
         }
     }
@@ -79,7 +73,7 @@ impl Simulation {
 
     /// The work of a request is done: the driver acts on it.
     pub(super) fn act(&mut self, process: u32, task: TaskId, request: &Request) {
-        if self.machine(process).is_none() {
+        if self.processes.machine(process).is_none() {
             return self.finish_task(task, Outcome::Error, 0);
         }
         self.drive(process, |driver, run| driver.act(task, request, run));
@@ -101,64 +95,14 @@ impl Simulation {
         });
     }
 
-    /// Hands new settings to the drivers.
-    pub(super) fn configure_machines(&mut self) {
-        for process in &mut self.processes {
-            let settings = &self.settings.nodes[process.node as usize];
-            let driver = process.machine.as_mut().and_then(|own| own.driver.as_mut());
-            if let (Some(driver), Some(machine)) = (driver, &settings.machine) {
-                driver.configure(&**machine);
-            }
-        }
-    }
-
     /// Lets the drivers that run act on new settings.
     pub(super) fn tell_machines_of_settings(&mut self) {
-        for process in 0..self.processes.len() as u32 {
+        for process in self.processes.ids() {
             // What one that stands still begins waits with it.
             if self.faults.process(process).is_running() {
                 self.drive(process, |driver, run| driver.configured(run));
             }
         }
-    }
-
-    /// The process of a callee that the machine of the caller has chosen for a call, if it has.
-    pub(super) fn appointed(&self, process: u32, route: u16, key: u32, value: u32) -> Option<u32> {
-        let machine = self.processes[process as usize].machine.as_ref()?;
-        machine.driver.as_ref()?.callee(route, key, value)
-    }
-
-    /// The process that leads a node: of those that run, the one that leads the latest term.
-    pub(super) fn leader_of(&self, node: u16) -> Option<u32> {
-        let node = &self.shape.topology.nodes[node as usize];
-        let leads = |process: u32| {
-            let condition = self.faults.process(process);
-            let running = self.processes[process as usize].machine.as_ref();
-            let driver = running?
-                .driver
-                .as_ref()
-                .filter(|_| condition.is_running())?;
-            Some((driver.leads()?, process))
-        };
-        let leaders = node.processes().filter_map(leads);
-        leaders.max().map(|(_, process)| process)
-    }
-
-    /// Counts the work that is under way beside the slots when the run ends.
-    pub(super) fn work_still_inside(&mut self, end: Instant) {
-        for process in 0..self.processes.len() as u32 {
-            let machine = self.processes[process as usize].machine.as_ref();
-            let driver = machine.and_then(|own| own.driver.as_ref());
-            for arrived in driver.map_or_else(Vec::new, |driver| driver.under_way()) {
-                self.recorder.still_inside(end, process, arrived);
-            }
-        }
-    }
-}
-
-impl Context<'_> {
-    fn own(&mut self) -> &mut Process {
-        &mut self.run.processes[self.process as usize]
     }
 }
 
@@ -268,13 +212,13 @@ impl Runtime for Context<'_> {
 
     fn sync(&mut self) {
         let process = self.process;
-        let Some(machine) = self.own().machine.as_mut() else {
+        let Some(machine) = self.run.processes.machine(process) else {
             return;
         };
         machine.syncs += 1;
         let (life, key) = (machine.life, DrawKey::ordinal(machine.syncs));
         let draw = self.draw(Purpose::Fsync, key);
-        let node = self.own().node;
+        let node = self.run.processes[process].node;
         if let Some(fsync) = &self.run.settings.nodes[node as usize].fsync {
             let at = self.run.now + fsync.sample(draw);
             self.run.schedule(at, Event::Synced { process, life });
@@ -300,14 +244,14 @@ impl Runtime for Context<'_> {
     }
 
     fn entered(&mut self) {
-        if let Some(machine) = &mut self.own().machine {
+        if let Some(machine) = self.run.processes.machine(self.process) {
             machine.working += 1;
         }
         self.run.recorder.entered(self.process);
     }
 
     fn left(&mut self, arrived: Instant) {
-        if let Some(machine) = &mut self.own().machine {
+        if let Some(machine) = self.run.processes.machine(self.process) {
             machine.working -= 1;
         }
         self.run.recorder.left(self.run.now, self.process, arrived);

@@ -13,7 +13,7 @@ use super::state::calls::Calls;
 use super::state::clients::Clients;
 use super::state::faults::Faults;
 use super::state::policies::CallPolicies;
-use super::state::process::Process;
+use super::state::processes::Processes;
 use super::state::tasks::Tasks;
 use super::state::transport::Transport;
 use crate::kernel::{Class, Queue};
@@ -38,7 +38,7 @@ impl Simulation {
     /// A run of that plan, at its start.
     pub fn at_level(plan: Arc<Plan>, seed: Seed, level: Level) -> Self {
         let shape = Arc::clone(&plan.shape);
-        let processes = (0..shape.processes.len() as u32).map(|index| Process::new(&plan, index));
+
         let luck = Luck::new(seed);
         let mut simulation = Self {
             settings: Arc::clone(&plan.settings[0]),
@@ -52,8 +52,7 @@ impl Simulation {
             calls: Calls::new(&plan),
             policies: CallPolicies::new(&plan),
             tasks: Tasks::new(&plan),
-            processes: processes.collect(),
-            records: 0,
+            processes: Processes::new(&plan),
             sequences: Sequences::default(),
             recorder: Recorder::new(&plan, level),
             end: Instant::ZERO + plan.duration,
@@ -150,8 +149,8 @@ impl Simulation {
         for task in self.tasks.values().filter(|task| !task.is_background()) {
             self.recorder.still_inside(end, task.process, task.arrived);
         }
-        self.work_still_inside(end);
-        let unfinished = self.unfinished();
+        self.processes.record_open_work(end, &mut self.recorder);
+        let unfinished = self.processes.unfinished(&self.tasks, &self.faults);
         Recording {
             unfinished,
             ..self
@@ -287,12 +286,12 @@ impl Simulation {
 
     /// The time on the clock of a process's host.
     pub(super) fn local_now(&self, process: u32) -> Instant {
-        self.processes[process as usize].clock.shows(self.now)
+        self.processes.local_now(process, self.now)
     }
 
     /// Takes down the load of a process after it changed.
     pub(super) fn note_load(&mut self, process: u32) {
-        let own = &self.processes[process as usize];
+        let own = &self.processes[process];
         let working = own.machine.as_ref().map_or(0, |machine| machine.working);
         let (slots, queued, parked) = self.tasks.load(process);
         let busy = slots + parked + working;

@@ -63,7 +63,7 @@ impl Simulation {
     fn take_settings(&mut self, fault: u32, settings: u32) {
         self.settings = Arc::clone(&self.plan.settings[settings as usize]);
         self.note_fault(fault, true);
-        self.configure_machines();
+        self.processes.configure(&self.settings);
         self.tell_machines_of_settings();
         self.use_new_slots();
     }
@@ -81,7 +81,11 @@ impl Simulation {
             links: planned.links.clone(),
         };
         if let Some(target) = &planned.dynamic_target {
-            let resolved = target.resolve(&self.shape, fault, |store| self.leader_of(store));
+            let leader = |store: u16| {
+                let replicas = self.shape.topology.nodes[store as usize].processes();
+                self.processes.leader(replicas, &self.faults)
+            };
+            let resolved = target.resolve(&self.shape, fault, leader);
             hit.processes.extend(&resolved.processes);
             hit.links.extend(&resolved.links);
             self.recorder.resolve_target(resolved);
@@ -91,9 +95,9 @@ impl Simulation {
 
     /// More slots may have become free.
     fn use_new_slots(&mut self) {
-        for process in 0..self.processes.len() as u32 {
+        for process in self.processes.ids() {
             let still = self.faults.process(process).stands_still();
-            if !still && !self.shape.is_client(self.processes[process as usize].node) {
+            if !still && !self.shape.is_client(self.processes[process].node) {
                 self.start_waiting(process);
             }
         }
@@ -119,7 +123,7 @@ impl Simulation {
         match (old.is_running(), new.is_running()) {
             (true, false) => self.stop(process, !new.host_down),
             (false, true) => {
-                self.processes[process as usize].up_since = self.now;
+                self.processes[process].up_since = self.now;
                 self.recover_machine(process);
                 self.start_process(process);
             }
@@ -127,7 +131,7 @@ impl Simulation {
         }
         if (old.clock_offset, old.clock_rate) != (new.clock_offset, new.clock_rate) {
             let jump = new.clock_offset.saturating_sub(old.clock_offset);
-            self.processes[process as usize]
+            self.processes[process]
                 .clock
                 .adjust(self.now, jump, new.clock_rate);
         }
@@ -146,7 +150,7 @@ impl Simulation {
         for event in self.faults.resume(process) {
             self.schedule(self.now, event);
         }
-        if !self.shape.is_client(self.processes[process as usize].node) {
+        if !self.shape.is_client(self.processes[process].node) {
             self.start_waiting(process);
         }
     }

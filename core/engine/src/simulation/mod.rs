@@ -3,7 +3,7 @@
 //! The folder has three layers, and imports only point downwards.
 //!
 //! 1. Handlers add methods to [`Simulation`] and coordinate its parts. They call each other through it.
-//!    - `event_loop`: the public API and event dispatch; `budget` and `unfinished` end a run.
+//!    - `event_loop`: the public API and event dispatch; `budget` limits a run.
 //!    - `client` issues requests, `call` runs their attempts, `delivery` dispatches packets, and `task` executes them.
 //!    - `drive` runs protocol drivers; `timers`, `connections` and `startup` serve single processes.
 //!    - `faults`, `outages` and `rollout` inject failures.
@@ -18,6 +18,7 @@
 //! | `Transport` | the network, payloads in flight, conversations |
 //! | `Faults` | active faults, process and link conditions, held events, rolling updates |
 //! | `Clients` | arrival gaps, users, session state |
+//! | `Processes` | drivers, clocks, timers, accepted connections and startup of each process |
 //!
 //! The order of scheduled events and recorder calls determines the digest of a run. Handling an event must not allocate.
 
@@ -37,7 +38,6 @@ mod startup;
 mod state;
 mod task;
 mod timers;
-mod unfinished;
 
 pub use event::Event;
 pub use event_loop::Progress;

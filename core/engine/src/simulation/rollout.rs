@@ -17,7 +17,7 @@ impl Simulation {
 
     fn serves(&self, process: u32) -> bool {
         let condition = self.faults.process(process);
-        condition.is_running() && !self.is_starting(process)
+        condition.is_running() && !self.processes.is_starting(process)
     }
 
     /// A process serves from now on, or no more.
@@ -34,9 +34,10 @@ impl Simulation {
 
     /// Replaces the next old processes, as long as enough others serve.
     pub(super) fn roll_on(&mut self, fault: u32) {
-        while let Some((next, boot)) = self.faults.next_to_replace(fault, |process| {
-            self.processes[process as usize].startup.is_starting()
-        }) {
+        while let Some((next, boot)) = self
+            .faults
+            .next_to_replace(fault, |process| self.processes.is_starting(process))
+        {
             self.restart_after(next, boot);
         }
     }

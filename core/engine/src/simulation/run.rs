@@ -11,7 +11,7 @@ use super::state::calls::Calls;
 use super::state::clients::Clients;
 use super::state::faults::Faults;
 use super::state::policies::CallPolicies;
-use super::state::process::Process;
+use super::state::processes::Processes;
 use super::state::tasks::Tasks;
 use super::state::transport::Transport;
 use crate::kernel::Queue;
@@ -34,9 +34,7 @@ pub struct Simulation {
     pub(super) calls: Calls,
     pub(super) policies: CallPolicies,
     pub(super) tasks: Tasks,
-    pub(super) processes: Vec<Process>,
-    /// Records on the disks of all processes.
-    pub(super) records: u64,
+    pub(super) processes: Processes,
     /// Sequence numbers of events, if a consumer uses them.
     pub(super) sequences: Sequences,
     pub(super) recorder: Recorder,

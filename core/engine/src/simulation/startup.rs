@@ -20,7 +20,7 @@ use crate::vocabulary::{Observed, StartupChange, Status};
 impl Simulation {
     /// The run begins, and all processes have been up for long. Those that could not have what they need are restarted.
     pub(super) fn resume_processes(&mut self) {
-        for process in 0..self.processes.len() as u32 {
+        for process in self.processes.ids() {
             let is_complete = self.resume_gates(process);
             if self.has_probe(process) {
                 if is_complete {
@@ -35,20 +35,14 @@ impl Simulation {
     }
 
     fn has_probe(&self, process: u32) -> bool {
-        let node = self.processes[process as usize].node;
+        let node = self.processes[process].node;
         self.settings.nodes[node as usize].startup.is_some()
-    }
-
-    /// True if a process runs and is not ready.
-    #[inline]
-    pub(super) fn is_starting(&self, process: u32) -> bool {
-        self.processes[process as usize].startup.is_starting()
     }
 
     /// The condition of a process in one word.
     pub(super) fn status_of(&self, process: u32, condition: &ProcessCondition) -> Status {
         match condition.status() {
-            Status::Up if self.is_starting(process) => Status::Starting,
+            Status::Up if self.processes.is_starting(process) => Status::Starting,
             status => status,
         }
     }
@@ -73,7 +67,7 @@ impl Simulation {
             self.drive(process, |driver, run| driver.ready(run));
         }
         self.close_lost_connections(process);
-        let own = &mut self.processes[process as usize];
+        let own = &mut self.processes[process];
         own.startup.starts += 1;
         let (node, starts) = (own.node, own.startup.starts);
         let Some(settings) = &self.settings.nodes[node as usize].startup else {
@@ -85,7 +79,7 @@ impl Simulation {
         let boot = settings
             .takes
             .sample(self.luck.draw(entity, Purpose::Boot, key));
-        self.processes[process as usize].startup.begin();
+        self.processes[process].startup.begin();
         self.note_startup(process, StartupChange::Begun);
         self.schedule(self.now + boot, Event::Booted { process, starts });
     }
@@ -95,14 +89,14 @@ impl Simulation {
         if self.has_probe(process) {
             self.note_startup(process, StartupChange::Stopped);
         }
-        if self.processes[process as usize].startup.stop() {
+        if self.processes[process].startup.stop() {
             self.count_serving(process, -1);
         }
     }
 
     /// A process has its program, and opens its connections.
     pub(super) fn booted(&mut self, process: u32, starts: u32) {
-        let own = &mut self.processes[process as usize];
+        let own = &mut self.processes[process];
         let settings = &self.settings.nodes[own.node as usize].startup;
         let (Some(settings), true) = (settings, own.startup.starts == starts) else {
             return;
@@ -114,12 +108,12 @@ impl Simulation {
 
     /// Asks a process whether it is ready.
     pub(super) fn probe(&mut self, process: u32, starts: u32) {
-        if self.processes[process as usize].startup.starts != starts {
+        if self.processes[process].startup.starts != starts {
             return;
         }
         let answers = !self.faults.process(process).stands_still();
         let is_ready = answers && self.is_complete(process);
-        let own = &mut self.processes[process as usize];
+        let own = &mut self.processes[process];
         let Some(settings) = &self.settings.nodes[own.node as usize].startup else {
             return self.serve(process);
         };
@@ -140,7 +134,7 @@ impl Simulation {
     }
 
     fn serve(&mut self, process: u32) {
-        self.processes[process as usize].startup.finish();
+        self.processes[process].startup.finish();
         let status = self.faults.process(process).status();
         self.recorder.status(self.now, process, status);
         self.note_startup(process, StartupChange::Done);
@@ -157,13 +151,13 @@ impl Simulation {
     pub(super) fn restart_after(&mut self, process: u32, wait: Span) {
         self.faults.stop_process(process);
         self.renew_conditions(&[process], &[]);
-        let starts = self.processes[process as usize].startup.starts;
+        let starts = self.processes[process].startup.starts;
         self.schedule(self.now + wait, Event::Restart { process, starts });
     }
 
     /// A process that was stopped is started again, unless it already was, or a fault keeps it down.
     pub(super) fn restart(&mut self, process: u32, starts: u32) {
-        if self.processes[process as usize].startup.starts != starts {
+        if self.processes[process].startup.starts != starts {
             return;
         }
         self.faults.start_process(process);

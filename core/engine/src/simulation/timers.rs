@@ -12,7 +12,7 @@ impl Simulation {
     /// Schedules what happens after so much time of a process's own clock.
     pub(super) fn schedule_locally(&mut self, process: u32, span: Span, event: Event) {
         let at = self.now + self.faults.process(process).true_span(span);
-        if self.processes[process as usize].timers.is_none() {
+        if self.processes[process].timers.is_none() {
             self.schedule(at, event);
         } else {
             self.start_timer(process, span, event, at);
@@ -22,7 +22,7 @@ impl Simulation {
     /// Starts a timer of a clock that may change its rate. At the present one it runs out at `at`.
     #[cold]
     fn start_timer(&mut self, process: u32, span: Span, event: Event, at: Instant) {
-        if let Some(timers) = &mut self.processes[process as usize].timers {
+        if let Some(timers) = &mut self.processes[process].timers {
             let (number, version) = timers.start(self.now, span, event);
             let event = Event::Local {
                 process,
@@ -35,14 +35,14 @@ impl Simulation {
 
     /// A timer of a process has run out, unless its clock has changed its rate since.
     pub(super) fn ran_out(&mut self, process: u32, number: u32, version: u32) -> Option<Event> {
-        let timers = self.processes[process as usize].timers.as_mut()?;
+        let timers = self.processes[process].timers.as_mut()?;
         timers.expire(number, version)
     }
 
     /// The clock of a process goes at another rate from now on, and with it all of its timers.
     pub(super) fn change_rate(&mut self, process: u32, rate: f64) {
         let now = self.now;
-        let Some(timers) = self.processes[process as usize].timers.as_mut() else {
+        let Some(timers) = self.processes[process].timers.as_mut() else {
             return;
         };
         let (version, left) = timers.change_rate(now, rate);

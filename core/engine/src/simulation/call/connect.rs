@@ -49,7 +49,7 @@ impl Simulation {
 
     /// The call by which a connection is opened, to a process that the caller chooses.
     fn new_connection(&mut self, process: u32, route: u16, gate: u8) -> (CallId, Call) {
-        let number = self.processes[process as usize].connections.next_number();
+        let number = self.processes[process].connections.next_number();
         let (entity, place) = (
             self.shape.processes[process as usize].entity,
             self.shape.routes[route as usize].entity,
@@ -152,7 +152,7 @@ impl Simulation {
     pub(in crate::simulation) fn send_close(&mut self, link: u32, call: CallId) {
         let sender = self.shape.topology.links[link as usize].from;
         let entity = self.shape.processes[sender as usize].entity;
-        let number = self.processes[sender as usize].connections.next_number();
+        let number = self.processes[sender].connections.next_number();
         let fortune = Fortune::of_request(entity, link, number);
         self.send(Packet {
             fortune,

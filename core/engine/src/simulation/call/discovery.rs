@@ -11,17 +11,8 @@ use crate::simulation::state::call::{Call, Caller};
 use crate::vocabulary::{Observed, Outcome, Verb};
 
 impl Simulation {
-    /// The processes of the callee that a caller does not know, in their order.
-    pub(super) fn unlisted(&mut self, process: u32, route: u16) -> Vec<u32> {
-        if self.settings.routes[route as usize].discovery.is_none() {
-            return Vec::new();
-        }
-        self.look_up(process, route);
-        self.policies.unlisted(process, route)
-    }
-
     /// Asks the registry for the processes of a callee, if the caller's list of them is too old.
-    fn look_up(&mut self, process: u32, route: u16) {
+    pub(super) fn look_up(&mut self, process: u32, route: u16) {
         let Some(settings) = self.settings.routes[route as usize].discovery else {
             return;
         };
@@ -76,7 +67,7 @@ impl Simulation {
         }
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + callee;
-        if !self.faults.process(callee).is_running() || self.is_starting(callee) {
+        if !self.faults.process(callee).is_running() || self.processes.is_starting(callee) {
             let what = Observed::Misdirected { callee };
             self.recorder.observe(self.now, process, what);
         }

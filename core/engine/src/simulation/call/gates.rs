@@ -142,7 +142,7 @@ impl Simulation {
         mut act: impl FnMut(&mut dyn Gate, &mut Context<'_>),
     ) {
         let shape = Arc::clone(&self.shape);
-        let node = self.processes[process as usize].node;
+        let node = self.processes[process].node;
         for &route in &shape.routes_of[node as usize] {
             for gate in 0..GATES {
                 let settings = self.settings.routes[route as usize].gates[gate].as_ref();
@@ -173,7 +173,9 @@ impl Simulation {
         let call = self.calls.get(id)?;
         let (caller, context) = (call.by(), call.context);
         let (process, route, _) = caller;
-        let appointed = self.appointed(process, route, context.key, context.value);
+        let appointed = self
+            .processes
+            .appointed(process, route, context.key, context.value);
         if appointed.is_some() {
             return appointed;
         }
@@ -330,10 +332,7 @@ impl Simulation {
 
     /// A process is gone, and with it what its gates and budgets knew. Only lists of processes are on disk.
     pub(in crate::simulation) fn forget_policies_of(&mut self, process: u32) {
-        let (shape, node) = (
-            Arc::clone(&self.shape),
-            self.processes[process as usize].node,
-        );
+        let (shape, node) = (Arc::clone(&self.shape), self.processes[process].node);
         for &route in &shape.routes_of[node as usize] {
             let now = self.local_now(process);
             let gates = self.policies.crash(process, route, now).into_iter();

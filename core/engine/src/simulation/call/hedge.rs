@@ -5,7 +5,7 @@ use netsplit_base::time::Span;
 use crate::packet::CallId;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::{AT_ONCE, Tickets};
+use crate::simulation::state::call::Tickets;
 
 impl Simulation {
     /// An attempt was sent: a second one follows if it takes too long.
@@ -30,8 +30,7 @@ impl Simulation {
         let Some(&call) = self.calls.get(id) else {
             return;
         };
-        let alone = call.under_way.count() < AT_ONCE && call.at_gate.is_none();
-        if !alone || !call.is_at(attempt) {
+        if !call.may_hedge(attempt) {
             return;
         }
         let now = self.local_now(call.process);

@@ -58,11 +58,9 @@ impl Simulation {
             lineage,
             ..context
         };
-        let call = Call {
-            number: self.note_store_call(route, &context),
-            deadline: self.deadline_of_call(caller, process, route),
-            ..Call::new(caller, process, route, callee, context)
-        };
+        let mut call = Call::new(caller, process, route, callee, context);
+        call.number = self.note_store_call(route, &context);
+        call.deadline = self.deadline_of_call(caller, process, route);
         let id = self.calls.insert(call);
         if let Some(task) = caller.task()
             && self.cancels(route)
@@ -147,7 +145,11 @@ impl Simulation {
         }
         let left_out;
         let avoid = if self.settings.routes[route as usize].leaves_out() {
-            left_out = self.passed_over(process, route, last);
+            self.look_up(process, route);
+            let now = self.local_now(process);
+            left_out = self
+                .policies
+                .excluded(&self.settings, (process, route), last, now);
             &left_out[..]
         } else {
             last.as_slice()
@@ -283,7 +285,7 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let was_retry = std::mem::replace(&mut call.is_retry, false);
+        let was_retry = call.take_retry();
         let (process, route) = (call.process, call.route);
         if let Some(limits) = self.policies.retry_limits(&self.settings, process, route) {
             limits.attempt_ended(outcome.is_sound(), was_retry);

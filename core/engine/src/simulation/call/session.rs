@@ -32,7 +32,7 @@ impl Simulation {
 
     /// A store shows a version to the request of a task.
     pub(in crate::simulation) fn note_version(&mut self, process: u32, task: TaskId, version: u64) {
-        let store = self.processes[process as usize].node;
+        let store = self.processes[process].node;
         if let Some(task) = self.tasks.get(task) {
             self.clients
                 .show_version(task.request.request, store, version);
@@ -41,7 +41,7 @@ impl Simulation {
 
     /// The newest version that the request of a task brings along for a store; 0 if none.
     pub(in crate::simulation) fn version_seen(&self, process: u32, task: TaskId) -> u64 {
-        let store = self.processes[process as usize].node;
+        let store = self.processes[process].node;
         let task = self.tasks.get(task);
         task.map_or(0, |task| {
             self.clients.version_seen(task.request.request, store)

@@ -1,12 +1,13 @@
 //! The state of a single call and its attempts.
 
-use netsplit_base::luck::Fortune;
+use netsplit_base::luck::{DrawKey, Entity, Fortune, Luck, Purpose};
 use netsplit_base::time::{Instant, Span};
-use netsplit_machines::resilience::Deadline;
+use netsplit_machines::resilience::{CallKind, Deadline};
 
 use crate::driver::TaskId;
 use crate::gate::{GATES, Ticket};
-use crate::vocabulary::Verb;
+use crate::plan::RouteSettings;
+use crate::vocabulary::{Outcome, Verb};
 
 /// A call that somebody waits for.
 #[derive(Clone, Copy, Debug)]
@@ -26,13 +27,13 @@ pub(crate) struct Call {
     /// The gate at which the next attempt waits, if it does.
     pub(crate) at_gate: Option<AtGate>,
     /// The wait before the present attempt.
-    pub(crate) waited: Span,
+    waited: Span,
     /// Its number among the calls to stores, if it is one.
     pub(crate) number: Option<u32>,
     /// Deadline of the call, by the caller's clock.
     pub(crate) deadline: Deadline,
     /// True if the present attempt is a retry.
-    pub(crate) is_retry: bool,
+    is_retry: bool,
     pub(crate) context: CallContext,
 }
 
@@ -67,7 +68,7 @@ pub(crate) struct AtGate {
 pub(crate) struct UnderWay([Option<Attempt>; AT_ONCE]);
 
 /// Attempts of one call that may be under way at once.
-pub(crate) const AT_ONCE: usize = 2;
+const AT_ONCE: usize = 2;
 
 impl UnderWay {
     pub(crate) fn attempts(self) -> impl Iterator<Item = Attempt> {
@@ -244,5 +245,48 @@ impl Call {
     /// True if the present attempt is the first one of a call that no retry has caused.
     pub(crate) fn is_original(&self) -> bool {
         self.context.original && self.made() == 1
+    }
+
+    /// Wait before the next attempt; `None` if the rules allow none.
+    pub(crate) fn wait_before_retry(
+        &self,
+        outcome: Outcome,
+        settings: &RouteSettings,
+        luck: Luck,
+        entity: Entity,
+    ) -> Option<Span> {
+        let failure = outcome
+            .failure()
+            .filter(|_| settings.retried.contain(outcome))?;
+        let verb = self.context.verb.traits();
+        let operation = CallKind {
+            method: verb.method,
+            keyed: verb.mutates && settings.knows_repetitions,
+        };
+
+        let draw = luck.draw(
+            entity,
+            Purpose::Jitter,
+            DrawKey::leg(self.context.fortune, self.attempt, 0),
+        );
+        let made = u32::from(self.made());
+        settings
+            .retry
+            .next(made, self.waited, failure, operation, draw)
+    }
+
+    /// Marks the next attempt as a retry that follows a backoff of `wait`.
+    pub(crate) fn plan_retry(&mut self, wait: Span) {
+        (self.waited, self.is_retry) = (wait, true);
+    }
+
+    /// Returns whether the attempt that has ended was a retry, and clears that mark.
+    pub(crate) fn take_retry(&mut self) -> bool {
+        std::mem::take(&mut self.is_retry)
+    }
+
+    /// True if `attempt` is in flight and the call has room for a hedged attempt.
+    pub(crate) fn may_hedge(&self, attempt: u16) -> bool {
+        self.under_way.count() < AT_ONCE && self.at_gate.is_none() && self.is_at(attempt)
     }
 }

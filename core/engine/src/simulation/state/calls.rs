@@ -180,11 +180,10 @@ impl Calls {
     /// Keeps only the tied attempt that has begun. Returns a copy of the call with the other attempts, if there are any.
     pub(crate) fn keep_only(&mut self, id: CallId, attempt: u16) -> Option<Call> {
         let call = self.all.get_mut(id)?;
-        let others = Call {
-            under_way: call.under_way.begin(attempt)?,
-            at_gate: call.at_gate.take(),
-            ..*call
-        };
+        let under_way = call.under_way.begin(attempt)?;
+        let mut others = *call;
+        others.under_way = under_way;
+        call.at_gate = None;
         others.is_pending().then_some(others)
     }
 

@@ -8,6 +8,7 @@ pub(super) mod faults;
 pub(super) mod policies;
 pub(super) mod process;
 mod process_index;
+pub(super) mod processes;
 pub(super) mod task;
 pub(super) mod tasks;
 pub(super) mod transport;

@@ -142,7 +142,7 @@ impl CallPolicies {
     }
 
     /// The callee's replicas that are missing from the caller's endpoint list, in order.
-    pub(crate) fn unlisted(&self, process: u32, route: u16) -> Vec<u32> {
+    fn unlisted(&self, process: u32, route: u16) -> Vec<u32> {
         let (first, last) = self.shape.routes[route as usize].endpoints;
         let endpoints = &self.routes[self.shape.load_balancer(process, route)].endpoints;
         let listed = endpoints
@@ -185,6 +185,37 @@ impl CallPolicies {
             ..RouteState::default()
         };
         std::mem::take(&mut self.gates[self.shape.load_balancer(process, route)])
+    }
+
+    /// The replicas that load balancing avoids: the one that failed last, ejected ones and unlisted ones.
+    pub(crate) fn excluded(
+        &mut self,
+        settings: &Settings,
+        (process, route): (u32, u16),
+        last: Option<u32>,
+        now: Instant,
+    ) -> Vec<u32> {
+        let discovers = settings.routes[route as usize].discovery.is_some();
+        let unlisted = if discovers {
+            self.unlisted(process, route)
+        } else {
+            Vec::new()
+        };
+        let mut all = unlisted.clone();
+        let out = self.ejection(settings, process, route);
+        for left_out in out.map_or(&[][..], |own| own.out(now)).iter().chain(&last) {
+            if let Err(place) = all.binary_search(left_out) {
+                all.insert(place, *left_out);
+            }
+        }
+        let endpoints = self.shape.routes[route as usize].endpoints;
+        let count = (endpoints.1 - endpoints.0) as usize;
+        if all.len() >= count {
+            // Rather once more to the last one than to one that is left out.
+            all.retain(|process| Some(*process) != last || unlisted.contains(process));
+        }
+        // And rather to one that is left out than to one that is not there.
+        if all.len() >= count { unlisted } else { all }
     }
 }
 

@@ -5,7 +5,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_machines::resilience::Deadline;
 
 use super::call::CallContext;
-use crate::packet::{Order, Request, Token};
+use crate::packet::{Order, Packet, Request, Token};
 use crate::plan::{Alternative, Op, Put};
 use crate::vocabulary::{DROP, EventId, Outcome, RequestKind, Verb};
 
@@ -23,32 +23,32 @@ pub(crate) struct Task {
     /// The instruction of its program that it is at.
     pub(crate) place: u16,
     /// Calls that it waits for.
-    pub(crate) waiting: u16,
+    waiting: u16,
     /// The failure of one of these calls that decides how it ends.
-    pub(crate) failure: Option<Outcome>,
+    failure: Option<Outcome>,
     /// True if a fallback stood in for the answer to one of them.
-    pub(crate) used_fallback: bool,
+    used_fallback: bool,
     /// End of its caller's patience, as far as the request says, by the clock here.
     pub(crate) deadline: Deadline,
     /// Calls of the present instruction that have succeeded, where not all must.
-    pub(crate) answered: u16,
+    answered: u16,
     /// True if it has waited long enough for all of them.
-    pub(crate) is_impatient: bool,
+    is_impatient: bool,
     /// The piece of work that it is at, or was at last, and when that began.
-    pub(crate) work: Span,
-    pub(crate) began: Instant,
+    work: Span,
+    began: Instant,
     /// True if that piece ends before it is done, because nobody waits for it any longer.
-    pub(crate) is_cut_off: bool,
+    is_cut_off: bool,
     /// The value that the calls have read; 0 if none.
     pub(crate) value: u32,
     /// Topics of events that go with its acknowledgement, a byte for each.
-    pub(crate) enclosed: u32,
+    enclosed: u32,
     /// Token of the lock that it has; 0 if none.
-    pub(crate) token: u32,
+    token: u32,
     /// The position in a log that its calls have seen; 0 if none has told.
     pub(crate) seen: u32,
     /// The failure of the last instruction that was replaced by its alternative.
-    pub(crate) raised: Option<Outcome>,
+    raised: Option<Outcome>,
     /// Its place in the process.
     pub(crate) stand: Stand,
     /// The luck of its operation, the same for all attempts.
@@ -153,7 +153,7 @@ impl Task {
     }
 
     /// A value that a cache is to keep; 0 where there is none to be found.
-    pub(crate) fn value_to_keep(&self, what: Put) -> u32 {
+    fn value_to_keep(&self, what: Put) -> u32 {
         match what {
             Put::Found => self.value,
             Put::Written => self.request.written(),
@@ -162,7 +162,7 @@ impl Task {
     }
 
     /// A call has ended: the task has what it brought, or fails by how it ended.
-    pub(crate) fn take_answer(&mut self, outcome: Outcome, value: u32, is_read: bool) {
+    fn take_answer(&mut self, outcome: Outcome, value: u32, is_read: bool) {
         self.waiting = self.waiting.saturating_sub(1);
         self.used_fallback |= outcome == Outcome::Fallback;
         // Who has had too many requests says when to come back, which is no value.
@@ -177,7 +177,7 @@ impl Task {
     }
 
     /// Of several answers, fewer than all will do: at once, after a time, or when no more can come.
-    pub(crate) fn take_enough(&mut self, need: u16, at_once: bool) {
+    fn take_enough(&mut self, need: u16, at_once: bool) {
         let may_go_on = at_once || self.is_impatient || self.waiting == 0;
         if may_go_on && self.answered >= need {
             self.used_fallback |= self.waiting > 0 || self.failure.is_some();
@@ -193,9 +193,159 @@ impl Task {
 
     /// Hands on what is for the asker to deal with, such as a conflict; any other failure weighs more, and is an error to others. A machine
     /// of the same process hears it as it is.
-    pub(crate) fn fail(&mut self, outcome: Outcome) {
+    fn fail(&mut self, outcome: Outcome) {
         let is_told = outcome.is_of_asker() || self.is_background();
         let handed_on = is_told && self.failure.is_none();
         self.failure = Some(if handed_on { outcome } else { Outcome::Error });
+    }
+
+    /// The outcome of a task that has reached the end of its program.
+    #[inline]
+    pub(crate) fn outcome(&self) -> Outcome {
+        match self.failure {
+            Some(failure) => failure,
+            None if self.used_fallback => Outcome::Fallback,
+            None => Outcome::Success,
+        }
+    }
+
+    /// Starts work that needs `span` and stops after `allowed`.
+    #[inline]
+    pub(crate) fn start_work(&mut self, now: Instant, span: Span, allowed: Span) {
+        (self.work, self.began) = (allowed, now);
+        self.is_cut_off = allowed < span;
+    }
+
+    /// True if the current work stops at the deadline, before it is done.
+    #[inline]
+    pub(crate) fn is_cut_off(&self) -> bool {
+        self.is_cut_off
+    }
+
+    /// Takes the duration of the work that has not been recorded yet.
+    #[inline]
+    pub(crate) fn take_work(&mut self) -> Span {
+        std::mem::replace(&mut self.work, Span::ZERO)
+    }
+
+    /// Stops the current work at `now`. Returns false if the task neither works nor waits for calls.
+    pub(crate) fn interrupt(&mut self, now: Instant) -> bool {
+        if self.work == Span::ZERO && self.waiting == 0 {
+            return false;
+        }
+        self.work = self.work.min(now - self.began);
+        true
+    }
+
+    /// Starts waiting for `count` calls.
+    #[inline]
+    pub(crate) fn await_calls(&mut self, count: u16) {
+        (self.waiting, self.answered) = (count, 0);
+        self.is_impatient = false;
+    }
+
+    /// Starts waiting for the driver's reply.
+    pub(crate) fn await_reply(&mut self) {
+        self.waiting = 1;
+    }
+
+    /// Takes the driver's reply and moves to the next instruction, the alternative or the end.
+    pub(crate) fn take_reply(
+        &mut self,
+        outcome: Outcome,
+        value: u32,
+        alternative: Option<Alternative>,
+    ) {
+        self.take_answer(outcome, value, false);
+        self.place = match (self.failure, alternative) {
+            (Some(_), Some(alternative)) => alternative.next,
+            (Some(_), None) => u16::MAX,
+            (None, _) => self.place + 1,
+        };
+        if let Some(alternative) = alternative
+            && let Some(failure) = self.failure.take()
+        {
+            self.turn_to(alternative, failure);
+        }
+    }
+
+    /// Takes the result of a call. Returns the result of the instruction once no more calls are needed.
+    #[inline]
+    pub(crate) fn take_result(
+        &mut self,
+        awaited: Awaited,
+        outcome: Outcome,
+        value: u32,
+    ) -> Option<Result<(), Outcome>> {
+        let value = if matches!(awaited, Awaited::Lock) {
+            self.token = if outcome.is_success() { value } else { 0 };
+            0
+        } else {
+            value
+        };
+        self.take_answer(outcome, value, matches!(awaited, Awaited::Read));
+        if let Awaited::Quorum { need, at_once } = awaited {
+            self.take_enough(need, at_once);
+        }
+        (self.waiting == 0).then(|| self.failure.take().map_or(Ok(()), Err))
+    }
+
+    /// The fan-out at `place` stops waiting for all responses. Returns true if that completes it.
+    pub(crate) fn accept_partial(&mut self, place: u16, need: u16) -> bool {
+        if self.place != place || self.waiting == 0 {
+            return false;
+        }
+        self.is_impatient = true;
+        self.take_enough(need, false);
+        self.waiting == 0
+    }
+
+    pub(crate) fn release_lock(&mut self) {
+        self.token = 0;
+    }
+
+    /// Adds an event to the acknowledgement of the event that the task handles.
+    pub(crate) fn enclose(&mut self, topic: RequestKind) {
+        self.enclosed = self.enclosed << 8 | u32::from(topic.0);
+    }
+
+    /// The response to the task's request.
+    #[inline]
+    pub(crate) fn response(&self, outcome: Outcome, value: u32) -> Packet {
+        let value = self.request.event().map_or(value, |_| self.enclosed);
+        self.request.answer(outcome, value, self.seen)
+    }
+
+    /// The failure that the last alternative replaced.
+    pub(crate) fn raised(&self) -> Option<Outcome> {
+        self.raised
+    }
+}
+
+/// How an instruction treats the results of its calls.
+#[derive(Clone, Copy)]
+pub(crate) enum Awaited {
+    /// All calls must succeed.
+    All,
+    /// The value replaces the task's value, even if it is empty.
+    Read,
+    /// The value is a fencing token.
+    Lock,
+    /// `need` successes are enough: at once, or after a timeout.
+    Quorum { need: u16, at_once: bool },
+}
+
+impl Awaited {
+    #[inline]
+    pub(crate) fn of(op: Option<&Op>) -> Self {
+        match op {
+            Some(Op::Read(_)) => Self::Read,
+            Some(Op::Lock(_)) => Self::Lock,
+            Some(Op::Gather { need, within, .. }) => Self::Quorum {
+                need: *need,
+                at_once: within.is_none(),
+            },
+            _ => Self::All,
+        }
     }
 }

@@ -20,8 +20,9 @@ impl Simulation {
         if let Some(task) = self.tasks.get_mut(id) {
             task.value = value;
         }
-        let value = value | LOADED;
-        self.call_all(id, &Task { value, ..*task });
+        let mut loaded = *task;
+        loaded.value = value | LOADED;
+        self.call_all(id, &loaded);
     }
 
     /// True if the load steps read from a node with values, so that an empty result means that the key was never written.

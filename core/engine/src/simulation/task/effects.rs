@@ -20,7 +20,7 @@ impl Simulation {
 
     /// A write was carried out where it has its effect: again, if another attempt had been here before.
     pub(super) fn note_execution(&mut self, task: &Task) {
-        let node = self.processes[task.process as usize].node;
+        let node = self.processes[task.process].node;
         // Whoever keeps a sample has no room for all that was done.
         let remembers =
             self.shape.traits[node as usize].remembers_requests || !self.recorder.keeps_all();
@@ -36,7 +36,7 @@ impl Simulation {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        task.enclosed = task.enclosed << 8 | u32::from(topic.0);
+        task.enclose(topic);
         let next = task.place + 1;
         self.go_to(id, next);
     }
@@ -46,7 +46,7 @@ impl Simulation {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        let work = std::mem::replace(&mut task.work, Span::ZERO);
+        let work = task.take_work();
         let (process, request) = (task.process, task.request);
         if work == Span::ZERO {
             return;

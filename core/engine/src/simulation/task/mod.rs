@@ -19,7 +19,7 @@ use netsplit_machines::resilience::Deadline;
 use super::event::Event;
 use super::run::Simulation;
 use super::state::call::Caller;
-use super::state::task::{Stand, Task};
+use super::state::task::{Awaited, Stand, Task};
 use crate::driver::{Deed, TaskId};
 use crate::packet::Request;
 use crate::plan::{Alternative, Failures, Op, Program, Put};
@@ -42,10 +42,8 @@ impl Simulation {
 
     /// The machine of a process has something done.
     pub(super) fn start_background(&mut self, process: u32, program: u16, request: Request) {
-        let task = Task {
-            stand: Stand::Background(program),
-            ..self.task(process, request)
-        };
+        let mut task = self.task(process, request);
+        task.stand = Stand::Background(program);
         let id = self.tasks.insert(task);
         self.tasks.push_ready(id);
     }
@@ -60,7 +58,7 @@ impl Simulation {
     /// The program that a task runs.
     #[inline]
     fn program_of(&self, task: &Task) -> &Program {
-        let node = self.processes[task.process as usize].node;
+        let node = self.processes[task.process].node;
         let handlers = &self.settings.nodes[node as usize].handlers;
         match task.stand {
             Stand::Background(program) => &handlers.background[program as usize],
@@ -78,14 +76,7 @@ impl Simulation {
             self.recorder.step(self.now, task.request.request, begun);
         }
         let Some(op) = self.program_of(&task).op(task.place) else {
-            let outcome = if let Some(failure) = task.failure {
-                failure
-            } else if task.used_fallback {
-                Outcome::Fallback
-            } else {
-                Outcome::Success
-            };
-            return self.finish_task(id, outcome, task.value);
+            return self.finish_task(id, task.outcome(), task.value);
         };
         // Nothing is begun that nobody waits for.
         if self.is_over(task.process, task.deadline) {
@@ -116,7 +107,7 @@ impl Simulation {
                 let failure = self.draw_failure(&task, failures);
                 self.pass_or_fail(id, failure);
             }
-            Op::Raise => self.pass_or_fail(id, task.raised),
+            Op::Raise => self.pass_or_fail(id, task.raised()),
             Op::Act => self.act(task.process, id, &task.request),
             Op::Pass { reach, .. } => self.pass_on(task.process, id, *reach, &task.request),
             Op::Consult(deed) => {
@@ -145,7 +136,7 @@ impl Simulation {
             ..task.request
         };
         if let Some(task) = self.tasks.get_mut(id) {
-            task.waiting = 1;
+            task.await_reply();
         }
         self.drive(task.process, |driver, run| {
             driver.consult(id, deed, &request, run);
@@ -166,23 +157,13 @@ impl Simulation {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        task.take_answer(outcome, value, false);
-        task.place = match (task.failure, alternative) {
-            (Some(_), Some(alternative)) => alternative.next,
-            (Some(_), None) => u16::MAX,
-            (None, _) => task.place + 1,
-        };
-        if let Some(alternative) = alternative
-            && let Some(failure) = task.failure.take()
-        {
-            task.turn_to(alternative, failure);
-        }
+        task.take_reply(outcome, value, alternative);
         self.tasks.push_ready(id);
     }
 
     /// How a handler makes a request fail, if it does. What the request is to blame for meets every attempt.
     fn draw_failure(&self, task: &Task, failures: &Failures) -> Option<Outcome> {
-        let node = self.processes[task.process as usize].node;
+        let node = self.processes[task.process].node;
         let find = |all: &[(Outcome, f64)], fortune, attempt| {
             let key = DrawKey::leg(fortune, attempt, task.place);
             let entity = self.shape.entities[node as usize];
@@ -222,8 +203,7 @@ impl Simulation {
     fn work(&mut self, id: TaskId, task: &Task, span: Span) {
         let worked = self.time_left(task).map_or(span, |left| left.min(span));
         if let Some(task) = self.tasks.get_mut(id) {
-            (task.work, task.began) = (worked, self.now);
-            task.is_cut_off = worked < span;
+            task.start_work(self.now, span, worked);
             let (request, until) = (task.request.request, self.now + worked);
             let works = Stepped::Works { task: id, until };
             self.recorder.step(self.now, request, works);
@@ -243,7 +223,7 @@ impl Simulation {
     fn time_of_work(&self, task: &Task, sampler: &Sampler) -> Span {
         let key = DrawKey::leg(task.request.fortune, task.request.attempt, task.place);
         let work = self.work_of(task.process, key, sampler);
-        let own = &self.processes[task.process as usize];
+        let own = &self.processes[task.process];
         let pace = self.settings.nodes[own.node as usize].pace;
         pace.map_or(work, |pace| {
             let (busy, ..) = self.tasks.load(task.process);
@@ -253,7 +233,7 @@ impl Simulation {
 
     /// Duration of a piece of work in a process.
     pub(super) fn work_of(&self, process: u32, key: DrawKey, sampler: &Sampler) -> Span {
-        let node = self.processes[process as usize].node;
+        let node = self.processes[process].node;
         let draw = self
             .luck
             .draw(self.shape.entities[node as usize], Purpose::Work, key);
@@ -272,7 +252,7 @@ impl Simulation {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
-        if task.is_cut_off {
+        if task.is_cut_off() {
             self.finish_task(id, Outcome::Timeout, 0);
         } else {
             self.go_to(id, task.place + 1);
@@ -295,11 +275,10 @@ impl Simulation {
         let unlocks = matches!(op, Op::Unlock(_));
         let mut next = op.routes().first().copied();
         if let (true, Some(task)) = (waits, self.tasks.get_mut(id)) {
-            (task.waiting, task.answered) = (count as u16, 0);
-            task.is_impatient = false;
+            task.await_calls(count as u16);
         }
         if let (true, Some(task)) = (unlocks, self.tasks.get_mut(id)) {
-            task.token = 0;
+            task.release_lock();
         }
         // Another attempt to get here has other luck further on.
         let place = u64::from(task.request.attempt) << 32 | u64::from(task.place) << 16;
@@ -345,38 +324,21 @@ impl Simulation {
             return;
         };
         let program = self.program_of(task);
-        let op = program.op(place);
-        let is_read = matches!(op, Some(Op::Read(_)));
-        let is_lock = matches!(op, Some(Op::Lock(_)));
-        let gathers = match op {
-            Some(Op::Gather { need, within, .. }) => Some((*need, within.is_none())),
-            _ => None,
-        };
+        let awaited = Awaited::of(program.op(place));
         let alternative = program.on_failure(place);
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        let value = if is_lock {
-            task.token = if outcome.is_success() { value } else { 0 };
-            0
-        } else {
-            value
-        };
-        task.take_answer(outcome, value, is_read);
-        if let Some((need, at_once)) = gathers {
-            task.take_enough(need, at_once);
-        }
-        if task.waiting > 0 {
+        let Some(result) = task.take_result(awaited, outcome, value) else {
             return;
-        }
-        let failure = task.failure.take();
-        if gathers.is_some() {
+        };
+        if matches!(awaited, Awaited::Quorum { .. }) {
             self.cancel_outstanding(id);
         }
-        match (failure, alternative) {
-            (None, _) => self.worked(id),
-            (Some(failure), Some(alternative)) => self.turn_to(id, alternative, failure),
-            (Some(failure), None) => self.finish_task(id, failure, 0),
+        match (result, alternative) {
+            (Ok(()), _) => self.worked(id),
+            (Err(failure), Some(alternative)) => self.turn_to(id, alternative, failure),
+            (Err(failure), None) => self.finish_task(id, failure, 0),
         }
     }
 
@@ -390,15 +352,10 @@ impl Simulation {
         };
         let need = *need;
         if let Some(task) = self.tasks.get_mut(id)
-            && task.place == place
-            && task.waiting > 0
+            && task.accept_partial(place, need)
         {
-            task.is_impatient = true;
-            task.take_enough(need, false);
-            if task.waiting == 0 {
-                self.cancel_outstanding(id);
-                self.worked(id);
-            }
+            self.cancel_outstanding(id);
+            self.worked(id);
         }
     }
 

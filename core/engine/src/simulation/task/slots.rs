@@ -19,20 +19,16 @@ impl Simulation {
         if self.errs(process, DrawKey::leg(request.fortune, request.attempt, 0)) {
             return self.send(request.response(Outcome::Error, 0));
         }
-        let task = Task {
-            deadline: self.deadline_of_request(process, &request),
-            ..self.task(process, request)
-        };
+        let mut task = self.task(process, request);
+        task.deadline = self.deadline_of_request(process, &request);
         let priority = self.settings.priorities[usize::from(task.kind.0)];
         self.queue_task(task, priority);
     }
 
     /// A connection is opened to a process, which works on it as on a request.
     pub(in crate::simulation) fn greet(&mut self, request: Request) {
-        let task = Task {
-            kind: RequestKind::CONNECTION,
-            ..self.task(self.receiver(request.link), request)
-        };
+        let mut task = self.task(self.receiver(request.link), request);
+        task.kind = RequestKind::CONNECTION;
         self.queue_task(task, 0);
     }
 
@@ -40,7 +36,7 @@ impl Simulation {
     #[inline]
     fn queue_task(&mut self, task: Task, priority: u8) {
         let (process, request) = (task.process, task.request);
-        let settings = self.settings.nodes[self.processes[process as usize].node as usize].pool;
+        let settings = self.settings.nodes[self.processes[process].node as usize].pool;
         let (id, admission) = self.tasks.admit(task, self.now, priority, &settings);
         match admission {
             Admission::Started => self.begin(id),
@@ -117,8 +113,7 @@ impl Simulation {
         if outcome.is_success() {
             self.note_event(&task);
         }
-        let value = task.request.event().map_or(value, |_| task.enclosed);
-        self.send(task.request.answer(outcome, value, task.seen));
+        self.send(task.response(outcome, value));
     }
 
     /// Takes a task out of its process, and gives its slot to the next.
@@ -136,19 +131,14 @@ impl Simulation {
     /// Nobody waits for a task any more: it ends where it is, and says nothing. One that has not begun, or that a machine has, ends
     /// when it is looked at next.
     pub(in crate::simulation) fn stop_task(&mut self, id: TaskId) {
-        let now = self.now;
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        if task.work == Span::ZERO && task.waiting == 0 {
-            let process = task.process;
-            let over = Deadline::NONE.within(self.local_now(process), Span::ZERO);
-            if let Some(task) = self.tasks.get_mut(id) {
-                task.deadline = over;
-            }
+        if !task.interrupt(self.now) {
+            task.deadline =
+                Deadline::NONE.within(self.processes.local_now(task.process, self.now), Span::ZERO);
             return;
         }
-        task.work = task.work.min(now - task.began);
         self.note_work(id);
         self.remove_task(id);
     }
@@ -162,7 +152,7 @@ impl Simulation {
 
     /// Gives free slots of a process to those that wait.
     pub(in crate::simulation) fn start_waiting(&mut self, process: u32) {
-        let node = self.processes[process as usize].node;
+        let node = self.processes[process].node;
         let settings = self.settings.nodes[node as usize].pool;
         while let Some(next) = self.tasks.dequeue(process, self.now, &settings) {
             match next {

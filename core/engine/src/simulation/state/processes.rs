@@ -1,0 +1,148 @@
+//! All processes of a run, and their drivers.
+
+use std::ops::{Index, IndexMut, Range};
+
+use netsplit_base::time::Instant;
+
+use super::faults::Faults;
+use super::process::{Machine, Process};
+use super::tasks::Tasks;
+use crate::driver::Driver;
+use crate::plan::{Plan, Settings};
+use crate::recording::{Recorder, Unfinished};
+
+/// The processes, indexed by their number.
+pub(crate) struct Processes {
+    all: Vec<Process>,
+    /// Records on the disks of all processes.
+    records: u64,
+}
+
+impl Processes {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let all = (0..plan.shape.processes.len() as u32).map(|index| Process::new(plan, index));
+        Self {
+            all: all.collect(),
+            records: 0,
+        }
+    }
+
+    pub(crate) fn ids(&self) -> Range<u32> {
+        0..self.all.len() as u32
+    }
+
+    pub(crate) fn records(&self) -> u64 {
+        self.records
+    }
+
+    /// The time on the clock of a process's host.
+    #[inline]
+    pub(crate) fn local_now(&self, process: u32, now: Instant) -> Instant {
+        self[process].clock.shows(now)
+    }
+
+    /// True if a process runs but is not ready.
+    #[inline]
+    pub(crate) fn is_starting(&self, process: u32) -> bool {
+        self[process].startup.is_starting()
+    }
+
+    #[inline]
+    pub(crate) fn machine(&mut self, process: u32) -> Option<&mut Machine> {
+        self[process].machine.as_mut()
+    }
+
+    fn driver(&self, process: u32) -> Option<&dyn Driver> {
+        self[process].machine.as_ref()?.driver.as_deref()
+    }
+
+    /// Takes a driver out while it acts. [`Self::put_driver`] returns it.
+    #[inline]
+    pub(crate) fn take_driver(&mut self, process: u32) -> Option<Box<dyn Driver>> {
+        self.machine(process)?.driver.take()
+    }
+
+    /// Puts a driver back and counts its records.
+    #[inline]
+    pub(crate) fn put_driver(&mut self, process: u32, driver: Box<dyn Driver>) {
+        if let Some(machine) = &mut self.all[process as usize].machine {
+            self.records -= machine.records;
+            machine.records = driver.records();
+            self.records += machine.records;
+            machine.driver = Some(driver);
+        }
+    }
+
+    /// Passes new settings to the drivers.
+    pub(crate) fn configure(&mut self, settings: &Settings) {
+        for process in &mut self.all {
+            let settings = &settings.nodes[process.node as usize];
+            let driver = process.machine.as_mut().and_then(|own| own.driver.as_mut());
+            if let (Some(driver), Some(machine)) = (driver, &settings.machine) {
+                driver.configure(&**machine);
+            }
+        }
+    }
+
+    /// The replica that the caller's driver chooses for a call, if it does.
+    pub(crate) fn appointed(&self, process: u32, route: u16, key: u32, value: u32) -> Option<u32> {
+        self.driver(process)?.callee(route, key, value)
+    }
+
+    /// The running process among `replicas` that leads the latest term.
+    pub(crate) fn leader(
+        &self,
+        replicas: impl Iterator<Item = u32>,
+        faults: &Faults,
+    ) -> Option<u32> {
+        let running = replicas.filter(|process| faults.process(*process).is_running());
+        let leaders = running.filter_map(|process| Some((self.driver(process)?.leads()?, process)));
+        leaders.max().map(|(_, process)| process)
+    }
+
+    /// Records the work that drivers have in progress when the run ends.
+    pub(crate) fn record_open_work(&self, end: Instant, recorder: &mut Recorder) {
+        for process in self.ids() {
+            for arrived in self
+                .driver(process)
+                .map_or_else(Vec::new, Driver::under_way)
+            {
+                recorder.still_inside(end, process, arrived);
+            }
+        }
+    }
+
+    /// Collects the unfinished work and the processes that are not ready when the run ends.
+    pub(crate) fn unfinished(&self, tasks: &Tasks, faults: &Faults) -> Unfinished {
+        let mut unfinished = Unfinished::default();
+        for task in tasks.values() {
+            unfinished.add_work(task.request.request, self[task.process].node);
+        }
+        for process in self.ids() {
+            let driver = self.driver(process);
+            for request in driver.into_iter().flat_map(Driver::deferred_requests) {
+                unfinished.add_work(request, self[process].node);
+            }
+            if !faults.process(process).is_running() || driver.is_some_and(Driver::is_recovering) {
+                unfinished.add_unready(process);
+            }
+        }
+        unfinished
+    }
+}
+
+impl Index<u32> for Processes {
+    type Output = Process;
+
+    #[inline]
+    fn index(&self, process: u32) -> &Process {
+        &self.all[process as usize]
+    }
+}
+
+impl IndexMut<u32> for Processes {
+    #[inline]
+    fn index_mut(&mut self, process: u32) -> &mut Process {
+        &mut self.all[process as usize]
+    }
+}
