@@ -5,43 +5,12 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::Sequences;
 
 use super::event::Event;
-use super::event_loop::{Process, Simulation};
+use super::run::Simulation;
 use crate::driver::{Conversation, Driver, Errand, Reach, Runtime, TaskId, TimerKey, Way};
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet, Request};
-use crate::plan::{Plan, ProcessPlan};
 use crate::recording::Stepped;
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
-
-/// The machine that a process runs beside its slots.
-pub(super) struct Machine {
-    /// The driver; `None` while it acts.
-    pub(super) driver: Option<Box<dyn Driver>>,
-    /// Number of times that it came up: work begun by an earlier life is of no use to this one.
-    life: u32,
-    /// Syncs so far, of all lives.
-    syncs: u64,
-    /// Pieces of work that it has under way beside the slots.
-    pub(super) working: u32,
-    /// Records on its disk.
-    records: u64,
-}
-
-impl Machine {
-    /// The machine of a process, if its plan has one.
-    pub(super) fn of(plan: &Plan, process: &ProcessPlan) -> Option<Self> {
-        let node = process.node as usize;
-        let processes = plan.shape.topology.nodes[node].replicas;
-        let machine = plan.settings[0].nodes[node].machine.as_ref()?;
-        Some(Self {
-            driver: Some(machine.driver(process.replica, processes)),
-            life: 0,
-            syncs: 0,
-            working: 0,
-            records: 0,
-        })
-    }
-}
 
 /// A process, as its driver reaches the rest.
 pub(super) struct Context<'a> {
@@ -56,38 +25,29 @@ impl Simulation {
         process: u32,
         act: impl FnOnce(&mut dyn Driver, &mut Context<'_>),
     ) {
-        let Some(mut driver) = self.machine(process).and_then(|own| own.driver.take()) else {
+        let Some(mut driver) = self.processes.take_driver(process) else {
             return;
         };
         act(&mut *driver, &mut Context { run: self, process });
-        if let Some(own) = &mut self.processes[process as usize].machine {
-            self.records -= own.records;
-            own.records = driver.records();
-            self.records += own.records;
-            own.driver = Some(driver);
-        }
-    }
-
-    fn machine(&mut self, process: u32) -> Option<&mut Machine> {
-        self.processes[process as usize].machine.as_mut()
+        self.processes.put_driver(process, driver);
     }
 
     /// Lets every driver begin.
     pub(super) fn start_machines(&mut self) {
-        for process in 0..self.processes.len() as u32 {
+        for process in self.processes.ids() {
             self.recover_machine(process);
         }
     }
 
     /// A process is up and reads what its disk has.
     pub(super) fn recover_machine(&mut self, process: u32) {
-        let life = self.machine(process).map_or(0, |own| own.life);
+        let life = self.processes.machine(process).map_or(0, |own| own.life);
         self.drive(process, |driver, run| driver.recover(life, run));
     }
 
     /// A process is gone: the disk keeps what it has.
     pub(super) fn crash_machine(&mut self, process: u32) {
-        if let Some(own) = self.machine(process) {
+        if let Some(own) = self.processes.machine(process) {
             own.life += 1;
         }
         self.drive(process, |driver, run| driver.crash(run));
@@ -95,21 +55,25 @@ impl Simulation {
 
     /// A disk has finished a sync, unless its process crashed meanwhile.
     pub(super) fn synced(&mut self, process: u32, life: u32) {
-        if self.machine(process).is_some_and(|own| own.life == life) {
+        if self
+            .processes
+            .machine(process)
+            .is_some_and(|own| own.life == life)
+        {
             self.drive(process, |driver, run| driver.synced(run));
         }
     }
 
     /// A timer of a driver has run out. A process that is gone has none.
     pub(super) fn timer(&mut self, process: u32, key: TimerKey) {
-        if self.conditions.processes[process as usize].is_running() {
+        if self.faults.process(process).is_running() {
             self.drive(process, |driver, run| driver.timer(key, run));
         }
     }
 
     /// The work of a request is done: the driver acts on it.
     pub(super) fn act(&mut self, process: u32, task: TaskId, request: &Request) {
-        if self.machine(process).is_none() {
+        if self.processes.machine(process).is_none() {
             return self.finish_task(task, Outcome::Error, 0);
         }
         self.drive(process, |driver, run| driver.act(task, request, run));
@@ -131,64 +95,14 @@ impl Simulation {
         });
     }
 
-    /// Hands new settings to the drivers.
-    pub(super) fn configure_machines(&mut self) {
-        for process in &mut self.processes {
-            let settings = &self.settings.nodes[process.node as usize];
-            let driver = process.machine.as_mut().and_then(|own| own.driver.as_mut());
-            if let (Some(driver), Some(machine)) = (driver, &settings.machine) {
-                driver.configure(&**machine);
-            }
-        }
-    }
-
     /// Lets the drivers that run act on new settings.
     pub(super) fn tell_machines_of_settings(&mut self) {
-        for process in 0..self.processes.len() as u32 {
+        for process in self.processes.ids() {
             // What one that stands still begins waits with it.
-            if self.conditions.processes[process as usize].is_running() {
+            if self.faults.process(process).is_running() {
                 self.drive(process, |driver, run| driver.configured(run));
             }
         }
-    }
-
-    /// The process of a callee that the machine of the caller has chosen for a call, if it has.
-    pub(super) fn appointed(&self, process: u32, route: u16, key: u32, value: u32) -> Option<u32> {
-        let machine = self.processes[process as usize].machine.as_ref()?;
-        machine.driver.as_ref()?.callee(route, key, value)
-    }
-
-    /// The process that leads a node: of those that run, the one that leads the latest term.
-    pub(super) fn leader_of(&self, node: u16) -> Option<u32> {
-        let node = &self.shape.topology.nodes[node as usize];
-        let leads = |process: u32| {
-            let condition = &self.conditions.processes[process as usize];
-            let running = self.processes[process as usize].machine.as_ref();
-            let driver = running?
-                .driver
-                .as_ref()
-                .filter(|_| condition.is_running())?;
-            Some((driver.leads()?, process))
-        };
-        let leaders = node.processes().filter_map(leads);
-        leaders.max().map(|(_, process)| process)
-    }
-
-    /// Counts the work that is under way beside the slots when the run ends.
-    pub(super) fn work_still_inside(&mut self, end: Instant) {
-        for process in 0..self.processes.len() as u32 {
-            let machine = self.processes[process as usize].machine.as_ref();
-            let driver = machine.and_then(|own| own.driver.as_ref());
-            for arrived in driver.map_or_else(Vec::new, |driver| driver.under_way()) {
-                self.recorder.still_inside(end, process, arrived);
-            }
-        }
-    }
-}
-
-impl Context<'_> {
-    fn own(&mut self) -> &mut Process {
-        &mut self.run.processes[self.process as usize]
     }
 }
 
@@ -198,13 +112,13 @@ impl Runtime for Context<'_> {
     }
 
     fn letters(&mut self) -> &mut Letters {
-        &mut self.run.letters
+        self.run.transport.payloads()
     }
 
     fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter) {
         let plan = self.run.shape.processes[self.process as usize];
         let Some(route) = self.run.shape.peer_routes[plan.node as usize] else {
-            return self.run.letters.discard(letter);
+            return self.run.transport.payloads().discard(letter);
         };
         let fortune = Fortune::of_request(plan.entity, to, ordinal);
         let link = self.run.shape.routes[route as usize].link(plan.replica, to);
@@ -224,38 +138,23 @@ impl Runtime for Context<'_> {
     }
 
     fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter) {
-        let plan = self.run.shape.routes[way.route as usize];
-        let Some(own) = self.run.conversations.get_mut(&conversation) else {
-            return self.run.letters.discard(letter);
-        };
-        let count = &mut own.letters[usize::from(way.back)];
-        *count += 1;
-        let place = u64::from(*count) << 1 | u64::from(way.back);
-        let (fortune, attempt, traced) = (
-            own.fortune.call(plan.entity, place),
-            own.attempt,
-            own.traced,
-        );
-        self.run.send(Packet {
-            fortune,
-            link: plan.link(way.caller, 0) ^ u32::from(way.back),
-            request: conversation as u32,
-            attempt,
-            kind,
-            traced,
-            body: Body::Letter(letter),
-        });
+        if let Some(packet) =
+            self.run
+                .transport
+                .conversation_packet(conversation, way, kind, letter)
+        {
+            self.run.send(packet);
+        }
     }
 
     fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation> {
-        self.run.conversations.get_mut(&conversation)
+        self.run.transport.conversation(conversation)
     }
 
     fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool) {
         self.run
-            .conversations
-            .entry(conversation)
-            .or_insert_with(|| Conversation::new(fortune, traced));
+            .transport
+            .begin_conversation(conversation, fortune, traced);
     }
 
     fn begin_own_conversation(&mut self, conversation: u64) {
@@ -270,7 +169,7 @@ impl Runtime for Context<'_> {
     }
 
     fn note_seen(&mut self, task: TaskId, position: u32) {
-        self.run.note_seen_by_task(task, position);
+        self.run.tasks.see(task, position);
     }
 
     fn note_version(&mut self, task: TaskId, version: u64) {
@@ -290,7 +189,7 @@ impl Runtime for Context<'_> {
     }
 
     fn call(&mut self, errand: &Errand) {
-        self.run.run_errand(self.process, errand);
+        self.run.start_outbound_call(self.process, errand);
     }
 
     fn start(&mut self, program: u16, request: &Request) {
@@ -313,13 +212,13 @@ impl Runtime for Context<'_> {
 
     fn sync(&mut self) {
         let process = self.process;
-        let Some(machine) = self.own().machine.as_mut() else {
+        let Some(machine) = self.run.processes.machine(process) else {
             return;
         };
         machine.syncs += 1;
         let (life, key) = (machine.life, DrawKey::ordinal(machine.syncs));
         let draw = self.draw(Purpose::Fsync, key);
-        let node = self.own().node;
+        let node = self.run.processes[process].node;
         if let Some(fsync) = &self.run.settings.nodes[node as usize].fsync {
             let at = self.run.now + fsync.sample(draw);
             self.run.schedule(at, Event::Synced { process, life });
@@ -345,14 +244,14 @@ impl Runtime for Context<'_> {
     }
 
     fn entered(&mut self) {
-        if let Some(machine) = &mut self.own().machine {
+        if let Some(machine) = self.run.processes.machine(self.process) {
             machine.working += 1;
         }
         self.run.recorder.entered(self.process);
     }
 
     fn left(&mut self, arrived: Instant) {
-        if let Some(machine) = &mut self.own().machine {
+        if let Some(machine) = self.run.processes.machine(self.process) {
             machine.working -= 1;
         }
         self.run.recorder.left(self.run.now, self.process, arrived);

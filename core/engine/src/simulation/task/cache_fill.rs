@@ -3,10 +3,10 @@
 //! A store answers a read with the value of some write, which shows how old the answer is. A database or a plain service answers
 //! without a value. The cache then keeps the value of the read that loaded it, which dates the entry just as well.
 
-use super::Task;
 use crate::driver::TaskId;
 use crate::plan::{DataPath, Op};
-use crate::simulation::event_loop::Simulation;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::task::Task;
 use crate::vocabulary::{LOADED, NO_REQUEST, Verb, written_by};
 
 impl Simulation {
@@ -20,8 +20,9 @@ impl Simulation {
         if let Some(task) = self.tasks.get_mut(id) {
             task.value = value;
         }
-        let value = value | LOADED;
-        self.call_all(id, &Task { value, ..*task });
+        let mut loaded = *task;
+        loaded.value = value | LOADED;
+        self.call_all(id, &loaded);
     }
 
     /// True if the load steps read from a node with values, so that an empty result means that the key was never written.
