@@ -7,9 +7,10 @@
 
 use netsplit_base::params::Issue;
 
-use super::edn::Form;
+use super::error::at_line;
 use super::event::{Function, HistoryEvent, Kind};
-use super::{Completion, Value, at_line};
+use super::form::Form;
+use super::operation::{Completion, Value};
 
 /// The outcome that an event gives to its operation.
 pub(super) fn outcome(event: &HistoryEvent) -> Completion {

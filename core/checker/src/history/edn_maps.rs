@@ -11,9 +11,12 @@
 
 use netsplit_base::params::Issue;
 
-use super::edn::{Form, Reader};
-use super::event::Fields;
-use super::{ReadOptions, Value, at_line};
+use super::edn::Reader;
+use super::error::at_line;
+use super::fields::Fields;
+use super::form::Form;
+use super::operation::Value;
+use super::options::ReadOptions;
 
 /// The entries of a text, each made of its fields.
 pub(super) fn entries<'o, T>(

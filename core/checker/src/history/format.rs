@@ -2,18 +2,17 @@
 
 use netsplit_base::params::{Issue, shorten};
 
-use super::event::{Entry, Fields, HistoryEvent};
+use super::entry::Entry;
+use super::error::at_line;
+use super::event::HistoryEvent;
+use super::fields::Fields;
 use super::keys::{self, Keys};
-use super::{History, LARGEST, at_line, edn_maps, jepsen_log, json, pairing};
+use super::operation::History;
+use super::options::ReadOptions;
+use super::{edn_maps, jepsen_log, json, pairing};
 
-/// Options of the reader, for properties that a file does not state itself.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct ReadOptions {
-    /// Place of the keys.
-    pub keys: Keys,
-    /// Field that holds the value of a successful read, where that is not `value`.
-    pub read_value: Option<String>,
-}
+/// Larger files are refused: a checker that swaps is a checker that hangs.
+pub const LARGEST: usize = 100_000_000;
 
 /// A history that was read.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -41,8 +40,8 @@ pub fn read(bytes: &[u8]) -> Result<History, Issue> {
 pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
     let text = text(bytes)?;
     let entries = match format(text)? {
-        Format::Json => json::entries(text, options, Fields::entry)?,
-        Format::EdnMaps => edn_maps::entries(text, options, Fields::entry)?,
+        Format::Json => json::entries(text, options, Entry::of)?,
+        Format::EdnMaps => edn_maps::entries(text, options, Entry::of)?,
         Format::JepsenLog => jepsen_log::entries(text, options)?,
     };
     history(entries, options)

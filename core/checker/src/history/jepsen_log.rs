@@ -13,9 +13,12 @@
 
 use netsplit_base::params::Issue;
 
-use super::edn::{self, Form, Reader};
-use super::event::{Entry, Field, Fields};
-use super::{ReadOptions, at_line};
+use super::edn::{self, Reader};
+use super::entry::Entry;
+use super::error::at_line;
+use super::fields::{Field, Fields};
+use super::form::Form;
+use super::options::ReadOptions;
 
 /// The words that stand for the type of a line.
 const KINDS: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
@@ -83,7 +86,7 @@ fn entry(
         Err(_) if says_why => fields.set(Field::Error, error(before))?,
         Err(issue) => return Err(issue),
     }
-    fields.entry()
+    Entry::of(fields)
 }
 
 /// An error as the form that it is, or as the text that it is.

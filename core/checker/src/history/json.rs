@@ -25,10 +25,11 @@ use netsplit_base::params::{Issue, shorten};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::edn::Form;
-use super::event::Fields;
+use super::error::at_line;
+use super::fields::Fields;
+use super::form::Form;
 use super::number::Decimal;
-use super::{ReadOptions, at_line};
+use super::options::ReadOptions;
 
 /// Deeper nesting of a value is refused, as in EDN.
 const DEEPEST: u32 = 64;

@@ -13,9 +13,9 @@ use std::str::FromStr;
 
 use netsplit_base::params::{Issue, choose};
 
-use super::at_line;
-use super::edn::Form;
+use super::error::at_line;
 use super::event::{Function, HistoryEvent, Kind, wrong};
+use super::form::Form;
 
 /// Place of the key of an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]

@@ -7,8 +7,9 @@
 
 use netsplit_base::params::Issue;
 
+use super::error::at_line;
 use super::event::HistoryEvent;
-use super::{Clock, Moment, at_line};
+use super::operation::{Clock, Moment};
 
 /// Sorts events; returns the criterion, which also gives their moments.
 pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {

@@ -6,11 +6,12 @@ use netsplit_base::params::{Issue, shorten};
 use netsplit_base::sort;
 
 use super::completion::{is_of, matching, outcome};
-use super::edn::Form;
+use super::error::at_line;
 use super::event::{Function, HistoryEvent, Kind, wrong};
+use super::form::Form;
+use super::operation::{Call, Clock, Completion, History, Moment, Operation, Value};
 use super::order::{self, Order};
 use super::record::Record;
-use super::{Call, Clock, Completion, History, Moment, Operation, Value, at_line};
 
 /// The history that events tell.
 pub(super) fn history(mut events: Vec<HistoryEvent>) -> Result<History, Issue> {

@@ -18,12 +18,11 @@
 
 use netsplit_base::params::Issue;
 
-use super::at_line;
 use super::completion;
-use super::edn::Form;
-use super::event::{
-    Field, Fields, Function, HistoryEvent, Kind, is_error, process, whole, without_value, wrong,
-};
+use super::error::at_line;
+use super::event::{Function, HistoryEvent, Kind, wrong};
+use super::fields::{Field, Fields, is_error, plain, process, whole, without_value};
+use super::form::Form;
 
 /// A whole operation: its invocation, and its completion if it has one.
 #[derive(Clone, PartialEq, Debug)]
@@ -88,12 +87,6 @@ fn times(form: Option<Form>, line: u32, name: &str) -> Result<Option<u64>, Issue
         None | Some(Form::Nil) if name == "return" => Ok(None),
         form => whole(line, name, &form.unwrap_or(Form::Nil), NANOSECONDS).map(Some),
     }
-}
-
-/// A name in lower case, without underscores and hyphens.
-pub(super) fn plain(name: &str) -> String {
-    let letters = name.chars().filter(|letter| !matches!(letter, '_' | '-'));
-    letters.flat_map(char::to_lowercase).collect()
 }
 
 /// A map whose names are compared without case and underscores.

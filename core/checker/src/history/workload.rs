@@ -13,12 +13,12 @@ use std::fmt;
 
 use netsplit_base::params::{Issue, shorten};
 
-use super::edn::Form;
-use super::event::{Fields, Kind};
-use super::{Value, at_line, format};
-
-/// The process of events that name none.
-pub(super) const UNNAMED: &str = "without a name";
+use super::error::at_line;
+use super::event::{Kind, PlainEvent, UNNAMED};
+use super::fields::Fields;
+use super::form::Form;
+use super::format;
+use super::operation::Value;
 
 /// An operation and what became of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -207,17 +207,6 @@ fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
     let mut ranked: Vec<_> = ranks.into_iter().zip(events).collect();
     ranked.sort_by_key(|(rank, event)| (event.time, *rank));
     ranked.into_iter().map(|(_, event)| event).collect()
-}
-
-/// An event of any function.
-pub(super) struct PlainEvent {
-    pub(super) line: u32,
-    pub(super) process: String,
-    pub(super) kind: Kind,
-    pub(super) function: String,
-    pub(super) value: Option<Form>,
-    pub(super) time: Option<u64>,
-    pub(super) index: Option<u64>,
 }
 
 impl Step {

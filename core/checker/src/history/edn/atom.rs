@@ -2,7 +2,7 @@
 //!
 //! A word that is none of them is refused; the error says what is allowed in its place.
 
-use super::Form;
+use crate::history::form::Form;
 use crate::history::number::Decimal;
 
 /// Forms that are allowed in place of a wrong word.

@@ -2,8 +2,9 @@
 
 use netsplit_base::params::{Issue, shorten};
 
-use super::{Form, atom};
-use crate::history::at_line;
+use super::atom;
+use crate::history::error::at_line;
+use crate::history::form::Form;
 
 /// Deeper nesting is refused: no history needs it, and recursion must end somewhere.
 const DEEPEST: u32 = 64;

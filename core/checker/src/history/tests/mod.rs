@@ -6,6 +6,8 @@ mod order;
 mod records;
 mod values;
 
+use netsplit_base::params::Issue;
+
 use super::*;
 
 fn read_text(text: &str) -> History {

@@ -1,0 +1,11 @@
+//! Parse errors that name a line of the history file.
+
+use netsplit_base::params::Issue;
+
+/// An error at a line.
+pub(super) fn at_line(line: u32, problem: impl Into<String>) -> Issue {
+    Issue {
+        path: format!("line {line}"),
+        problem: problem.into(),
+    }
+}

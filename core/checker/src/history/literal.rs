@@ -1,0 +1,38 @@
+//! Parses a single value given on a command line, in EDN, JSON or plain text.
+
+use std::str::FromStr;
+
+use super::form::Form;
+use super::operation::Value;
+use super::{edn, json};
+
+impl FromStr for Value {
+    type Err = String;
+
+    /// A value as given on a command line: `nil`, `3`, `"3"` in quotes for the text, what only EDN has (`:a`,
+    /// `true`, `3.5`, `[1 2]`) or JSON has (`{"a": 1}`) as histories have it, else the text itself. What begins as EDN and is not
+    /// whole is no text by mistake.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let as_text = || Self::Text(text.to_owned());
+        let read =
+            edn::only_form(text).or_else(|issue| json::only_form(text).map(Some).ok_or(issue));
+        match read {
+            Ok(Some(Form::Symbol(word))) if word == "null" => Ok(Self::Nil),
+            Ok(None | Some(Form::Symbol(_))) => Ok(as_text()),
+            Ok(Some(form)) => Ok(Self::from(form)),
+            Err(_) if !begins_as_edn(text) => Ok(as_text()),
+            Err(issue) => Err(format!(
+                "{}; a text that looks like EDN stands in quotes",
+                issue.problem
+            )),
+        }
+    }
+}
+
+/// True if a text begins as EDN does, rather than as plain text.
+fn begins_as_edn(text: &str) -> bool {
+    let text = text.trim_start();
+    let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
+    text.starts_with(['{', '[', '(', ')', ']', '}', '#', '"', ':', '^', '\\'])
+        || unsigned.starts_with(|letter: char| letter.is_ascii_digit())
+}

@@ -1,0 +1,178 @@
+//! The data model of a history: operations, their timestamps and their values.
+
+use std::fmt;
+
+use netsplit_base::params::shorten;
+use netsplit_base::sort;
+
+/// Operations of clients: what each asked for and was told, and when.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct History {
+    /// Unit of its moments.
+    pub clock: Clock,
+    /// Names of the processes (the clients, one thing at a time each), by index; none if each is known by the request that it made.
+    pub processes: Vec<String>,
+    /// Names of the keys, by index; a history of one register has the one key [`Value::Nil`].
+    pub keys: Vec<Value>,
+    /// The operations, in the order of their invocations.
+    pub operations: Vec<Operation>,
+}
+
+/// Unit of moments.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub enum Clock {
+    /// Nanoseconds.
+    #[default]
+    Nanoseconds,
+    /// Indices of events, where times or lines contradict them.
+    Index,
+    /// Lines of a file, where there are no times.
+    Lines,
+}
+
+/// A moment of a history. Two things at the same moment happen in either order, unless one process does both.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
+pub struct Moment {
+    /// Nanoseconds, the index of an event, or its line.
+    pub at: u64,
+    /// Place in the order of events, which decides between equals; 0 where nothing does.
+    pub turn: u32,
+}
+
+/// One operation of one client.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Operation {
+    /// Index of the process that invoked it.
+    pub process: u32,
+    /// Index of the key that it is about.
+    pub key: u32,
+    /// Request of the client.
+    pub call: Call,
+    /// Moment of its invocation.
+    pub invoked: Moment,
+    /// Moment of its completion. Without one, it may take effect at any later time, or never.
+    pub completed: Option<Moment>,
+    /// Outcome; [`Completion::Unknown`] counts as no completion.
+    pub outcome: Completion,
+    /// Line of its invocation in the file, or number of the request in the recording.
+    pub source: u32,
+}
+
+/// Request of an operation.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum Call {
+    /// Returns the value of the key.
+    Read,
+    /// Replaces the value.
+    Write(Value),
+    /// Replaces the value if it is the expected one.
+    CompareAndSet {
+        /// The value that is expected.
+        expected: Value,
+        /// The value that replaces it.
+        new: Value,
+    },
+    /// Puts text at the end of the value.
+    Append(Value),
+    /// Takes a lock.
+    Acquire,
+    /// Gives a lock back.
+    Release,
+}
+
+/// Outcome of an operation.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum Completion {
+    /// Nobody knows whether it took effect, or will.
+    Unknown,
+    /// It took effect.
+    Done,
+    /// A read took effect and returned this.
+    Returned(Value),
+    /// A compare-and-set found another value than the expected one, if failures say that much.
+    Mismatch,
+    /// It did not take effect, and says nothing about the value.
+    Failed,
+}
+
+/// A value of a history, compared for equality only.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+pub enum Value {
+    /// No value; what it means is an option of the checker.
+    #[default]
+    Nil,
+    /// A whole number.
+    Int(i64),
+    /// A text.
+    Text(String),
+    /// Anything else, in the one spelling that equal values have: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
+    Form(String),
+}
+
+impl Moment {
+    /// A moment in nanoseconds, at which things happen in either order.
+    pub const fn nanos(at: u64) -> Self {
+        Self { at, turn: 0 }
+    }
+}
+
+impl Operation {
+    /// Moment of its completion, if its outcome is known.
+    pub fn known(&self) -> Option<Moment> {
+        self.completed
+            .filter(|_| self.outcome != Completion::Unknown)
+    }
+}
+
+impl Moment {
+    /// The moment in seconds with `decimals` decimals, from 1 to 9, cut off rather than rounded.
+    pub fn seconds(self, decimals: usize) -> String {
+        const NANOS: u64 = 1_000_000_000;
+        let fraction = format!("{:09}", self.at % NANOS);
+        format!(
+            "{}.{} s",
+            self.at / NANOS,
+            &fraction[..decimals.clamp(1, 9)]
+        )
+    }
+}
+
+/// As many decimals of seconds as tell moments apart: milli-, micro- or nanoseconds.
+pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
+    let mut moments: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
+    sort::ascending(&mut moments);
+    moments.dedup();
+    let apart = |unit: u64| moments.windows(2).all(|two| two[0] / unit != two[1] / unit);
+    match () {
+        () if apart(1_000_000) => 3,
+        () if apart(1_000) => 6,
+        () => 9,
+    }
+}
+
+impl fmt::Display for Value {
+    /// The value in a sentence: one line, not long.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Nil => f.write_str("nil"),
+            Self::Int(number) => number.fmt(f),
+            Self::Text(text) => write!(f, "\"{}\"", shorten(text)),
+            Self::Form(form) => f.write_str(&shorten(form)),
+        }
+    }
+}
+
+impl fmt::Display for Call {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Read => f.write_str("read"),
+            Self::Write(value) => write!(f, "write of {value}"),
+            Self::CompareAndSet { expected, new } => {
+                write!(f, "compare-and-set from {expected} to {new}")
+            }
+            Self::Append(value) => write!(f, "append of {value}"),
+            Self::Acquire => f.write_str("acquire"),
+            Self::Release => f.write_str("release"),
+        }
+    }
+}
