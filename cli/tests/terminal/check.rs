@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -481,9 +481,7 @@ const FIELD: [(&str, i32); 17] = [
 
 #[test]
 fn histories_of_the_field_come_out_right() {
-    let Some(folder) = known("field/histories") else {
-        return;
-    };
+    let folder = crate::shared_data::path("field/histories");
     let path = |name: &str| folder.join(name).display().to_string();
     for (name, code) in FIELD {
         let said = netsplit(&["check", &path(name)]);
@@ -506,19 +504,6 @@ fn histories_of_the_field_come_out_right() {
         "--json",
     ]);
     assert_eq!(set.json()["initial"], "#{1 2 3}");
-}
-
-/// A folder of histories with known answers; says so where there is none.
-fn known(folder: &str) -> Option<PathBuf> {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let found = ["../shared/data", "../../shared/data"]
-        .into_iter()
-        .map(|place| here.join(place).join(folder))
-        .find(|place| place.is_dir());
-    if found.is_none() {
-        println!("skipped: no shared/data/{folder} beside the checkout");
-    }
-    found
 }
 
 /// Histories in which every operation failed. Knossos calls them linearizable; they are inconclusive here.
@@ -546,17 +531,15 @@ fn assert_known(folder: &Path, column: usize, options: &[&str]) {
 }
 
 #[test]
-fn histories_of_etcd_come_out_right() {
-    if let Some(folder) = known("porcupine") {
-        assert_known(&folder, 1, &[]);
-    }
+#[ignore = "needs the shared data"]
+fn shared_data_etcd_verdicts_match() {
+    assert_known(&crate::shared_data::path("porcupine"), 1, &[]);
 }
 
 #[test]
-fn key_value_histories_come_out_right() {
-    let Some(folder) = known("porcupine/kv") else {
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_key_value_verdicts_match() {
+    let folder = crate::shared_data::path("porcupine/kv");
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         let path = path.to_str().unwrap();
@@ -567,10 +550,9 @@ fn key_value_histories_come_out_right() {
 }
 
 #[test]
-fn histories_of_knossos_come_out_right() {
-    if let Some(folder) = known("knossos") {
-        assert_known(&folder, 3, &KNOSSOS);
-    }
+#[ignore = "needs the shared data"]
+fn shared_data_knossos_verdicts_match() {
+    assert_known(&crate::shared_data::path("knossos"), 3, &KNOSSOS);
 }
 
 /// Forty concurrent compare-and-sets without a legal order, and with far too many orders to try: 8 is written four times and never replaced.

@@ -1,7 +1,5 @@
 //! `lint`: parts of scenarios that can be run but have no effect, or not the intended one.
 
-use std::path::Path;
-
 use serde_json::{Value, json};
 
 use crate::said::{Said, changed, file, netsplit, scenario, with_input};
@@ -240,14 +238,10 @@ fn durations_in_advice_are_rounded() {
     assert!(said.contains(" for 1.67 s: "), "{said}");
 }
 
-/// Inputs from the field, if they are beside the checkout.
 #[test]
-fn scenarios_of_the_field_are_read_right() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/field/scenarios");
-    if !folder.is_dir() {
-        eprintln!("skipped: there is no {}", folder.display());
-        return;
-    }
+#[ignore = "needs the shared data"]
+fn shared_data_field_scenarios_get_the_expected_diagnostics() {
+    let folder = crate::shared_data::path("field/scenarios");
     for (name, code, says) in [
         (
             "duplicate-keys",

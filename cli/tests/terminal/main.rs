@@ -15,5 +15,7 @@ mod run;
 mod said;
 mod search;
 mod seeds;
+#[path = "../../../tests/shared_data.rs"]
+mod shared_data;
 mod validate;
 mod workloads;

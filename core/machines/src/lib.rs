@@ -2,6 +2,9 @@
 
 #[doc(hidden)]
 mod deprecated;
+#[cfg(test)]
+#[path = "../../../tests/shared_data.rs"]
+mod shared_data;
 
 pub mod consensus;
 pub mod detection;

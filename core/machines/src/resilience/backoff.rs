@@ -110,7 +110,6 @@ mod tests {
     use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 
     use super::*;
-    use crate::resilience::known::known_answers;
 
     const JITTERS: [Jitter; 5] = [
         Jitter::None,
@@ -135,10 +134,11 @@ mod tests {
     }
 
     #[test]
-    fn without_jitter_it_is_what_resilience4j_computes() {
-        let Some(text) = known_answers("backoff_resilience4j.csv") else {
-            return;
-        };
+    #[ignore = "needs the shared data"]
+    fn shared_data_backoff_without_jitter_matches_resilience4j() {
+        let text =
+            std::fs::read_to_string(crate::shared_data::path("vectors/backoff_resilience4j.csv"))
+                .unwrap();
         for line in text.lines().skip(1) {
             let row: Vec<f64> = line
                 .split(',')

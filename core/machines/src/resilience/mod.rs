@@ -12,8 +12,6 @@ mod connections;
 mod deadline;
 mod ejection;
 mod hedging;
-#[cfg(test)]
-mod known;
 mod limiter;
 mod probe;
 mod recent;

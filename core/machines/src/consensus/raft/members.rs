@@ -139,11 +139,9 @@ impl Configuration {
 mod tests {
     use super::*;
     use std::collections::BTreeMap;
-    use std::fs;
-    use std::path::{Path, PathBuf};
 
     /// Committed indices and results of votes from the tests of etcd.
-    const CASES: &str = "data/etcd-raft/quorum_cases.csv";
+    const CASES: &str = "etcd-raft/quorum_cases.csv";
 
     fn members(replicas: &[u32]) -> Members {
         replicas.iter().copied().collect()
@@ -236,14 +234,9 @@ mod tests {
     }
 
     #[test]
-    fn agrees_with_the_cases_of_etcd() {
-        let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let beside = ["../../shared", "../shared"].map(|shared| here.join(shared));
-        let read = |shared: &PathBuf| fs::read_to_string(shared.join(CASES)).ok();
-        let Some(text) = beside.iter().find_map(read) else {
-            println!("skipped: there is no {CASES} beside the checkout");
-            return;
-        };
+    #[ignore = "needs the shared data"]
+    fn shared_data_quorum_cases_match_etcd() {
+        let text = std::fs::read_to_string(crate::shared_data::path(CASES)).unwrap();
         for line in text.lines().skip(1) {
             let mut fields = line.split('"');
             let command = fields.nth(1).unwrap();

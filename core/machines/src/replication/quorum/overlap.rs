@@ -21,7 +21,6 @@ pub fn within_versions(miss: f64, versions: u32) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::path::Path;
 
     /// Share of pairs of quorums without a common replica, by enumeration.
     fn enumerated(replicas: u32, write: u32, read: u32) -> f64 {
@@ -54,16 +53,11 @@ mod tests {
     }
 
     #[test]
-    fn it_is_what_others_computed() {
-        let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let places = ["../shared/data", "../../shared/data"];
-        let read = |place| {
-            std::fs::read_to_string(here.join(place).join("vectors/quorum_intersection.csv")).ok()
-        };
-        let Some(text) = places.into_iter().find_map(read) else {
-            println!("skipped: quorum_intersection.csv is not beside the checkout");
-            return;
-        };
+    #[ignore = "needs the shared data"]
+    fn shared_data_miss_probabilities_match_the_reference() {
+        let text =
+            std::fs::read_to_string(crate::shared_data::path("vectors/quorum_intersection.csv"))
+                .unwrap();
         for line in text.lines().skip(1) {
             let cells: Vec<&str> = line.split(',').collect();
             let count = |index: usize| cells[index].parse::<u32>().expect("a count");

@@ -1,23 +1,11 @@
-//! Histories with known answers, where they are beside the checkout.
+//! Histories with known verdicts, from the shared data.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::*;
+use crate::shared_data;
 use crate::verdicts::guarantees::{self, Guarantee};
-
-/// The folder of the data; says so where there is none.
-fn data() -> Option<PathBuf> {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let found = ["../shared/data", "../../shared/data"]
-        .into_iter()
-        .map(|place| here.join(place))
-        .find(|place| place.is_dir());
-    if found.is_none() {
-        println!("skipped: no shared/data beside the checkout");
-    }
-    found
-}
 
 fn holds(file: &Path, options: &Options) -> Holds {
     let history = crate::history::read(&fs::read(file).unwrap())
@@ -45,10 +33,9 @@ fn expected(csv: &Path, column: usize) -> Vec<(String, Holds)> {
 }
 
 #[test]
-fn etcd() {
-    let Some(folder) = data().map(|data| data.join("porcupine")) else {
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_etcd_verdicts_match() {
+    let folder = shared_data::path("porcupine");
     let rows = expected(&folder.join("expected.csv"), 1);
     assert_eq!(rows.len(), 52);
     for (file, expected) in rows {
@@ -62,10 +49,9 @@ fn etcd() {
 
 /// A linearizable history is sequentially consistent; the search may give up, but never finds otherwise.
 #[test]
-fn linearizable_histories_of_etcd_are_sequential() {
-    let Some(folder) = data().map(|data| data.join("porcupine")) else {
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_linearizable_etcd_histories_are_sequential() {
+    let folder = shared_data::path("porcupine");
     let options = Options {
         steps: 100_000,
         ..Options::default()
@@ -85,10 +71,9 @@ fn linearizable_histories_of_etcd_are_sequential() {
 }
 
 #[test]
-fn key_value() {
-    let Some(folder) = data().map(|data| data.join("porcupine/kv")) else {
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_key_value_verdicts_match() {
+    let folder = shared_data::path("porcupine/kv");
     let options = Options {
         model: Model::KeyValue,
         ..Options::default()
@@ -104,10 +89,9 @@ fn key_value() {
 }
 
 #[test]
-fn knossos() {
-    let Some(folder) = data().map(|data| data.join("knossos")) else {
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_knossos_verdicts_match() {
+    let folder = shared_data::path("knossos");
     let options = Options {
         initial: Value::Int(0),
         nil: Nil::Unknown,

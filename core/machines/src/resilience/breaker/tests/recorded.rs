@@ -1,14 +1,15 @@
 //! Cases recorded from three libraries: gobreaker, failsafe-go, resilience4j.
 
 use super::*;
-use crate::resilience::known::known_answers;
 use serde_json::Value;
 
 #[test]
-fn it_does_what_three_libraries_recorded() {
-    let Some(text) = known_answers("circuit_breaker/cases.jsonl") else {
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_transitions_match_three_libraries() {
+    let text = std::fs::read_to_string(crate::shared_data::path(
+        "vectors/circuit_breaker/cases.jsonl",
+    ))
+    .unwrap();
     for line in text.lines().filter(|line| !line.is_empty()) {
         let case: Value = serde_json::from_str(line).expect("a case");
         let mut script = Script::new(&case);

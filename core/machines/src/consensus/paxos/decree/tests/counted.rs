@@ -6,11 +6,9 @@
 
 use super::super::{Accepted, Ballot, Decree};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::path::Path;
 
-const COUNTS: &str = "data/counts/stateright.csv";
+const COUNTS: &str = "counts/stateright.csv";
 const SERVERS: u32 = 3;
 const QUORUM: u32 = 2;
 
@@ -226,13 +224,9 @@ fn search(clients: u32) -> (u64, u64) {
 }
 
 #[test]
-fn there_are_as_many_worlds_as_another_checker_has_counted() {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let beside = ["../../shared", "../shared"].map(|shared| here.join(shared).join(COUNTS));
-    let Some(text) = beside.iter().find_map(|path| fs::read_to_string(path).ok()) else {
-        println!("skipped: there is no {COUNTS} beside the checkout");
-        return;
-    };
+#[ignore = "needs the shared data"]
+fn shared_data_state_counts_match_stateright() {
+    let text = std::fs::read_to_string(crate::shared_data::path(COUNTS)).unwrap();
     let row = text
         .lines()
         .find_map(|line| line.strip_prefix("paxos,2 clients / 3 servers,"));
