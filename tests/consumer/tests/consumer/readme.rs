@@ -1,7 +1,7 @@
 //! The scenario fragments in the text of `README.md` fit the schema, and each block has a language that a test runs.
 
+use jsonschema::Validator;
 use netsplit_core::scenario;
-use netsplit_tests::schema::check;
 use serde_json::Value;
 
 const README: &str = include_str!("../../../../README.md");
@@ -22,8 +22,9 @@ fn fragment(span: &str) -> Option<Value> {
     Some(serde_json::from_str(&text).unwrap_or_else(|error| panic!("{span}: {error}")))
 }
 
-/// True if a fragment is valid at some place of a scenario, apart from required fields that it omits.
-fn fits(root: &Value, schema: &Value, fragment: &Value) -> bool {
+/// A validator for each subschema that a fragment can show. Its top-level required fields become optional.
+fn validators(root: &Value, schema: &Value) -> Vec<Validator> {
+    let mut found = Vec::new();
     // Maps of plain values are left out: they would accept a misspelt field.
     let is_specific = schema.get("properties").is_some()
         || schema["type"] == "array"
@@ -32,26 +33,29 @@ fn fits(root: &Value, schema: &Value, fragment: &Value) -> bool {
         let mut keywords = keywords.clone();
         keywords.remove("required");
         keywords.insert("$defs".into(), root["$defs"].clone());
-        if check(&keywords.into(), fragment, "").is_ok() {
-            return true;
-        }
+        found.push(jsonschema::validator_for(&keywords.into()).expect("a subschema compiles"));
     }
     match schema {
-        Value::Object(parts) => parts.values().any(|part| fits(root, part, fragment)),
-        Value::Array(parts) => parts.iter().any(|part| fits(root, part, fragment)),
-        _ => false,
+        Value::Object(parts) => {
+            found.extend(parts.values().flat_map(|part| validators(root, part)))
+        }
+        Value::Array(parts) => found.extend(parts.iter().flat_map(|part| validators(root, part))),
+        _ => {}
     }
+    found
 }
 
 #[test]
 fn the_fragments_fit_the_schema() {
     let schema = scenario::schema();
+    let validators = validators(&schema, &schema);
+    let fits = |fragment: &Value| validators.iter().any(|one| one.is_valid(fragment));
     let prose = README.split("```").step_by(2);
     let spans = prose.flat_map(|text| text.split('`').skip(1).step_by(2));
     let fragments: Vec<_> = spans.filter_map(fragment).collect();
     assert!(!fragments.is_empty());
     for fragment in fragments {
-        assert!(fits(&schema, &schema, &fragment), "{fragment}");
+        assert!(fits(&fragment), "{fragment}");
     }
     for wrong in [
         r#""fenced": true"#,
@@ -59,7 +63,7 @@ fn the_fragments_fit_the_schema() {
         r#"[{ "reed": "db" }]"#,
     ] {
         let wrong = fragment(wrong).expect("it looks like a fragment");
-        assert!(!fits(&schema, &schema, &wrong), "{wrong}");
+        assert!(!fits(&wrong), "{wrong}");
     }
 }
 
