@@ -480,7 +480,8 @@ const FIELD: [(&str, i32); 17] = [
 ];
 
 #[test]
-fn histories_of_the_field_come_out_right() {
+#[ignore = "needs the shared data"]
+fn shared_data_field_history_verdicts_match() {
     let folder = crate::shared_data::path("field/histories");
     let path = |name: &str| folder.join(name).display().to_string();
     for (name, code) in FIELD {
