@@ -11,20 +11,8 @@ const PLATFORM: [&str; 20] = [
     "sin", "cos", "tan", "asin", "acos", "atan", "atan2", "tanh", "mul_add",
 ];
 
-/// Folders of machines: their dispatch lists every case, so that the compiler names what a new variant must handle.
-const MACHINES: [&str; 5] = [
-    "consensus",
-    "replication",
-    "transactions",
-    "resilience",
-    "traffic",
-];
-
 /// Collections that iterate in a random order.
 pub(super) fn no_hashed_collections(source: &Source) -> Vec<Finding> {
-    if !in_core(source) {
-        return Vec::new();
-    }
     let words = ["HashMap", "HashSet"];
     source.lines(|line| {
         let word = words.into_iter().find(|word| line.contains(word))?;
@@ -36,9 +24,6 @@ pub(super) fn no_hashed_collections(source: &Source) -> Vec<Finding> {
 
 /// Float functions that differ between native code and the browser.
 pub(super) fn no_platform_floats(source: &Source) -> Vec<Finding> {
-    if !in_core(source) {
-        return Vec::new();
-    }
     source.lines(|line| {
         let name = PLATFORM
             .into_iter()
@@ -55,11 +40,8 @@ fn calls_platform(line: &str, name: &str) -> bool {
         .any(|before| line.contains(&format!("{before}{name}(")))
 }
 
-/// `_ =>` in the dispatch of a machine.
+/// `_ =>` in the dispatch of a machine. Without it the compiler lists the places that must handle a new variant.
 pub(super) fn no_catch_all(source: &Source) -> Vec<Finding> {
-    if !is_machine(&source.path) {
-        return Vec::new();
-    }
     let shipped = source
         .code
         .split("#[cfg(test)]")
@@ -76,23 +58,12 @@ pub(super) fn no_catch_all(source: &Source) -> Vec<Finding> {
         .collect()
 }
 
-fn in_core(source: &Source) -> bool {
-    source.path.starts_with("core/src/")
-}
-
-fn is_machine(path: &str) -> bool {
-    let folder = path
-        .strip_prefix("core/src/")
-        .and_then(|rest| rest.split(['/', '.']).next());
-    folder.is_some_and(|folder| MACHINES.contains(&folder))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn core(text: &str) -> Source {
-        Source::new("core/src/traffic/a.rs", text)
+        Source::new("core/machines/src/traffic/a.rs", text)
     }
 
     #[test]
@@ -104,10 +75,6 @@ mod tests {
         assert_eq!(
             no_hashed_collections(&core("let seen: HashSet<u32>;\n")).len(),
             1
-        );
-        assert_eq!(
-            no_hashed_collections(&Source::new("cli/src/main.rs", "HashMap")),
-            []
         );
     }
 
@@ -133,10 +100,6 @@ mod tests {
             ))[0]
                 .line,
             3
-        );
-        assert_eq!(
-            no_catch_all(&Source::new("core/src/params/mod.rs", "_ => 2,\n")),
-            []
         );
     }
 }

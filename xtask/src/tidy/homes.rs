@@ -1,19 +1,30 @@
 //! Number of places that must change for a pattern: a mode of stores, a kind of node or a gate of calls has a folder of its
 //! own, and hardly anybody else names it.
 
-use super::core_layers::{imports, module};
+use super::imports::{MODEL, imports, module};
 use super::{Finding, Source};
+use crate::Outcome;
 
-/// Folders of `core/src` that hold a folder for each pattern.
-const FAMILIES: [&str; 3] = ["stores", "kinds", "policies"];
+const FOLDER: &str = "core/model/src/";
+
+/// Subfolders of `FOLDER` that hold a folder for each pattern.
+const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
 
 /// Files outside its family that may name a pattern: the one that gives it its word in scenarios, and one more.
 const ELSEWHERE: usize = 2;
 
 /// Patterns that more files name than those.
-pub(super) fn named_elsewhere(sources: &[Source]) -> Vec<Finding> {
-    let homes = sources.iter().filter_map(|source| home(&source.path));
-    let crowded = homes.filter_map(|(family, pattern)| {
+pub(super) fn named_elsewhere(sources: &[Source]) -> Outcome<Vec<Finding>> {
+    let homes: Vec<_> = sources
+        .iter()
+        .filter_map(|source| home(&source.path))
+        .collect();
+    for family in FAMILIES {
+        if !homes.iter().any(|(own, _)| *own == family) {
+            return Err(super::no_input(&format!("{FOLDER}{family}/*/params.rs")));
+        }
+    }
+    let crowded = homes.into_iter().filter_map(|(family, pattern)| {
         let files: Vec<_> = sources
             .iter()
             .filter(|source| names(source, family, pattern))
@@ -26,24 +37,25 @@ pub(super) fn named_elsewhere(sources: &[Source]) -> Vec<Finding> {
         );
         (files.len() > ELSEWHERE).then(|| files[0].finding(1, what))
     });
-    crowded.collect()
+    Ok(crowded.collect())
 }
 
 /// Family and name of the pattern whose parameters a file declares.
 fn home(path: &str) -> Option<(&str, &str)> {
-    let folder = path.strip_prefix("core/src/")?.strip_suffix("/params.rs")?;
+    let folder = path.strip_prefix(FOLDER)?.strip_suffix("/params.rs")?;
     let (family, pattern) = folder.split_once('/')?;
     FAMILIES.contains(&family).then_some((family, pattern))
 }
 
 /// True if the shipped code of a file outside the family names the pattern.
 fn names(source: &Source, family: &str, pattern: &str) -> bool {
-    let Some(own) = module(&source.path).filter(|own| own[0] != family) else {
+    let Some(own) = module(&source.path).filter(|own| own[..2] != [MODEL, family]) else {
         return false;
     };
     let named = imports(&source.code, &own);
-    let mut paths = named.iter().map(|import| &import.path);
-    paths.any(|path| path.len() > 1 && path[0] == family && path[1] == pattern)
+    named
+        .iter()
+        .any(|path| path.len() > 2 && path[..3] == [MODEL, family, pattern])
 }
 
 #[cfg(test)]
@@ -55,25 +67,41 @@ mod tests {
             .iter()
             .map(|(path, text)| Source::new(path, text))
             .collect();
-        named_elsewhere(&sources).len()
+        named_elsewhere(&sources)
+            .expect("every family has a pattern")
+            .len()
+    }
+
+    #[test]
+    fn a_family_without_patterns_is_an_error() {
+        let sources = [Source::new("core/model/src/stores/raft/params.rs", "")];
+        let error = named_elsewhere(&sources).unwrap_err();
+        assert!(error.contains("node_kinds/*/params.rs"), "{error}");
     }
 
     #[test]
     fn a_pattern_is_named_where_it_is_registered_and_hardly_elsewhere() {
         let naming = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
         let two = [
-            naming("core/src/stores/quorum/params.rs"),
-            naming("core/src/stores/mod.rs"),
-            naming("core/src/scenario/store.rs"),
-            naming("core/src/nodes/mod.rs"),
-            naming("core/src/nodes/tests/stores.rs"),
+            ("core/model/src/node_kinds/cache/params.rs", ""),
+            ("core/model/src/policies/breaker/params.rs", ""),
+            naming("core/model/src/stores/quorum/params.rs"),
+            naming("core/model/src/stores/mod.rs"),
+            naming("core/model/src/scenario/store.rs"),
+            naming("core/model/src/planner/mod.rs"),
+            naming("core/model/src/planner/tests/stores.rs"),
             (
-                "core/src/a.rs",
+                "core/model/src/a.rs",
                 "// crate::stores::quorum\nuse crate::consensus::quorum;",
             ),
         ];
         assert_eq!(found(&two), 0);
-        let three = [&two[..], &[naming("core/src/plan/mod.rs")]].concat();
-        assert_eq!(found(&three), 1);
+        let facade = (
+            "core/src/editor/mod.rs",
+            "use netsplit_model::stores::quorum;",
+        );
+        for third in [naming("core/model/src/runner/mod.rs"), facade] {
+            assert_eq!(found(&[&two[..], &[third]].concat()), 1);
+        }
     }
 }

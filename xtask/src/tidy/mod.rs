@@ -1,13 +1,14 @@
 //! The rules of the code base that no compiler checks, as functions from text to findings.
 
 mod attributes;
-mod core_layers;
+mod dependencies;
 mod determinism;
 mod homes;
-mod layers;
+mod imports;
 mod length;
 mod lexer;
 mod names;
+mod page;
 mod presets;
 
 use crate::{Outcome, places};
@@ -17,7 +18,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Folders with Rust sources.
-const CRATES: [&str; 6] = ["core", "picture", "web", "cli", "tests", "xtask"];
+const CRATES: [&str; 7] = ["core", "picture", "web", "site", "cli", "tests", "xtask"];
 
 /// Folders that hold what was made or fetched.
 const FOREIGN: [&str; 4] = ["target", "node_modules", "dist", "results"];
@@ -77,16 +78,28 @@ impl Source {
 
 type Rule = fn(&Source) -> Vec<Finding>;
 
-/// Rules for every file of Rust.
-const RULES: [Rule; 8] = [
-    length::of_file,
-    length::of_functions,
-    names::of_modules,
-    attributes::with_reasons,
-    core_layers::deprecated_is_only_reexported,
-    determinism::no_hashed_collections,
-    determinism::no_platform_floats,
-    determinism::no_catch_all,
+/// The rules for the Rust files under each folder. Every folder must contain at least one such file.
+const RULES: [(&str, &[Rule]); 6] = [
+    (
+        "",
+        &[
+            length::of_file,
+            length::of_functions,
+            names::of_modules,
+            attributes::with_reasons,
+        ],
+    ),
+    (
+        "core/",
+        &[
+            determinism::no_hashed_collections,
+            determinism::no_platform_floats,
+        ],
+    ),
+    ("core/machines/src/", &[determinism::no_catch_all]),
+    ("web/src/", &[page::names_no_pattern]),
+    ("web/src/view/", &[page::reads_no_scenario]),
+    ("web/src/state/", &[page::reads_no_scenario]),
 ];
 
 /// Reports everything that breaks a rule.
@@ -106,37 +119,51 @@ pub(crate) fn tidy() -> Outcome {
 
 fn findings(root: &Path) -> Outcome<Vec<Finding>> {
     let mut findings = Vec::new();
-    let layers = core_layers::Table::of(&read(&root.join("ARCHITECTURE.md"))?)?;
-    let mut sources = Vec::new();
+    let (mut sources, mut manifests) = (Vec::new(), Vec::new());
     for file in files(root)? {
         let path = relative(root, &file);
         findings.extend(names::of_path(&path));
         if file.extension().is_some_and(|extension| extension == "rs") {
-            let source = Source::new(&path, &read(&file)?);
-            findings.extend(findings_in(&source));
-            findings.extend(core_layers::upwards(&layers, &source));
-            sources.push(source);
+            sources.push(Source::new(&path, &read(&file)?));
+        } else if file.ends_with("Cargo.toml") {
+            manifests.push((path, read(&file)?));
         }
     }
-    findings.extend(homes::named_elsewhere(&sources));
-    for (manifest, banned) in layers::BANNED {
-        findings.extend(layers::of_manifest(
-            manifest,
-            &read(&root.join(manifest))?,
-            banned,
-        ));
+    for (folder, rules) in RULES {
+        findings.extend(apply(folder, rules, &sources)?);
     }
-    let readme = fs::read_to_string(root.join("README.md")).unwrap_or_default();
-    findings.extend(presets::unlisted(&presets::all(root), &readme));
+    for (folder, banned) in dependencies::BANNED {
+        for (path, text) in under(folder, &manifests, |(path, _)| path)? {
+            findings.extend(dependencies::of_manifest(path, text, banned));
+        }
+    }
+    findings.extend(homes::named_elsewhere(&sources)?);
+    let readme = read(&root.join("README.md"))?;
+    findings.extend(presets::unlisted(&presets::all(root)?, &readme));
     Ok(findings)
 }
 
-fn findings_in(source: &Source) -> Vec<Finding> {
-    let ruled = RULES.iter().flat_map(|rule| rule(source));
-    ruled
-        .chain(layers::page_names_no_pattern(source))
-        .chain(layers::page_reads_no_scenario(source))
-        .collect()
+fn apply(folder: &str, rules: &[Rule], sources: &[Source]) -> Outcome<Vec<Finding>> {
+    let sources = under(folder, sources, |source| &source.path)?.into_iter();
+    let findings = sources.flat_map(|source| rules.iter().flat_map(|rule| rule(source)));
+    Ok(findings.collect())
+}
+
+/// The files under a folder; an error if there are none.
+fn under<'a, T>(folder: &str, files: &'a [T], path: fn(&T) -> &String) -> Outcome<Vec<&'a T>> {
+    let found: Vec<_> = files
+        .iter()
+        .filter(|file| path(file).starts_with(folder))
+        .collect();
+    if found.is_empty() {
+        return Err(no_input(folder));
+    }
+    Ok(found)
+}
+
+/// The error of a rule that would check nothing.
+fn no_input(place: &str) -> String {
+    format!("a tidy rule expects files at `{place}`, found none: update its path in xtask/src/tidy")
 }
 
 /// Every file of the crates, in the order of their names.
@@ -182,6 +209,18 @@ mod tests {
     fn a_finding_reads_as_a_place_and_a_sentence() {
         let finding = Source::new("core/src/a.rs", "").finding(3, "mend this");
         assert_eq!(finding.to_string(), "core/src/a.rs:3: mend this");
+    }
+
+    #[test]
+    fn a_rule_checks_only_its_folder_and_fails_without_input() {
+        let rules: &[Rule] = &[page::reads_no_scenario];
+        let sources = ["web/src/view/a.rs", "web/src/sampler.rs"]
+            .map(|path| Source::new(path, "Document::parse(text);\n"));
+        let findings = apply("web/src/view/", rules, &sources).expect("there is a file");
+        let files: Vec<_> = findings.iter().map(|finding| &finding.file).collect();
+        assert_eq!(files, ["web/src/view/a.rs"]);
+        let error = apply("web/src/moved/", rules, &sources).unwrap_err();
+        assert!(error.contains("`web/src/moved/`, found none"), "{error}");
     }
 
     #[test]

@@ -1,8 +1,11 @@
 //! The gallery and its catalogue say the same.
 
 use super::Finding;
+use crate::Outcome;
 use std::fs;
 use std::path::Path;
+
+const FOLDER: &str = "core/model/presets";
 
 /// A preset: its family and its id.
 pub(super) struct Preset {
@@ -10,9 +13,9 @@ pub(super) struct Preset {
     id: String,
 }
 
-/// Every `core/presets/<family>/<id>.json`.
-pub(super) fn all(root: &Path) -> Vec<Preset> {
-    let folder = root.join("core").join("presets");
+/// Every `<family>/<id>.json` in `FOLDER`.
+pub(super) fn all(root: &Path) -> Outcome<Vec<Preset>> {
+    let folder = root.join(FOLDER);
     let mut presets: Vec<Preset> = entries(&folder)
         .into_iter()
         .flat_map(|family| {
@@ -27,7 +30,10 @@ pub(super) fn all(root: &Path) -> Vec<Preset> {
         })
         .collect();
     presets.sort_by(|a, b| (&a.family, &a.id).cmp(&(&b.family, &b.id)));
-    presets
+    if presets.is_empty() {
+        return Err(super::no_input(&format!("{FOLDER}/*/*.json")));
+    }
+    Ok(presets)
 }
 
 fn entries(folder: &Path) -> Vec<String> {
@@ -46,7 +52,7 @@ pub(super) fn unlisted(presets: &[Preset], readme: &str) -> Vec<Finding> {
         |id: &str| format!("this lab is not in the catalogue of README.md: add a line with `{id}`");
     missing
         .map(|Preset { family, id }| Finding {
-            file: format!("core/presets/{family}/{id}.json"),
+            file: format!("{FOLDER}/{family}/{id}.json"),
             line: 1,
             what: what(id),
         })
@@ -68,6 +74,11 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_checkout_without_labs_is_an_error() {
+        assert!(all(&crate::places::root().join("xtask")).is_err());
+    }
+
+    #[test]
     fn a_lab_is_in_the_catalogue() {
         let presets = ["cache", "cache-stampede"].map(|id| Preset {
             family: "traffic".into(),
@@ -82,6 +93,6 @@ mod tests {
         );
         let findings = unlisted(&presets, "- `cache-stampede`: ...\n");
         assert_eq!(findings.len(), 1);
-        assert_eq!(findings[0].file, "core/presets/traffic/cache.json");
+        assert_eq!(findings[0].file, "core/model/presets/traffic/cache.json");
     }
 }

@@ -1,0 +1,45 @@
+//! External crates that would tie a portable crate to the browser or to unseeded randomness.
+
+use super::Finding;
+
+/// Manifests under each folder must not list these crates.
+pub(super) const BANNED: [(&str, &[&str]); 2] = [
+    (
+        "core/",
+        &[
+            "getrandom",
+            "wasm-bindgen",
+            "web-sys",
+            "js-sys",
+            "yew",
+            "rand",
+        ],
+    ),
+    ("picture/", &["wasm-bindgen", "web-sys", "js-sys", "yew"]),
+];
+
+/// Each banned dependency in a manifest.
+pub(super) fn of_manifest(path: &str, text: &str, banned: &[&str]) -> Vec<Finding> {
+    let lines = text.lines().enumerate();
+    let found = lines.filter_map(|(index, line)| {
+        let name = line.split(['=', '.', ' ']).next()?.trim_matches('"');
+        banned.contains(&name).then(|| Finding {
+            file: path.into(),
+            line: index + 1,
+            what: format!("this crate must not depend on `{name}`: take its result as an argument"),
+        })
+    });
+    found.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn core_does_not_depend_on_the_browser() {
+        let manifest = "[dependencies]\nlibm.workspace = true\nweb-sys = \"0.3\"\n";
+        let findings = of_manifest("core/base/Cargo.toml", manifest, BANNED[0].1);
+        assert_eq!((findings.len(), findings[0].line), (1, 3));
+    }
+}
