@@ -73,7 +73,7 @@ enum Verb {
     },
     /// Makes small changes to machines and checkers, and lists those that no test notices. Takes hours.
     Mutants {
-        /// Limits it to areas, folders or files, such as `traffic` or `core/src/resilience/budget.rs`.
+        /// Limits it to areas, folders or files, such as `traffic` or `core/machines/src/resilience/budget.rs`.
         wanted: Vec<String>,
         /// A sample: `k/n`, with k from 0, takes every n-th mutant from the k-th on.
         #[arg(long)]

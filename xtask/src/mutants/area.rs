@@ -6,53 +6,40 @@ use std::path::Path;
 /// A folder of the core.
 #[derive(PartialEq, Debug)]
 pub(super) struct Area {
-    /// Path below `core/src/`.
-    pub(super) folder: &'static str,
-    /// Modules that it may use; `None` means all.
-    pub(super) knows: Option<&'static [&'static str]>,
+    /// Folder of its crate, below `core/`.
+    member: &'static str,
+    /// Path below the crate's `src/`.
+    folder: &'static str,
 }
-
-/// Modules that a machine or a policy may use: none of the simulation.
-const MACHINE: Option<&[&str]> = Some(&["luck", "machine", "params", "sort", "time"]);
-
-/// Modules that the checker of histories may use.
-const CHECKER: Option<&[&str]> = Some(&[
-    "detection",
-    "events",
-    "frame",
-    "history",
-    "luck",
-    "machine",
-    "panel",
-    "params",
-    "resilience",
-    "sort",
-    "summary",
-    "time",
-    "topology",
-    "transactions",
-    "unit",
-    "vocabulary",
-]);
 
 /// Code that could run in production, or that judges: machines, policies, verdicts. A folder comes before its parent, and
 /// a file in both belongs to the first.
 static AREAS: [Area; 10] = [
-    Area::new("replication", MACHINE),
-    Area::new("transactions", MACHINE),
-    Area::new("events", MACHINE),
-    Area::new("detection", MACHINE),
-    Area::new("traffic", MACHINE),
-    Area::new("resilience", MACHINE),
-    Area::new("consensus", MACHINE),
-    Area::new("verdicts/linearizability", CHECKER),
-    Area::new("verdicts", None),
-    Area::new("observers", None),
+    Area::new("machines", "replication"),
+    Area::new("machines", "transactions"),
+    Area::new("machines", "events"),
+    Area::new("machines", "detection"),
+    Area::new("machines", "traffic"),
+    Area::new("machines", "resilience"),
+    Area::new("machines", "consensus"),
+    Area::new("checker", "verdicts/linearizability"),
+    Area::new("checker", "verdicts"),
+    Area::new("model", "evaluation"),
 ];
 
 impl Area {
-    const fn new(folder: &'static str, knows: Option<&'static [&'static str]>) -> Self {
-        Self { folder, knows }
+    const fn new(member: &'static str, folder: &'static str) -> Self {
+        Self { member, folder }
+    }
+
+    /// The package that contains it.
+    pub(super) fn package(&self) -> String {
+        format!("netsplit-{}", self.member)
+    }
+
+    /// The source folder of its crate, relative to the workspace.
+    fn sources(&self) -> String {
+        format!("core/{}/src/", self.member)
     }
 
     /// Prefix of the paths of its unit tests.
@@ -73,7 +60,7 @@ impl Area {
     fn part(&'static self) -> Part {
         Part {
             area: self,
-            files: format!("core/src/{}/**/*.rs", self.folder),
+            files: format!("{}{}/**/*.rs", self.sources(), self.folder),
         }
     }
 }
@@ -111,7 +98,12 @@ pub(super) fn parts(wanted: &[String]) -> Outcome<Vec<Part>> {
 
 /// An area with those below it, or a part of an area.
 fn found(wanted: &str) -> Outcome<Vec<Part>> {
-    let path = wanted.strip_prefix("core/src/").unwrap_or(wanted);
+    let relative = |area: &Area| {
+        wanted
+            .strip_prefix(&area.sources())
+            .filter(|path| area.holds(path))
+    };
+    let path = AREAS.iter().find_map(relative).unwrap_or(wanted);
     let path = path.trim_end_matches('/');
     if let Some(outer) = AREAS.iter().find(|area| area.folder == path) {
         let areas = AREAS.iter().filter(|area| outer.holds(area.folder));
@@ -121,7 +113,7 @@ fn found(wanted: &str) -> Outcome<Vec<Part>> {
     let area = area.ok_or_else(|| refusal(wanted))?;
     let is_file = Path::new(path).extension().is_some();
     let below = if is_file { "" } else { "/**/*.rs" };
-    let files = format!("core/src/{path}{below}");
+    let files = format!("{}{path}{below}", area.sources());
     Ok(vec![Part { area, files }])
 }
 
@@ -146,24 +138,35 @@ mod tests {
     #[test]
     fn an_area_is_a_folder_and_a_file_belongs_to_its_area() {
         for (wanted, area, expected) in [
-            ("traffic", "traffic", "core/src/traffic/**/*.rs"),
+            ("traffic", "traffic", "core/machines/src/traffic/**/*.rs"),
             (
-                "core/src/consensus/raft/",
+                "core/machines/src/consensus/raft/",
                 "consensus",
-                "core/src/consensus/raft/**/*.rs",
+                "core/machines/src/consensus/raft/**/*.rs",
             ),
             (
-                "core/src/resilience/budget.rs",
+                "core/machines/src/resilience/budget.rs",
                 "resilience",
-                "core/src/resilience/budget.rs",
+                "core/machines/src/resilience/budget.rs",
             ),
             (
-                "core/src/verdicts/linearizability/memo.rs",
+                "core/checker/src/verdicts/linearizability/memo.rs",
                 "verdicts/linearizability",
-                "core/src/verdicts/linearizability/memo.rs",
+                "core/checker/src/verdicts/linearizability/memo.rs",
             ),
         ] {
             assert_eq!(files(wanted), [(area, expected.to_string())], "{wanted}");
+        }
+    }
+
+    #[test]
+    fn every_area_is_a_folder_of_its_package() {
+        for area in &AREAS {
+            let sources = crate::places::root().join(area.sources());
+            assert!(sources.join(area.folder).is_dir(), "{area:?}");
+            let manifest = std::fs::read_to_string(sources.with_file_name("Cargo.toml"));
+            let name = format!("name = \"{}\"", area.package());
+            assert!(manifest.expect("a manifest").contains(&name), "{area:?}");
         }
     }
 
@@ -174,14 +177,14 @@ mod tests {
             .iter()
             .map(|part| part.selection().join(" "))
             .collect();
-        let inner = "core/src/verdicts/linearizability/**/*.rs";
-        let outer = format!("--file core/src/verdicts/**/*.rs --exclude {inner}");
+        let inner = "core/checker/src/verdicts/linearizability/**/*.rs";
+        let outer = format!("--file core/checker/src/verdicts/**/*.rs --exclude {inner}");
         assert_eq!(options, [format!("--file {inner}"), outer]);
     }
 
     #[test]
     fn what_is_no_machine_and_no_checker_is_refused() {
-        let refused = found("core/src/kernel").unwrap_err();
-        assert!(refused.starts_with("`core/src/kernel` is neither one of replication, "));
+        let refused = found("core/engine/src/kernel").unwrap_err();
+        assert!(refused.starts_with("`core/engine/src/kernel` is neither one of replication, "));
     }
 }

@@ -34,8 +34,8 @@ const NOTICED: f64 = 0.85;
 /// Tests the tests of some areas or files of the core, or of all machines and checkers; with a shard such as `0/4`,
 /// only every fourth mutant of each.
 ///
-/// The quick tests of their own area notice most mutants, so these run first, compiled with no more of the core than the
-/// area uses; mutants that they miss are tried with all unit tests of the core.
+/// The quick tests of their own area notice most mutants, so these run first, compiling only the area's crate;
+/// mutants that they miss are tried with the unit tests of all core crates.
 pub(crate) fn mutants(wanted: &[String], shard: Option<&str>) -> Outcome {
     let parts = area::parts(wanted)?;
     let program = setup::for_mutants()?;
@@ -57,14 +57,14 @@ pub(crate) fn mutants(wanted: &[String], shard: Option<&str>) -> Outcome {
 
 fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
     let base = places::target().join("mutants");
-    // Both now: changes of the checkout during the run must not affect the second pass.
-    let (small, whole) = (ground::small(&base, part.area)?, ground::whole(&base)?);
+    let ground = ground::whole(&base)?;
     let sample = shard.map(|shard| ["--sharding", "round-robin", "--shard", shard]);
     let own = part.area.tests();
     let quick = Pass {
-        // If the whole core is compiled at each change, that takes longer than the area's own tests.
-        level: u8::from(small != whole),
-        ground: &small,
+        name: "quick",
+        // Optimising a crate that large at each change takes longer than the area's own tests.
+        level: u8::from(part.area.package() != "netsplit-model"),
+        ground: &ground,
         which: sample.into_iter().flatten().map(String::from).collect(),
         tests: &[&own, "--", "--skip", SLOW],
     };
@@ -75,9 +75,11 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
         return Ok(first);
     }
     let thorough = Pass {
+        name: "thorough",
         level: 1,
-        ground: &whole,
-        which: only(&missed_first),
+        ground: &ground,
+        // Unlike `--test-workspace`, this also widens the baseline run, from which the timeout is derived.
+        which: [only(&missed_first), vec!["--cargo-arg=--workspace".into()]].concat(),
         tests: &[],
     };
     let output = thorough.run(part, program)?;
@@ -89,10 +91,12 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
 
 /// Pass over the mutants of a part, with a selection of tests.
 struct Pass<'a> {
+    /// Folder of its results.
+    name: &'a str,
     ground: &'a Path,
     /// Optimisation level of the core.
     level: u8,
-    /// Options that select mutants.
+    /// Options that select mutants and the packages to test.
     which: Vec<String>,
     /// Arguments that select tests; none selects all.
     tests: &'a [&'a str],
@@ -102,7 +106,7 @@ impl Pass<'_> {
     /// Tries the mutants. Returns the folder of the results.
     fn run(&self, part: &Part, program: &Path) -> Outcome<PathBuf> {
         println!("\n== {}, tests: {}", part.files, self.tests.join(" "));
-        let output = self.ground.join("found").join(part.area.name());
+        let output = self.ground.join(self.name).join(part.area.name());
         fs::create_dir_all(&output)
             .map_err(|cause| format!("{} cannot be written: {cause}", output.display()))?;
         let status = self
@@ -120,13 +124,12 @@ impl Pass<'_> {
     }
 
     fn command(&self, part: &Part, program: &Path, output: &Path) -> Command {
-        let level = format!("profile.dev.package.netsplit-core.opt-level={}", self.level);
         let mut cargo = command(&program.to_string_lossy(), ["mutants", "--in-place"]);
         cargo
             .current_dir(self.ground)
             .env_remove("CARGO_TARGET_DIR");
-        cargo.args(["--package", "netsplit-core"]).args(QUICK);
-        cargo.arg(format!("--cargo-arg=--config={level}"));
+        cargo.args(["--package", &part.area.package()]).args(QUICK);
+        cargo.args(ground::opt_level(self.level).map(|option| format!("--cargo-arg={option}")));
         cargo.args(["--minimum-test-timeout", TIMEOUT]);
         cargo.arg("--output").arg(output);
         cargo.args(part.selection()).args(&self.which);

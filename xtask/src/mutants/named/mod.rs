@@ -9,6 +9,7 @@
 mod events;
 mod stores;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -24,7 +25,7 @@ static FAMILIES: [(&str, &[Mutant]); 2] =
 /// The variable by which a copy learns which mutant is wanted.
 const WANTED: &str = "NETSPLIT_MUTANT";
 
-/// Function of the copy that tells whether a mutant is wanted.
+/// Function, added to each mutated crate, that tells whether a mutant is wanted.
 const MISTAKE: &str = "
 pub(crate) fn mistake(number: usize) -> bool {
     static WANTED: std::sync::LazyLock<Option<usize>> = std::sync::LazyLock::new(|| {
@@ -39,7 +40,7 @@ pub(crate) fn mistake(number: usize) -> bool {
 struct Mutant {
     /// The mistake of the machine, in a few words.
     name: &'static str,
-    /// The file below `core/src/`.
+    /// The file below `core/`.
     file: &'static str,
     /// An expression that stands there once.
     from: &'static str,
@@ -109,10 +110,12 @@ fn selected(wanted: &[String]) -> Outcome<Vec<&'static Mutant>> {
 
 /// Puts the mutants into the copy.
 fn plant(ground: &Path, mutants: &[&Mutant]) -> Outcome {
-    let root = ground.join("core").join("src").join("lib.rs");
-    change(&root, |text| {
-        Ok(format!("#![allow(unused_parens)]\n{text}{MISTAKE}"))
-    })?;
+    let roots: BTreeSet<_> = mutants.iter().map(|one| one.crate_root(ground)).collect();
+    for root in roots {
+        change(&root, |text| {
+            Ok(format!("#![allow(unused_parens)]\n{text}{MISTAKE}"))
+        })?;
+    }
     for (number, mutant) in mutants.iter().enumerate() {
         change(&mutant.path(ground), |text| mutant.planted(number, text))?;
     }
@@ -152,7 +155,7 @@ fn suites(ground: &Path) -> Command {
         "suites",
     ];
     let mut cargo = command("cargo", test);
-    cargo.args(["--config", "profile.dev.package.netsplit-core.opt-level=1"]);
+    cargo.args(ground::opt_level(1));
     // Libraries are the same as those of the checkout, and need not be compiled again.
     cargo
         .current_dir(ground)
@@ -162,7 +165,13 @@ fn suites(ground: &Path) -> Command {
 
 impl Mutant {
     fn path(&self, root: &Path) -> PathBuf {
-        root.join("core").join("src").join(self.file)
+        root.join("core").join(self.file)
+    }
+
+    /// The root module of the crate that contains its file.
+    fn crate_root(&self, root: &Path) -> PathBuf {
+        let member = self.file.split("src/").next().unwrap_or_default();
+        root.join("core").join(member).join("src/lib.rs")
     }
 
     /// The text of its file with the mistake beside what is right.
@@ -231,7 +240,13 @@ mod tests {
     fn every_mutant_fits_the_source_as_it_is() {
         for mutant in selected(&[]).expect("all") {
             let file = mutant.path(&places::root());
-            let text = fs::read_to_string(file).expect("the file is there");
+            let text =
+                fs::read_to_string(file).unwrap_or_else(|cause| panic!("{}: {cause}", mutant.file));
+            assert!(
+                mutant.crate_root(&places::root()).is_file(),
+                "{}",
+                mutant.file
+            );
             let planted = mutant.planted(7, &text);
             let planted = planted.unwrap_or_else(|sentence| panic!("{sentence}"));
             assert!(planted.contains("(if crate::mistake(7) {"));
