@@ -31,7 +31,7 @@ fn check(engine: u32, digests: &str, release: &Release) -> Result<(), String> {
     match changed.first() {
         Some(first) if engine == release.engine => Err(format!(
             "{} digests differ from release {name}, which also has engine {engine}; the first is \"{first}\". \
-             Raise ENGINE in core/src/lib.rs to {}.",
+             Raise ENGINE in core/engine/src/lib.rs to {}.",
             changed.len(),
             engine + 1
         )),
@@ -55,7 +55,7 @@ fn changed_digests_need_a_higher_engine() {
     let (first, second) = (&releases[0], &releases[1]);
     let problem = check(1, &second.digests(), first).expect_err("the digests differ");
     assert!(
-        problem.contains("Raise ENGINE in core/src/lib.rs to 2"),
+        problem.contains("Raise ENGINE in core/engine/src/lib.rs to 2"),
         "{problem}"
     );
     assert_eq!(check(2, &second.digests(), first), Ok(()));

@@ -14,6 +14,12 @@ use super::release;
 /// or where the lab needs them: a call may be made only under an option of a control.
 const PROSE: [&str; 3] = ["controls", "claims", "story"];
 
+/// The file with `ENGINE` and the folder of labs, for a core of several crates and for a core of one.
+const LAYOUTS: [(&str, &str); 2] = [
+    ("core/engine/src/lib.rs", "core/model/presets"),
+    ("core/src/lib.rs", "core/presets"),
+];
+
 #[test]
 #[ignore = "writes files; run it once for each release, as compatibility.rs describes"]
 fn freeze() {
@@ -21,13 +27,16 @@ fn freeze() {
     let is_new = release::all().iter().all(|release| release.name != name);
     assert!(is_new, "{name} is frozen already");
     let show = |path: &str| git(&["show", &format!("{name}:{path}")]);
-    let source = show("core/src/lib.rs");
+    let list = |path: &str| git(&["ls-tree", "-r", "--name-only", &name, path]);
+    let layout = LAYOUTS.into_iter().find(|(_, labs)| !list(labs).is_empty());
+    let (engine_file, labs_folder) = layout.expect("the commit has labs in one of LAYOUTS");
+    let source = show(engine_file);
     let (_, after) = source.split_once("ENGINE: &str = \"").expect("ENGINE");
     let (engine, _) = after.split_once('"').expect("the end of ENGINE");
 
     let mut fields = BTreeSet::new();
     let mut labs = String::new();
-    for file in git(&["ls-tree", "-r", "--name-only", &name, "core/presets"]).lines() {
+    for file in list(labs_folder).lines() {
         let document = Document::parse(&show(file)).expect("a lab is a scenario");
         labs += &row(&document, &mut fields).to_string();
         labs.push('\n');

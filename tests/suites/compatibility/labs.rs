@@ -68,19 +68,20 @@ fn released_links_apply_to_their_labs() {
 fn instructions(lab: &FrozenLab, release: &Release, last: &Release, broken: &[String]) -> String {
     let (id, engine) = (&lab.id, release.engine);
     let raise = if engine == release::current_engine() {
-        "  and raise ENGINE in core/src/lib.rs, so that new links get the new lab.\n"
+        "  and raise ENGINE in core/engine/src/lib.rs, so that new links get the new lab.\n"
     } else {
         ""
     };
     format!(
         "Links to the lab {id} from release {} no longer apply ({} findings):\n    {}\n  \
          Undo the change, or keep the released lab as a revision:\n    \
-         mkdir -p core/revisions && git show {}:{} > core/revisions/{id}.e{engine}.json\n  \
-         then add the line `\"{id}\" @ {engine},` to REVISIONS in core/src/presets/revisions.rs\n{raise}",
+         mkdir -p core/model/revisions && git show {}:{}/{} > core/model/revisions/{id}.e{engine}.json\n  \
+         then add the line `\"{id}\" @ {engine},` to REVISIONS in core/model/src/presets/revisions.rs\n{raise}",
         release.name,
         broken.len(),
         broken[..broken.len().min(5)].join("\n    "),
         last.name,
+        last.labs_folder(),
         lab.file,
     )
 }

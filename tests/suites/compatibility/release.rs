@@ -16,7 +16,7 @@ pub(super) struct Release {
 /// A released lab: one line of `labs.jsonl`.
 pub(super) struct FrozenLab {
     pub(super) id: String,
-    /// Its path in the release's commit.
+    /// Its path below [`Release::labs_folder`].
     pub(super) file: String,
     /// Its scenario. Most labs are frozen without controls, claims and story.
     pub(super) document: Document,
@@ -56,6 +56,14 @@ pub(super) fn all() -> Vec<Release> {
 }
 
 impl Release {
+    /// The folder of the labs in the release's commit.
+    pub(super) fn labs_folder(&self) -> &'static str {
+        match self.name.as_str() {
+            "4c37c88" | "9019ed6" => "core/presets",
+            _ => "core/model/presets",
+        }
+    }
+
     pub(super) fn digests(&self) -> String {
         read(&folder().join(&self.name).join("digests.txt"))
     }
@@ -78,10 +86,7 @@ impl FrozenLab {
         let document = Document::from_value(row["scenario"].clone());
         let controls = row["controls"].as_object().expect("controls by name");
         Self {
-            file: format!(
-                "core/presets/{}/{id}.json",
-                text(&row["scenario"]["family"])
-            ),
+            file: format!("{}/{id}.json", text(&row["scenario"]["family"])),
             document: document.unwrap_or_else(|issues| panic!("{id}: {issues}")),
             controls: controls.iter().map(control).collect(),
             tries: row["tries"].as_u64().expect("a number of tries"),

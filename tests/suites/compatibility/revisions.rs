@@ -131,7 +131,7 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
 
 #[test]
 fn every_revision_is_listed_once_and_runs() {
-    let files = fs::read_dir(release::repository().join("core/revisions"));
+    let files = fs::read_dir(release::repository().join("core/model/revisions"));
     let names = files
         .into_iter()
         .flatten()
@@ -148,7 +148,7 @@ fn every_revision_is_listed_once_and_runs() {
     assert_eq!(
         listed,
         Vec::from_iter(files),
-        "REVISIONS, then the files in core/revisions"
+        "REVISIONS, then the files in core/model/revisions"
     );
     for revision in presets::revisions() {
         let (file, engine) = (revision.file_name(), revision.engine);
