@@ -12,10 +12,10 @@ const CRATES: [&str; 8] = [
     "core", "base", "machines", "checker", "engine", "model", "analysis", "interop",
 ];
 
-/// Copies the core crates.
+/// Copies the core crates, and `tests/`, from which their unit tests may include files.
 pub(super) fn whole(base: &Path) -> Outcome<PathBuf> {
     let ground = base.join("whole");
-    copied(&ground, &["core"], &[]).map_err(unwritable(&ground))?;
+    copied(&ground, &["core"], &["tests"]).map_err(unwritable(&ground))?;
     Ok(ground)
 }
 
