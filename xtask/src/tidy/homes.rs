@@ -52,7 +52,13 @@ fn names(source: &Source, family: &str, pattern: &str) -> bool {
     let Some(own) = module(&source.path).filter(|own| own[..2] != [MODEL, family]) else {
         return false;
     };
-    let named = imports(&source.code, &own);
+    // The facade re-exports released paths, which a new pattern does not add to.
+    let is_facade = own[0] == "netsplit_core";
+    let statements = source.code.split_inclusive(';');
+    let code: String = statements
+        .filter(|text| !(is_facade && text.contains("pub use ")))
+        .collect();
+    let named = imports(&code, &own);
     named
         .iter()
         .any(|path| path.len() > 2 && path[..3] == [MODEL, family, pattern])
@@ -83,6 +89,10 @@ mod tests {
     fn a_pattern_is_named_where_it_is_registered_and_hardly_elsewhere() {
         let naming = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
         let two = [
+            (
+                "core/src/plan.rs",
+                "pub use netsplit_model::stores::quorum::Quorum;",
+            ),
             ("core/model/src/node_kinds/cache/params.rs", ""),
             ("core/model/src/policies/breaker/params.rs", ""),
             naming("core/model/src/stores/quorum/params.rs"),
