@@ -1,6 +1,7 @@
 //! Commands, their arguments, and their help.
 
 mod check;
+mod completions;
 mod guidance;
 mod limits;
 mod search;
@@ -20,6 +21,7 @@ use netsplit_core::time::Span;
 
 use crate::{REFUSED, output, source};
 pub(crate) use check::Check;
+pub(crate) use completions::Completions;
 pub(crate) use guidance::{Guide, Lint, New};
 pub(crate) use limits::{max_events, run_limits};
 pub(crate) use search::{Inevitable, Search};
@@ -100,6 +102,8 @@ pub(crate) enum Command {
     Check(Check),
     /// Compares measurements with the figures of papers and formulas.
     Validate(Validate),
+    /// Prints a shell completion script.
+    Completions(Completions),
 }
 
 const EXAMPLES: &str = "\
@@ -118,6 +122,7 @@ Start here:
   netsplit import envoy.yaml --as envoy          bring those of a real system here
   netsplit check jepsen.log                      judge what another system did
   netsplit validate                              judge Netsplit itself, by published figures
+  netsplit completions bash                      print a shell completion script
 
 Exit codes: 0 if all that was asked for passed, 1 if something failed, 2 if the input is refused,
 3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.";

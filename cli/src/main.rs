@@ -5,6 +5,7 @@
 mod arguments;
 mod commands;
 mod output;
+mod progress;
 mod report;
 mod source;
 mod table;

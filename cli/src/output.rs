@@ -1,7 +1,7 @@
-//! Output: results on the standard output, complaints and progress on the standard error.
+//! Output: results on the standard output, errors and notes on the standard error.
 
 use std::fs;
-use std::io::{self, ErrorKind, IsTerminal, Write};
+use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
 use netsplit_core::params::{Issue, Issues};
@@ -92,38 +92,6 @@ fn steers(letter: char) -> bool {
             true
         }
         _ => letter.is_control(),
-    }
-}
-
-/// One line of progress on a terminal; nothing if the standard error is not one.
-pub(crate) struct Progress {
-    is_seen: bool,
-}
-
-impl Progress {
-    /// Progress that has not been shown yet.
-    pub(crate) fn new() -> Self {
-        Self {
-            is_seen: io::stderr().is_terminal(),
-        }
-    }
-
-    /// Replaces the line.
-    pub(crate) fn show(&self, text: &str) {
-        if self.is_seen {
-            let _ = write!(io::stderr(), "\r\x1b[K{}", one_line(text));
-        }
-    }
-
-    /// Removes the line, before results are printed.
-    pub(crate) fn clear(&self) {
-        self.show("");
-    }
-}
-
-impl Drop for Progress {
-    fn drop(&mut self) {
-        self.clear();
     }
 }
 

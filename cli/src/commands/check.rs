@@ -13,7 +13,8 @@ use netsplit_core::verdicts::linearizability::Options;
 use serde::Serialize;
 
 use crate::arguments::Check;
-use crate::output::{self, Progress};
+use crate::output;
+use crate::progress::Progress;
 use crate::report;
 use crate::source;
 
@@ -82,10 +83,10 @@ fn checked(check: &Check) -> Result<Report, Issues> {
             ..Options::default()
         },
     };
+    let progress = Progress::spinner("reading the history");
     let bytes = unpacked(&bytes).map_err(placed)?;
-    let progress = Progress::new();
     let begins =
-        |count| progress.show(&format!("checking {}", report::counted(count, "operation")));
+        |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
     judge::check(&bytes, &question, check.consistency, begins).map_err(placed)
 }
 

@@ -1,7 +1,5 @@
 //! `claims`: tests the claims of labs over many seeds.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, claim_results};
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
@@ -11,7 +9,8 @@ use rayon::prelude::*;
 use serde::Serialize;
 
 use crate::arguments::Claims;
-use crate::output::{self, Progress};
+use crate::output;
+use crate::progress::Progress;
 use crate::source;
 
 /// A listed claim.
@@ -72,15 +71,10 @@ fn test(lab: &str, document: &Document, seeds: Option<u32>) -> Result<Vec<ClaimR
         .iter()
         .flat_map(|group| group.seeds().map(move |seed| (group, seed)))
         .collect();
-    let progress = Progress::new();
-    let begun = AtomicUsize::new(0);
-    let run = |(group, seed): &(&ClaimGroup, u32)| {
-        let number = begun.fetch_add(1, Ordering::Relaxed) + 1;
-        progress.show(&format!("{lab}, run {number} of {}", tasks.len()));
-        group.run(*seed)
-    };
+    let progress = Progress::bar(lab, tasks.len(), "runs");
+    let run = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| group.run(*seed));
     let runs: Vec<_> = tasks.par_iter().flat_map_iter(run).collect();
-    progress.clear();
+    drop(progress);
     Ok(claim_results(&document.scenario()?.claims, &runs))
 }
 

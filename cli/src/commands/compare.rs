@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::arguments::Compare;
 use crate::output;
+use crate::progress::Progress;
 use crate::source;
 use crate::table::Table;
 use crate::trials;
@@ -53,7 +54,11 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     };
     scenario::change(&mut other, &compare.with)?;
     let designs = [Design::new(&link.document)?, Design::new(&other)?];
-    let [a, b] = designs.each_ref().map(|design| answers(design, compare));
+    let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
+    let [a, b] = designs
+        .each_ref()
+        .map(|design| answers(design, compare, &progress));
+    drop(progress);
     let rows = seeds::compare(&a, &b);
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
@@ -88,9 +93,9 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
     Holds::Undecided
 }
 
-fn answers(design: &Design, compare: &Compare) -> Vec<Answers> {
+fn answers(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
     let runs = (1..=compare.seeds).into_par_iter();
-    let runs = runs.map(|seed| design.run(seed));
+    let runs = runs.map(|seed| progress.step(|| design.run(seed)));
     trials::on(compare.jobs, || runs.collect())
 }
 

@@ -10,6 +10,7 @@ use netsplit_core::plan::Plan;
 use serde::Serialize;
 
 use crate::arguments::Digest;
+use crate::progress::Progress;
 use crate::{output, source};
 
 /// The digest of one run.
@@ -26,16 +27,19 @@ struct Line {
 /// Everything that is wrong with a scenario.
 pub(super) fn digest(digest: &Digest) -> Result<bool, Issues> {
     let mut lines = Vec::new();
-    for (lab, link) in source::open_or_all(digest.source.as_deref())? {
+    let labs = source::open_or_all(digest.source.as_deref())?;
+    let progress = Progress::bar("simulating", labs.len() * digest.seeds as usize, "runs");
+    for (lab, link) in labs {
         let plan = Arc::new(experiment::plan(&link.document)?);
         for seed in 1..=digest.seeds {
-            let line = line(&lab, &plan, seed);
-            if !digest.json && !print(&line)? {
+            let line = progress.step(|| line(&lab, &plan, seed));
+            if !digest.json && !progress.suspend(|| print(&line))? {
                 return Ok(true);
             }
             lines.push(line);
         }
     }
+    drop(progress);
     if digest.json {
         output::print_json(&lines)?;
     }

@@ -7,7 +7,8 @@ use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
 use crate::arguments;
-use crate::output::{self, Progress, harmless, one_line};
+use crate::output::{self, harmless, one_line};
+use crate::progress::Progress;
 use crate::table::Table;
 use crate::trials::conduct;
 
@@ -22,16 +23,12 @@ pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<Holds, Issues>
         lucks: asked.lucks,
         want: asked.want.clone(),
     };
-    let progress = Progress::new();
+    let progress = Progress::bar("replaying", asked.moments as usize, "moments");
     let inquest = Inquest::new(&link.document, link.seed, extent)?;
     let inquest = conduct(inquest, asked.jobs, |inquest| {
-        progress.show(&format!(
-            "{} of {} moments",
-            inquest.turns().len(),
-            asked.moments
-        ));
+        progress.set_position(inquest.turns().len());
     });
-    progress.clear();
+    drop(progress);
     if asked.json {
         output::print_json(&listed(&inquest))?;
     } else {

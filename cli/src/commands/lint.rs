@@ -9,6 +9,7 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use crate::arguments::Lint;
+use crate::progress::Progress;
 use crate::{output, source};
 
 /// Events for measuring one piece of advice.
@@ -28,7 +29,12 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let seeds = lint
         .seeds
         .unwrap_or_else(|| guidance::affordable(&plan, EVENTS));
-    let run = |jobs: &[Job]| jobs.par_iter().map(Job::run).collect();
+    let progress = Progress::counter("measuring advice", "runs");
+    let run = |jobs: &[Job]| {
+        jobs.par_iter()
+            .map(|job| progress.step(|| job.run()))
+            .collect()
+    };
     let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
     let not_run = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "It was not run (--seeds 0)",
@@ -36,6 +42,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     });
     if lint.fix {
         let fixed = guidance::fix(&document, &simulator)?;
+        progress.clear();
         output::print_json(fixed.document.value())?;
         if let Some(not_run) = not_run {
             output::note(&format!(
@@ -47,6 +54,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     }
     let failures = guidance::diagnose(&document, &simulator)?;
     let advice = guidance::ranked(&document, &simulator)?;
+    progress.clear();
     if lint.json {
         let notices = notices.iter().map(|notice| json!(notice));
         let all = notices.chain(failures.iter().map(failure_json));

@@ -3,6 +3,7 @@
 mod check;
 mod claims;
 mod compare;
+mod completions;
 mod digest;
 mod export;
 mod guide;
@@ -54,6 +55,7 @@ pub(crate) fn obey(command: &Command) -> Result<Holds, Issues> {
         Command::Import(import) => import::import(import),
         Command::Products(products) => products::products(products),
         Command::Validate(validate) => validate::validate(validate),
+        Command::Completions(completions) => completions::completions(completions),
         Command::Schema => schema::schema(),
         Command::Digest(digest) => digest::digest(digest),
     }?;

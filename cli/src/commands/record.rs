@@ -1,11 +1,11 @@
 //! `record`: prints a run in a format that other tools read.
 
-use netsplit_core::experiment;
 use netsplit_core::params::Issues;
 use netsplit_core::summary::Holds;
 
 use crate::arguments;
 use crate::output;
+use crate::progress::Progress;
 
 /// Prints the run. The result is inconclusive if the run was truncated.
 ///
@@ -13,8 +13,8 @@ use crate::output;
 /// The problems of the scenario, or if the run has nothing that the format could hold.
 pub(super) fn record(asked: &arguments::Record) -> Result<Holds, Issues> {
     let link = asked.selection.load()?;
-    let run = experiment::run(&link.document, link.seed)?;
-    let text = asked.format.write(&run);
+    let run = super::run::with_progress(&link)?;
+    let text = Progress::spinner("exporting").during(|| asked.format.write(&run));
     let truncated = run.summary.truncated.as_ref();
     if truncated.is_some() {
         output::note(&format!("The run was truncated. {}", output::RAISE_LIMITS));

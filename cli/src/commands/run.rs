@@ -4,15 +4,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use netsplit_core::experiment::{self, judge};
+use netsplit_core::link::Link;
 use netsplit_core::nodes::{self, Simulation};
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
-use netsplit_core::recording::Digest;
+use netsplit_core::recording::{Digest, Recording};
 use netsplit_core::summary::{Holds, Summary};
-use netsplit_core::unit::Unit;
 
 use crate::arguments::{Run, max_events};
-use crate::output::{self, Progress};
+use crate::output;
+use crate::progress::Progress;
 use crate::report::{self, Report};
 
 /// Number of events between two updates of the progress: a few per second.
@@ -57,21 +58,38 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     Ok(report.summary.outcome() == Holds::Yes)
 }
 
+/// Like [`experiment::run`], with a progress bar.
+///
+/// # Errors
+/// The problems of the scenario.
+pub(super) fn with_progress(link: &Link) -> Result<experiment::Run, Issues> {
+    let plan = Arc::new(experiment::plan(&link.document)?);
+    let recording = record(experiment::simulation(&plan, link.seed, None), None);
+    let _progress = Progress::spinner("checking the run");
+    Ok(experiment::Run {
+        summary: judge(&plan, &recording),
+        recording: Arc::new(recording),
+        plan,
+    })
+}
+
+fn simulate(plan: &Plan, simulation: Simulation, limit: Option<Duration>) -> (Summary, Digest) {
+    let recording = record(simulation, limit);
+    let _progress = Progress::spinner("checking the run");
+    (judge(plan, &recording), recording.digest())
+}
+
 /// Simulates in slices, which do not affect the run, to show progress and to end it at the limit.
-fn simulate(plan: &Plan, mut simulation: Simulation, limit: Option<Duration>) -> (Summary, Digest) {
-    let progress = Progress::new();
+fn record(mut simulation: Simulation, limit: Option<Duration>) -> Recording {
+    let progress = Progress::percent("simulating");
     let is_over = stopwatch(limit);
     while simulation.advance(SLICE) == nodes::Progress::Running {
-        progress.show(&format!(
-            "simulated {}",
-            Unit::Share.print(simulation.progress())
-        ));
+        progress.set_fraction(simulation.progress());
         if is_over() {
             simulation.cut_short();
         }
     }
-    let recording = simulation.finish();
-    (judge(plan, &recording), recording.digest())
+    simulation.finish()
 }
 
 /// Returns a function that is true once a time limit from now on is over.

@@ -7,7 +7,8 @@ use netsplit_core::unit::Unit;
 use serde_json::{Value, json};
 
 use crate::arguments;
-use crate::output::{self, Progress, harmless, one_line};
+use crate::output::{self, harmless, one_line};
+use crate::progress::Progress;
 use crate::trials::conduct;
 
 /// Searches, and returns the outcome.
@@ -22,12 +23,11 @@ pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
         faults: asked.faults,
         want: asked.want.clone(),
     };
-    let progress = Progress::new();
+    let progress = Progress::bar("searching", asked.runs as usize, "runs");
     let search = conduct(Search::new(link, bounds)?, asked.jobs, |search| {
-        progress.show(&stage(search, asked.runs));
+        show(search, &progress);
     });
-    progress.clear();
-    let told = search.finding().map(Finding::tell).transpose()?;
+    let told = progress.during(|| search.finding().map(Finding::tell).transpose())?;
     let mut saved = String::new();
     if let (Some(finding), Some(file)) = (search.finding(), &asked.save) {
         output::write(file, &(finding.link.document.pretty() + "\n"))?;
@@ -46,12 +46,10 @@ pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
     Ok(search.outcome())
 }
 
-fn stage(search: &Search, runs: u32) -> String {
+fn show(search: &Search, progress: &Progress) {
     match search.wants() {
-        [want] if search.shrinks() => {
-            format!("{want} is violated; looking for the smallest scenario")
-        }
-        _ => format!("run {} of {runs}", search.tried()),
+        [want] if search.shrinks() => progress.spin(&format!("shrinking a violation of {want}")),
+        _ => progress.set_position(search.tried() as usize),
     }
 }
 

@@ -10,7 +10,8 @@ use serde_json::{Map, Value};
 
 use super::compare::{conclude, print};
 use crate::arguments::{Output, Sweep, Values};
-use crate::output::{self, Progress};
+use crate::output;
+use crate::progress::Progress;
 use crate::table::Table;
 use crate::trials;
 
@@ -50,16 +51,15 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         .enumerate()
         .filter(|(place, _)| sweep.shard.has(*place));
     let own: Vec<_> = own.map(|(_, task)| task).collect();
-    let progress = Progress::new();
-    progress.show(&format!("{} runs", own.len()));
+    let progress = Progress::bar("sweeping", own.len(), "runs");
     let runs = own.into_par_iter().map(|((value, design), seed)| Run {
         value,
         design,
         seed,
-        answers: design.run(seed),
+        answers: progress.step(|| design.run(seed)),
     });
     let runs: Vec<_> = trials::on(sweep.jobs, || runs.collect());
-    progress.clear();
+    drop(progress);
     let metrics = metrics(&sweep.metrics, &runs)?;
     output::print(&output::harmless(&match sweep.output {
         Output::Text => text(name, values, &metrics, &runs),

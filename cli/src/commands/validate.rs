@@ -1,13 +1,12 @@
 //! `validate`: published figures and closed forms, beside the measurements of the engine.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Topic};
 use rayon::prelude::*;
 
 use crate::arguments::{Validate, run_limits};
-use crate::output::{self, Progress};
+use crate::output;
+use crate::progress::Progress;
 use crate::source;
 use crate::table::Table;
 
@@ -72,20 +71,15 @@ fn nothing(topics: &[Topic], only: &str) -> Issue {
 
 /// Measures the references on all cores, and returns the rows of each.
 fn measure(tasks: &[Task<'_>]) -> Result<Vec<Vec<Row>>, Issues> {
-    let progress = Progress::new();
-    let begun = AtomicUsize::new(0);
-    let measured = tasks.par_iter().map(|task| {
-        let number = begun.fetch_add(1, Ordering::Relaxed) + 1;
-        let name = &task.reference.name;
-        progress.show(&format!("{number} of {}: {name}", tasks.len()));
-        rows(task)
-    });
-    measured.collect()
+    let runs = tasks.iter().map(|task| task.reference.runs as usize).sum();
+    let progress = Progress::bar("validating", runs, "runs");
+    tasks.par_iter().map(|task| rows(task, &progress)).collect()
 }
 
-fn rows(task: &Task<'_>) -> Result<Vec<Row>, Issues> {
+fn rows(task: &Task<'_>, progress: &Progress) -> Result<Vec<Row>, Issues> {
     let Task { topic, reference } = task;
-    let samples = (1..=reference.runs).map(|run| topic.sample_within(reference, run, run_limits()));
+    let samples = (1..=reference.runs)
+        .map(|run| progress.step(|| topic.sample_within(reference, run, run_limits())));
     Ok(reference.rows(&samples.collect::<Result<Vec<_>, _>>()?))
 }
 

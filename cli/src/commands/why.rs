@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use crate::arguments;
 use crate::output::{self, harmless, one_line};
+use crate::progress::Progress;
 use crate::table::Table;
 
 /// Prints where time went.
@@ -16,9 +17,10 @@ use crate::table::Table;
 /// The problems of the scenario, or if there is no such request.
 pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
     let link = asked.selection.load()?;
-    let run = experiment::run(&link.document, link.seed)?;
+    let run = super::run::with_progress(&link)?;
+    let progress = Progress::spinner("tracing requests");
     if let Some(number) = asked.request {
-        let found = experiment::waterfall(&run, link.seed, number);
+        let found = progress.during(|| experiment::waterfall(&run, link.seed, number));
         let found = found.ok_or_else(|| missing(number, run.recording.operations.len()))?;
         return if asked.json {
             output::print_json(&found)
@@ -27,7 +29,7 @@ pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
         }
         .map(|_| true);
     }
-    let explanation = experiment::explain(&run, link.seed);
+    let explanation = progress.during(|| experiment::explain(&run, link.seed));
     let report = Report {
         why: &explanation.latency,
         failures: &explanation.failures,

@@ -3,12 +3,14 @@
 mod check;
 mod ci;
 mod claims;
+mod completions;
 mod export;
 mod guidance;
 mod labs;
 mod links;
 mod lint;
 mod outcomes;
+mod progress;
 mod refusals;
 mod released_flags;
 mod run;

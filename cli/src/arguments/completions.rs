@@ -1,0 +1,51 @@
+//! Arguments of `completions`, and the command line that its scripts describe.
+
+use clap::builder::PossibleValuesParser;
+use clap::{Arg, Args, Command};
+use clap_complete::Shell;
+use netsplit_core::presets;
+
+use super::{Arguments, SOURCES};
+
+/// Prints a shell completion script.
+#[derive(Args)]
+#[command(after_help = "\
+The script completes commands and options. In Bash it completes lab ids too.
+
+Examples:
+  netsplit completions bash > ~/.local/share/bash-completion/completions/netsplit
+  netsplit completions zsh > ~/.zfunc/_netsplit  with ~/.zfunc in fpath
+  netsplit completions fish > ~/.config/fish/completions/netsplit.fish
+  netsplit completions powershell >> $PROFILE
+  netsplit completions elvish >> ~/.config/elvish/rc.elv")]
+pub(crate) struct Completions {
+    /// The shell.
+    pub(crate) shell: Shell,
+}
+
+impl Completions {
+    /// The command line to complete.
+    pub(crate) fn program(&self) -> Command {
+        let program = Arguments::program();
+        // Only Bash falls back to file names when no listed value matches.
+        if self.shell == Shell::Bash {
+            program.mut_subcommands(|command| command.mut_args(with_lab_ids))
+        } else {
+            program
+        }
+    }
+}
+
+/// Lists the lab ids as the values of a positional argument that names a scenario.
+fn with_lab_ids(argument: Arg) -> Arg {
+    let names = argument.get_value_names().unwrap_or_default();
+    let is_scenario = names.iter().any(|name| name.starts_with("LAB"))
+        || argument
+            .get_help()
+            .is_some_and(|help| help.to_string().ends_with(SOURCES));
+    if !is_scenario || !argument.is_positional() {
+        return argument;
+    }
+    let ids = presets::all().iter().map(|preset| preset.id);
+    argument.value_parser(PossibleValuesParser::new(ids))
+}

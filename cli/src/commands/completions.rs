@@ -1,0 +1,18 @@
+//! `completions`: prints a shell completion script.
+
+use netsplit_core::params::Issues;
+
+use crate::arguments::Completions;
+use crate::output;
+
+/// Prints the script.
+///
+/// # Errors
+/// If the output cannot be written.
+pub(super) fn completions(asked: &Completions) -> Result<bool, Issues> {
+    // The generator panics on a write error, such as a closed pipe, so it writes to memory.
+    let mut script = Vec::new();
+    clap_complete::generate(asked.shell, &mut asked.program(), "netsplit", &mut script);
+    output::print(&String::from_utf8_lossy(&script))?;
+    Ok(true)
+}

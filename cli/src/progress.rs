@@ -1,0 +1,116 @@
+//! Progress bars on standard error, drawn only if it is a terminal.
+
+use std::io::{self, IsTerminal};
+use std::time::Duration;
+
+use indicatif::{ProgressBar, ProgressStyle};
+
+use crate::output::one_line;
+
+/// Interval between redraws while no step completes.
+const TICK: Duration = Duration::from_millis(100);
+
+/// Length of a bar that shows a percentage.
+const PERCENT: u64 = 100;
+
+const SPINNER: &str = "{spinner} {elapsed} {wide_msg}";
+
+/// A progress bar or spinner. Dropping it erases it, which must happen before results are printed.
+pub(crate) struct Progress(ProgressBar);
+
+impl Progress {
+    /// A bar for a known number of steps; `unit` names them, such as "runs".
+    pub(crate) fn bar(message: &str, steps: usize, unit: &str) -> Self {
+        let template = format!("{{msg}} [{{wide_bar}}] {{pos}}/{{len}} {unit}, {{eta}} left");
+        Self::start(message, Some(steps as u64), &template)
+    }
+
+    /// A bar that [`Self::set_fraction`] moves.
+    pub(crate) fn percent(message: &str) -> Self {
+        let template = "{msg} [{wide_bar}] {percent}%, {eta} left";
+        Self::start(message, Some(PERCENT), template)
+    }
+
+    /// A spinner that counts steps whose total is unknown.
+    pub(crate) fn counter(message: &str, unit: &str) -> Self {
+        let template = format!("{{spinner}} {{elapsed}} {{msg}}: {{pos}} {unit}");
+        Self::start(message, None, &template)
+    }
+
+    /// A spinner for work without steps.
+    pub(crate) fn spinner(message: &str) -> Self {
+        Self::start(message, None, SPINNER)
+    }
+
+    fn start(message: &str, steps: Option<u64>, template: &str) -> Self {
+        if !io::stderr().is_terminal() {
+            return Self(ProgressBar::hidden());
+        }
+        let bar = steps.map_or_else(ProgressBar::no_length, ProgressBar::new);
+        let progress = Self(bar.with_style(style(template)));
+        progress.set_message(message);
+        progress.0.enable_steady_tick(TICK);
+        progress
+    }
+
+    /// Replaces the message.
+    pub(crate) fn set_message(&self, message: &str) {
+        self.0.set_message(one_line(message));
+    }
+
+    /// Sets the number of completed steps.
+    pub(crate) fn set_position(&self, steps: usize) {
+        self.0.set_position(steps as u64);
+    }
+
+    /// Sets the completed fraction of a [`Self::percent`] bar, from 0 to 1.
+    pub(crate) fn set_fraction(&self, fraction: f64) {
+        self.0.set_position((fraction * PERCENT as f64) as u64);
+    }
+
+    /// Turns a bar into a spinner, for a phase of unknown length.
+    pub(crate) fn spin(&self, message: &str) {
+        self.0.set_style(style(SPINNER));
+        self.set_message(message);
+    }
+
+    /// Does one step and counts it.
+    pub(crate) fn step<T>(&self, work: impl FnOnce() -> T) -> T {
+        let result = work();
+        self.0.inc(1);
+        result
+    }
+
+    /// Does the remaining work, then erases the bar.
+    pub(crate) fn during<T>(self, work: impl FnOnce() -> T) -> T {
+        let result = work();
+        self.clear();
+        result
+    }
+
+    /// Hides the bar while `print` writes to the terminal.
+    pub(crate) fn suspend<T>(&self, print: impl FnOnce() -> T) -> T {
+        self.0.suspend(print)
+    }
+
+    /// Erases the bar permanently.
+    pub(crate) fn clear(&self) {
+        if !self.0.is_finished() {
+            self.0.disable_steady_tick();
+            self.0.finish_and_clear();
+        }
+    }
+}
+
+impl Drop for Progress {
+    fn drop(&mut self) {
+        self.clear();
+    }
+}
+
+fn style(template: &str) -> ProgressStyle {
+    ProgressStyle::with_template(template)
+        .expect("the templates of this module are valid")
+        .progress_chars("=> ")
+        .tick_chars("-\\|/ ")
+}

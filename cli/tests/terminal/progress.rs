@@ -1,0 +1,72 @@
+//! Progress bars appear on a terminal and nowhere else.
+
+use crate::said::{changed, command, file, scenario};
+
+/// Each long command with little work to do, and a text that its progress bar shows. `name` prefixes the input files.
+fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
+    let write = |suffix: &str, text: &str| file(&format!("{name}-{suffix}"), text.as_bytes());
+    let passing = write("passing.json", &scenario().to_string());
+    let failing = changed("/objectives/0/want", "p99 <= 1ms".into());
+    let failing = write("failing.json", &failing);
+    let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";
+    let history = write("history.edn", history);
+    let word = |word: &str| match word {
+        "PASSING" => passing.clone(),
+        "FAILING" => failing.clone(),
+        "HISTORY" => history.clone(),
+        _ => word.replace('_', " "),
+    };
+    let lines = [
+        ("run PASSING --json", "simulating"),
+        ("why PASSING", "tracing requests"),
+        ("record PASSING --as mermaid", "exporting"),
+        ("compare PASSING --with replicas=3 --seeds 2", "/4 runs"),
+        ("sweep PASSING --over replicas=2,3 --seeds 3", "/6 runs"),
+        ("search PASSING --runs 2", "searching"),
+        ("inevitable FAILING --moments 2 --lucks 2", "/2 moments"),
+        ("claims PASSING", "/3 runs"),
+        ("lint PASSING --seeds 2", "measuring advice"),
+        ("digest PASSING --seeds 2 --json", "/2 runs"),
+        ("check HISTORY", "reading the history"),
+        ("validate --only Commit_by_2_participants", "validating"),
+    ];
+    let words = |(line, shown): (&str, _)| (line.split(' ').map(word).collect(), shown);
+    lines.into_iter().map(words).collect()
+}
+
+#[test]
+fn pipes_receive_no_control_characters() {
+    for (words, _) in long_commands("piped") {
+        let mut netsplit = command(&[]);
+        let output = netsplit.args(&words).env("TERM", "xterm").output().unwrap();
+        assert!(!output.stdout.is_empty(), "{words:?}: {output:?}");
+        for stream in [output.stdout, output.stderr] {
+            let text = String::from_utf8(stream).unwrap();
+            let has_control = text.contains(|letter: char| letter.is_control() && letter != '\n');
+            assert!(!has_control, "{words:?}: {text:?}");
+        }
+    }
+}
+
+/// `script` of util-linux provides the pseudo-terminal.
+#[cfg(target_os = "linux")]
+#[test]
+fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
+    const ERASE_LINE: &str = "\x1b[2K";
+    for (words, shown) in long_commands("terminal") {
+        let words: Vec<_> = words.iter().map(String::as_str).collect();
+        let line = [&[env!("CARGO_BIN_EXE_netsplit")], words.as_slice()].concat();
+        let line = format!("stty cols 300 rows 24; {}", shlex::try_join(line).unwrap());
+        let output = std::process::Command::new("script")
+            .args(["--quiet", "--command", &line, "/dev/null"])
+            .envs([("TERM", "xterm"), ("SHELL", "/bin/sh")])
+            .env_remove("NO_COLOR")
+            .output()
+            .expect("`script` of util-linux is installed");
+        let screen = String::from_utf8_lossy(&output.stdout).replace("\r\n", "\n");
+        let (bars, result) = screen.rsplit_once(ERASE_LINE).unwrap_or_default();
+        assert!(bars.contains(shown), "{words:?}: {screen:?}");
+        let piped = crate::said::netsplit(&words).out;
+        assert!(result.contains(&piped), "{words:?}: {screen:?}");
+    }
+}
