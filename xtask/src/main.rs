@@ -6,6 +6,7 @@ mod build;
 mod fuzz;
 mod lint;
 mod mutants;
+mod package;
 mod places;
 mod run;
 mod scripts;
@@ -85,6 +86,8 @@ enum Verb {
     },
     /// Looks for dependencies with known vulnerabilities, or with a licence or source that is not accepted.
     Audit,
+    /// Packages the libraries and the CLI, installs the CLI from the packages and from a git URL, and runs a lab with each.
+    Package,
     /// Measures the engine natively, beside its peers and in a browser, and then the page.
     Bench,
 }
@@ -121,6 +124,7 @@ fn perform(verb: Verb) -> Outcome {
         } => mutants::named(&wanted),
         Verb::Mutants { wanted, shard, .. } => mutants::mutants(&wanted, shard.as_deref()),
         Verb::Audit => audit::audit(),
+        Verb::Package => package::package(),
         Verb::Bench => bench::bench(),
     }
 }

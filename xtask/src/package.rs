@@ -1,0 +1,206 @@
+//! Packages the libraries and the CLI, and checks that an installed CLI works outside the checkout.
+
+use crate::run::{command, printed, run, step};
+use crate::{Outcome, places};
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+use std::process::{self, Command};
+use std::{env, fs};
+
+/// Name of the CLI's package and binary.
+const CLI: &str = "netsplit";
+
+/// The lab that each installed CLI runs, on seed 1.
+const LAB: &str = "start";
+
+const DIGESTS: &str = "tests/suites/digests.txt";
+
+/// A publishable member of the workspace.
+struct Package {
+    name: String,
+    /// `name-version`: the stem of the archive and the folder in it.
+    folder: String,
+}
+
+/// Installs the CLI from the packages and from a git URL, and compares a lab's digest with the recorded digest.
+///
+/// Both installs include uncommitted changes. After a failure the temporary folder is kept for inspection.
+pub(crate) fn package() -> Outcome {
+    let digest = recorded_digest()?;
+    let packages = publishable()?;
+    let scratch = env::temp_dir().join(format!("netsplit-package-{}", process::id()));
+    fs::create_dir(&scratch)
+        .map_err(|cause| format!("cannot create {}: {cause}", scratch.display()))?;
+    unpack(&packages, &scratch)?;
+    run_lab(&install_from_packages(&packages, &scratch)?, &digest)?;
+    run_lab(&install_from_git(&packages, &scratch)?, &digest)?;
+    remove(&scratch)
+}
+
+/// The digest of the lab on seed 1, from [`DIGESTS`].
+fn recorded_digest() -> Outcome<String> {
+    let text = fs::read_to_string(places::root().join(DIGESTS))
+        .map_err(|cause| format!("cannot read {DIGESTS}: {cause}"))?;
+    let prefix = format!("{LAB} 1 ");
+    let digest = text.lines().find_map(|line| line.strip_prefix(&prefix));
+    digest.map(str::to_owned).ok_or_else(|| {
+        format!("expected a line that starts with `{prefix}` in {DIGESTS}, found none")
+    })
+}
+
+fn publishable() -> Outcome<Vec<Package>> {
+    let arguments = ["metadata", "--no-deps", "--format-version", "1"];
+    let metadata: Value = printed(&mut command("cargo", arguments))
+        .and_then(|text| serde_json::from_str(&text).ok())
+        .ok_or("`cargo metadata --no-deps` failed: run it to see why")?;
+    let members = metadata["packages"].as_array().into_iter().flatten();
+    let packages = members.filter(|member| member["publish"].is_null());
+    let package = |member: &Value| {
+        let (name, version) = (member["name"].as_str()?, member["version"].as_str()?);
+        Some(Package {
+            name: name.to_owned(),
+            folder: format!("{name}-{version}"),
+        })
+    };
+    Ok(packages.filter_map(package).collect())
+}
+
+/// Builds the archives and unpacks them into `scratch`.
+fn unpack(packages: &[Package], scratch: &Path) -> Outcome {
+    let target = scratch.join("target");
+    let mut cargo = command("cargo", ["package", "--no-verify", "--allow-dirty"]);
+    cargo.arg("--target-dir").arg(&target);
+    for package in packages {
+        cargo.args(["--package", &package.name]);
+    }
+    step(&mut cargo, "Fix the manifest named above.")?;
+    for package in packages {
+        let archive = target.join(format!("package/{}.crate", package.folder));
+        let mut tar = command("tar", ["-xzf"]);
+        run(
+            tar.arg(archive).current_dir(scratch),
+            "The archive is missing or damaged.",
+        )?;
+    }
+    Ok(())
+}
+
+/// Installs the unpacked CLI, with the unpacked libraries in place of crates.io. Returns the install root.
+fn install_from_packages(packages: &[Package], scratch: &Path) -> Outcome<PathBuf> {
+    let cli = packages.iter().find(|package| package.name == CLI);
+    let cli =
+        cli.ok_or("expected the CLI to be publishable, found `publish` set in cli/Cargo.toml")?;
+    let source = scratch.join(&cli.folder);
+    let libraries = packages.iter().filter(|package| package.name != CLI);
+    let patch = |Package { name, folder }: &Package| {
+        // A JSON string is also a TOML string.
+        let path = Value::from(scratch.join(folder).to_string_lossy());
+        format!("--config=patch.crates-io.{name}.path={path}")
+    };
+    let patches: Vec<_> = libraries.map(patch).collect();
+    // Records the patches in the packaged lock file; other dependencies keep their locked versions.
+    let mut update = command("cargo", ["update", "--workspace"]);
+    step(
+        update.args(&patches).current_dir(&source),
+        "A package depends on a crate that is not packaged.",
+    )?;
+    let root = scratch.join("from-packages");
+    let mut cargo = install(packages, scratch, &root);
+    step(
+        cargo.args(&patches).arg("--path").arg(source),
+        "A package may need a file outside its folder: see `cargo package --list`.",
+    )?;
+    Ok(root)
+}
+
+/// Installs the CLI from a git URL. Returns the install root.
+fn install_from_git(packages: &[Package], scratch: &Path) -> Outcome<PathBuf> {
+    let url = format!("file://{}", snapshot()?.display());
+    let root = scratch.join("from-git");
+    step(
+        install(packages, scratch, &root).args(["--git", &url, CLI]),
+        "The build may need a file that git ignores, or Cargo.lock may be outdated.",
+    )?;
+    Ok(root)
+}
+
+/// Commits the working tree to a new bare repository. Its path is fixed because Cargo caches a clone of each URL.
+fn snapshot() -> Outcome<PathBuf> {
+    const ADVICE: &str = "Check that git can write to the target folder.";
+    let repository = places::target().join("package-snapshot.git");
+    if repository.exists() {
+        remove(&repository)?;
+    }
+    let mut init = command("git", ["init", "--quiet", "--bare"]);
+    run(init.arg(&repository), ADVICE)?;
+    let git = || {
+        let mut git = command("git", ["--work-tree=.", "--git-dir"]);
+        git.arg(&repository);
+        git.args(["-c", "user.name=xtask", "-c", "user.email=xtask@invalid"]);
+        git
+    };
+    run(git().args(["add", "--all"]), ADVICE)?;
+    let commit = ["commit", "--quiet", "--no-gpg-sign", "--message=Snapshot"];
+    run(git().args(commit), ADVICE)?;
+    Ok(repository)
+}
+
+/// `cargo install` without a source. Builds are unoptimised and share a target folder, so dependencies compile once.
+fn install(packages: &[Package], scratch: &Path, root: &Path) -> Command {
+    let mut cargo = command("cargo", ["install", "--debug", "--locked"]);
+    cargo.current_dir(scratch).arg("--root").arg(root);
+    cargo.arg("--target-dir").arg(scratch.join("target"));
+    cargo.env("CARGO_INCREMENTAL", "0");
+    for setting in ["opt-level=0", "debug=0", "lto=\"off\""] {
+        cargo.arg(format!("--config=profile.dev.{setting}"));
+    }
+    // The workspace's profile optimises some packages by name.
+    for Package { name, .. } in packages {
+        cargo.arg(format!("--config=profile.dev.package.{name}.opt-level=0"));
+    }
+    cargo
+}
+
+/// Runs the lab with the CLI installed under `root`, in that folder.
+fn run_lab(root: &Path, expected: &str) -> Outcome {
+    let binary = root.join("bin").join(CLI);
+    let shown = format!("{} run {LAB} --seed 1 --json", binary.display());
+    println!("\n== {shown}");
+    let output = Command::new(&binary)
+        .args(["run", LAB, "--seed", "1", "--json"])
+        .current_dir(root)
+        .output()
+        .map_err(|cause| format!("`{shown}` does not start: {cause}"))?;
+    // The exit code reports the lab's SLOs; the digest identifies the run.
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let found = report["digest"].as_str().unwrap_or("none");
+    if found == expected {
+        println!("The digest matches {DIGESTS}: {expected}");
+        return Ok(());
+    }
+    Err(format!(
+        "expected the digest {expected} of {DIGESTS} from `{shown}`, found {found} ({}). {}",
+        output.status,
+        String::from_utf8_lossy(&output.stderr)
+    ))
+}
+
+fn remove(folder: &Path) -> Outcome {
+    fs::remove_dir_all(folder)
+        .map_err(|cause| format!("cannot remove {}: {cause}", folder.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_libraries_and_the_cli_are_publishable_and_the_rest_is_not() {
+        let packages = publishable().unwrap();
+        let has = |name: &str| packages.iter().any(|package| package.name == name);
+        assert!(has(CLI) && has("netsplit-core") && has("netsplit-picture"));
+        for private in ["web", "site", "tests", "consumer", "xtask"] {
+            assert!(!has(&format!("netsplit-{private}")), "{private}");
+        }
+    }
+}
