@@ -23,7 +23,7 @@
   const told = lab === root.dataset.lab && !location.hash;
   if (!told || !plain || framed) root.dataset.link = framed ? "embed" : told ? "changed" : "other";
 
-  const { pageJs, pageWasm } = document.querySelector("script[data-page-js]").dataset;
+  const { pageJs, pageWasm, wasmBytes, tools } = document.querySelector("script[data-page-js]").dataset;
   const address = (relative) => new URL(relative, document.baseURI);
 
   /** True if the page stands in a sandbox that takes its origin away. */
@@ -36,6 +36,13 @@
         "Netsplit has to answer with Access-Control-Allow-Origin: *."
       : "Netsplit could not start. It needs a browser with WebAssembly (any current one), and the whole site: " + error;
 
+  /** Decoded bytes received so far. The total is the uncompressed size: Content-Length counts compressed bytes. */
+  let received = 0;
+  const showProgress = () => {
+    const bar = document.querySelector("#shell progress");
+    if (bar) Object.assign(bar, { max: Number(wasmBytes), value: received });
+  };
+
   /** Another lab is told as its own page tells it, while the program is on its way. */
   const tell = async () => {
     const answer = await fetch(address(`./labs/${lab}/`));
@@ -43,6 +50,7 @@
     if (!answer.ok || !shell) return;
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     shell.replaceWith(page.getElementById("shell"));
+    showProgress();
     root.dataset.link = plain ? "" : "changed";
   };
   if (!told && !framed && !location.hash && !opaque && /^[a-z0-9-]+$/.test(lab)) tell().catch(() => {});
@@ -66,8 +74,11 @@
       setTimeout(resolve, document.hidden ? 0 : 2000);
     });
 
+  /** A script's address, versioned by both binaries so that a cached copy of another build is never used. */
+  const versioned = (script) => `./${script}.js?${pageJs.split("/").pop()}&${tools}`;
+
   /** Loads what few need. */
-  const late = (script) => import(address(`./${script}.js?${pageJs.split("/").pop()}`));
+  const late = (script) => import(address(versioned(script)));
 
   /** Keeps the site for visits without a connection, after everything else; a frame is somebody else's page. */
   const keep = async () => {
@@ -75,28 +86,36 @@
     if (!serviceWorker || framed || self !== top) return;
     await serviceWorker.register(address("./offline.js"));
     const { active } = await serviceWorker.ready;
-    const files = ["./", `./worker-boot.js?${pageJs.split("/").pop()}`, pageWasm.replace("_bg.wasm", "_rest.wasm")];
+    const files = ["./", `./worker-boot.js?${pageJs.split("/").pop()}`, versioned("products"), `./${tools}.js`, `./${tools}_bg.wasm`];
     const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
     active.postMessage([...files.map((file) => address(file).href), ...loaded]);
   };
 
-  /** The page's own part of the program. */
-  const program = async () => {
-    const script = await import(address(pageJs));
-    await script.default({ module_or_path: address(pageWasm) });
-    return script;
+  const trackProgress = async (body) => {
+    const reader = body.getReader();
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      received += chunk.value.length;
+      showProgress();
+    }
   };
 
-  /** The part that its worker needs besides; the page only compiles it. */
-  const engine = async () => WebAssembly.compile(await (await fetch(address(pageWasm.replace("_bg", "_engine")))).arrayBuffer());
+  /** Requests the binary. Progress is read from a clone, which leaves the response itself to streaming compilation. */
+  const download = async () => {
+    showProgress();
+    const response = await fetch(address(pageWasm));
+    if (!response.ok) throw new Error(`expected status 200 for ${response.url}, found ${response.status}`);
+    // Compilation reports a broken download.
+    trackProgress(response.clone().body).catch(() => {});
+    return response;
+  };
 
   const start = async () => {
     await painted();
     // A worker of an opaque origin is the program's own affair.
     if (!opaque) hire();
     try {
-      const [{ openPage, parts }, compiled] = await Promise.all([program(), engine()]);
-      parts().push(compiled);
+      const [{ default: load, openPage }, response] = await Promise.all([import(address(pageJs)), download()]);
+      await load({ module_or_path: response });
       openPage(worker, late);
       // Where the browser keeps nothing, the page works all the same.
       setTimeout(() => keep().catch(() => {}), 3000);

@@ -1,22 +1,25 @@
 // Netsplit for other pages: a run as a function. Beside `netsplit.js`.
 
 /**
- * Runs a scenario to its end, on the thread that calls it: a few milliseconds for most labs. A lab other than the first is
- * fetched from the site, `labs/<name>.json`; `labs/index.json` lists all.
+ * Runs a scenario to its end, on the thread that calls it: a few milliseconds for most labs. Importing the module
+ * loads every lab; `labs/index.json` lists them.
+ *
+ * The run is synchronous. The returned promise also has the summary's fields, so `await` is optional. Await it to handle
+ * errors, or to get a plain object for `postMessage`.
  *
  * The same scenario and seed give the same summary everywhere, to the bit: compare `digest`.
  *
  * @param scenario a scenario as an object or as JSON, the name of a lab (`"start"`), or a link (`"?lab=start&rate=300/s"`)
- * The promise is refused with a {@link ScenarioError} if the scenario or an option is refused, or if the lab cannot be fetched.
+ * @returns a promise that rejects with a {@link ScenarioError}, and has no fields, if the scenario or an option is invalid
  */
-export function run(scenario: Scenario | string, options?: Options): Promise<Summary>;
+export function run(scenario: Scenario | string, options?: Options): Promise<Summary> & Summary;
 
 /**
  * Reads a link, with or without the address of the page.
  *
- * The promise is refused with a {@link ScenarioError} if any part of the link cannot be read, or if its lab cannot be fetched.
+ * As with {@link run}, `await` is optional. The promise rejects with a {@link ScenarioError} if any part of the link is invalid.
  */
-export function parse(link: string): Promise<Parsed>;
+export function parse(link: string): Promise<Parsed> & Parsed;
 
 /**
  * Published figures of one topic: files of `validate/references/`, or some of your own in the same form.

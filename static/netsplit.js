@@ -1,12 +1,33 @@
 // Netsplit for other pages and for workers: import { run, parse, References } from ".../netsplit.js". netsplit.d.ts has the types.
 // publish.mjs writes the name of the program, which changes with each build.
-import load, { References, parse as read, rest, run as start } from "./PROGRAM.js";
+import load, { References, parse as read, run as start } from "./PROGRAM.js";
 
-await load({ module_or_path: new URL("./PROGRAM_bg.wasm", import.meta.url) });
-await rest();
+/** Every lab and lab revision. With these loaded at import, `run` and `parse` need no I/O. */
+async function loadLabs() {
+  const address = new URL("./labs.json", import.meta.url);
+  const response = await fetch(address);
+  if (!response.ok) throw new Error(`Netsplit could not load ${address}: expected status 200, found ${response.status}`);
+  const { labs, revisions } = await response.json();
+  return [new Map(labs), new Map(revisions)];
+}
 
-/** The address of the site: labs are fetched from there when they are asked for. */
-const home = new URL("./", import.meta.url).href;
+const [[labs, revisions]] = await Promise.all([loadLabs(), load({ module_or_path: new URL("./PROGRAM_bg.wasm", import.meta.url) })]);
+
+/**
+ * Computes a result synchronously and returns a promise of it that also has its fields, so `await` is optional.
+ * The fields are enumerable, for `JSON.stringify` and spread; none may hide a promise method. An error becomes a rejection.
+ * @template {object} T
+ * @param {() => T} compute
+ */
+function promiseWithFields(compute) {
+  try {
+    const result = compute();
+    const fields = Object.entries(result).filter(([name]) => !(name in Promise.prototype));
+    return Object.assign(Promise.resolve(result), Object.fromEntries(fields));
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
 
 /**
  * Adds the deprecated fields that netsplit.d.ts declares.
@@ -20,6 +41,6 @@ function withDeprecatedFields(summary) {
   return summary;
 }
 
-export const run = (scenario, options) => start(scenario, options, home).then(withDeprecatedFields);
-export const parse = (link) => read(link, home);
+export const run = (scenario, options) => promiseWithFields(() => withDeprecatedFields(start(scenario, options, labs, revisions)));
+export const parse = (link) => promiseWithFields(() => read(link, labs, revisions));
 export { References };

@@ -1,7 +1,7 @@
 // Keeps what was visited, so that it opens without a connection. Whatever can be fetched comes fresh; only programs, whose names change with
 // their content, are taken from here at once. So a new page never meets an old program.
 const KEPT = "netsplit";
-const PROGRAM = /netsplit-web-\w+\.(js|wasm)$/;
+const PROGRAM = /netsplit-(web|tools)-\w+\.(js|wasm)$/;
 
 /** Programs that are kept: that of a page that is still open may be older than the newest. */
 const PROGRAMS = 2;
@@ -16,13 +16,13 @@ async function keep(request, answer) {
   if (!answer.ok) return;
   const kept = await caches.open(KEPT);
   await kept.put(request.mode === "navigate" ? request.url.replace(/[?#].*/, "") : request, answer);
-  if (PROGRAM.test(request.url)) await forget(kept);
+  if (PROGRAM.test(request.url)) await forget(kept, request.url.match(PROGRAM)[1]);
 }
 
-/** Forgets programs but the newest. */
-async function forget(kept) {
-  const all = (await kept.keys()).filter(({ url }) => PROGRAM.test(url));
-  const names = [...new Set(all.map(({ url }) => url.match(/netsplit-web-[0-9a-f]+/)?.[0]))];
+/** Deletes all but the newest builds of one binary, "web" or "tools". */
+async function forget(kept, binary) {
+  const all = (await kept.keys()).filter(({ url }) => url.match(PROGRAM)?.[1] === binary);
+  const names = [...new Set(all.map(({ url }) => url.match(PROGRAM)[0].replace(/(_bg)?\.\w+$/, "")))];
   const old = names.slice(0, -PROGRAMS);
   await Promise.all(all.filter(({ url }) => old.some((name) => url.includes(name))).map((request) => kept.delete(request)));
 }

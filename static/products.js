@@ -1,6 +1,6 @@
-// The policies of a call as configuration of products. The page loads this when a call is selected, and has loaded the program already.
-// publish.mjs writes its name, which changes with each build.
-import { exported, formats, imported } from "./PROGRAM.js";
+// The policies of a call as configuration of products. The page loads this when a call is selected.
+// publish.mjs writes the name of the tools binary, which changes with each build.
+import load, { defaults, exported, formats, imported } from "./TOOLS.js";
 
 const element = (tag, properties = {}, ...children) => {
   const made = Object.assign(document.createElement(tag), properties);
@@ -83,4 +83,21 @@ class Configuration extends HTMLElement {
   }
 }
 
-customElements.define("netsplit-configuration", Configuration);
+let loading;
+
+/**
+ * The products' default policies for a call, as JSON. The first call loads the tools binary and defines the element;
+ * if the download fails, the next call retries.
+ * @param {string} call
+ */
+export async function loadDefaults(call) {
+  loading ??= load({ module_or_path: new URL("./TOOLS_bg.wasm", import.meta.url) }).then(
+    () => customElements.define("netsplit-configuration", Configuration),
+    (error) => {
+      loading = undefined;
+      throw error;
+    },
+  );
+  await loading;
+  return defaults(call);
+}

@@ -1,13 +1,12 @@
 // Starts the worker. The page says where the program is, so that its JavaScript is read early, and hands over what it has compiled.
 let program;
 
-self.onmessage = async ({ data: { address, module, compiled, start } }) => {
+self.onmessage = async ({ data: { address, module, start } }) => {
   program ??= import(address);
   try {
-    const { default: load, parts, [start]: begin } = await program;
+    const { default: load, [start]: begin } = await program;
     if (!module) return;
     await load({ module_or_path: module });
-    parts().push(...compiled);
     begin();
   } catch (reason) {
     self.postMessage({ broken: String(reason) });

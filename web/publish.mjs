@@ -1,33 +1,36 @@
 // Finishes the site at the end of each build; Trunk runs this.
 
-import { execFile, execFileSync } from "node:child_process";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { promisify } from "node:util";
 
-const { TRUNK_STAGING_DIR: site, TRUNK_PROFILE, CARGO_TARGET_DIR = "target", ...own } = process.env;
+const { TRUNK_STAGING_DIR: site, NETSPLIT_SITE_PROFILE: profile, CARGO_TARGET_DIR = "target", ...own } = process.env;
 // The toolchain and the flags of the page are not those of native programs.
 for (const name of ["RUSTUP_TOOLCHAIN", "CARGO_ENCODED_RUSTFLAGS"]) delete own[name];
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
 
-// Scripts whose names stay load the program by the name that Trunk has given it.
-for (const name of ["netsplit.js", "products.js", "guidance-worker.js", "check/worker.js"]) {
-  const script = path.join(site, name);
-  writeFileSync(script, readFileSync(script, "utf8").replaceAll("PROGRAM", program.replace("_bg.wasm", "")));
+// Trunk does not hash the files of a worker binary. Without a hash, a new page could load cached tools of an older build.
+const suffixes = [".js", "_bg.wasm"];
+const unhashed = (suffix) => path.join(site, `netsplit-tools${suffix}`);
+const hash = createHash("sha256");
+for (const suffix of suffixes) hash.update(readFileSync(unhashed(suffix)));
+const tools = `netsplit-tools-${hash.digest("hex").slice(0, 16)}`;
+for (const suffix of suffixes) renameSync(unhashed(suffix), path.join(site, tools + suffix));
+
+// Files with stable names have placeholders for the values that change with each build.
+const values = { PROGRAM: program.replace("_bg.wasm", ""), TOOLS: tools, WASM_BYTES: statSync(path.join(site, program)).size };
+for (const name of ["index.html", "netsplit.js", "products.js", "guidance-worker.js", "check/worker.js"]) {
+  const file = path.join(site, name);
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll(/PROGRAM|TOOLS|WASM_BYTES/g, (placeholder) => values[placeholder]));
 }
 
-// The labs, run natively, and the program in its parts.
-const isRelease = TRUNK_PROFILE === "release";
-const linked = path.join(CARGO_TARGET_DIR, "wasm32-unknown-unknown", isRelease ? "page" : "debug", "netsplit-web.wasm");
+// The labs, run natively.
 const target = path.resolve(CARGO_TARGET_DIR);
 const native = { env: { ...own, CARGO_TARGET_DIR: target }, stdio: "inherit" };
-// With the features of the whole workspace: what the tests have compiled serves here, too.
-execFileSync("cargo", ["build", "--quiet", "--workspace", "--bin", "netsplit-site"], native);
-execFileSync(path.join(target, "debug", "netsplit-site"), [site, linked], native);
-
-// Functions are in an order that compresses well.
-const features = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
-const options = ["-Oz", "--skip-pass=reorder-functions", ...features.map((feature) => `--enable-${feature}`)];
-const optimise = (name) => promisify(execFile)("wasm-opt", [name, "-o", name, ...options], { cwd: site });
-if (isRelease) await Promise.all(["_bg", "_engine", "_rest"].map((part) => optimise(program.replace("_bg", part))));
+// By default with the features of the whole workspace, which reuses the test build.
+const selection = profile ? ["--profile", profile, "-p", "netsplit-site"] : ["--workspace"];
+const folder = { dev: "debug", test: "debug", bench: "release" }[profile || "dev"] ?? profile;
+execFileSync("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"], native);
+execFileSync(path.join(target, folder, "netsplit-site"), [site], native);

@@ -10,20 +10,14 @@
 //! labs/<id>.e<n>.json   an earlier revision of it, for links from engine n or older
 //! labs/<id>.svg         its diagram, for posts
 //! labs/<id>/index.html  the page of a lab
+//! labs.json             every lab and revision, which netsplit.js loads at import
 //! ```
-//!
-//! It also divides the program: the first lab opens with a part of it.
 
 mod gallery;
 mod glossary;
-mod glue;
 mod lab;
-mod linked;
 mod markup;
 mod page;
-mod parts;
-mod program;
-mod reach;
 mod reference;
 
 use std::path::Path;
@@ -35,12 +29,11 @@ use netsplit_core::{presets, scenario};
 
 fn main() -> ExitCode {
     let arguments: Vec<_> = env::args().skip(1).collect();
-    let [folder, linked] = arguments.as_slice() else {
-        eprintln!("error: name the folder of the site, and its program as it was linked");
+    let [folder] = arguments.as_slice() else {
+        eprintln!("error: name the folder of the site");
         return ExitCode::FAILURE;
     };
-    let folder = Path::new(folder);
-    match write(folder).and_then(|()| program::divide(folder, Path::new(linked))) {
+    match write(Path::new(folder)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
             eprintln!("error: {problem}");
@@ -69,6 +62,7 @@ fn write(folder: &Path) -> Result<(), String> {
         &reference.join("scenario.schema.json"),
         &scenario::schema().to_string(),
     )?;
+    let bundle = folder.join("labs.json");
     let folder = folder.join("labs");
     save(&folder.join("index.json"), &list)?;
     save(&folder.join("index.html"), &gallery::page(&labs))?;
@@ -81,12 +75,16 @@ fn write(folder: &Path) -> Result<(), String> {
             &page::of(&template, lab)?,
         )?;
     }
+    let mut revisions = Vec::new();
     for revision in presets::revisions() {
         let file = revision.file_name();
         let text = revision.text.ok_or(format!("{file} is not built in"))?;
-        save(&folder.join(file), text)?;
+        save(&folder.join(&file), text)?;
+        revisions.push((file, text));
     }
-    Ok(())
+    let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
+    let all = serde_json::json!({ "labs": texts, "revisions": revisions });
+    save(&bundle, &all.to_string())
 }
 
 fn save(file: &Path, text: &str) -> Result<(), String> {

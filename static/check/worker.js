@@ -1,7 +1,7 @@
 // Judges histories and draws what shows the verdict. publish.mjs writes the name of the program, which changes with each build.
-import load, * as program from "../PROGRAM.js";
+import load, * as program from "../TOOLS.js";
 
-const ready = load({ module_or_path: new URL("../PROGRAM_bg.wasm", import.meta.url) }).then(program.rest);
+const ready = load({ module_or_path: new URL("../TOOLS_bg.wasm", import.meta.url) });
 
 /** As many bytes as `netsplit check` reads. */
 const MOST = 100_000_000;

@@ -47,7 +47,7 @@ async function weight(world) {
   await page.goto(world.address());
   await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
   await page.context().close();
-  const bodies = [...files].filter((file) => file.startsWith(PREFIX) && !file.endsWith("_rest.wasm")).map((file) => {
+  const bodies = [...files].filter((file) => file.startsWith(PREFIX)).map((file) => {
     return readFileSync(path.join(SITE, file.slice(PREFIX.length) || "index.html"));
   });
   const sum = (sizes) => sizes.reduce((total, size) => total + size, 0);

@@ -77,10 +77,6 @@ export const runs = async (page) => Number((await page.locator(root).getAttribut
 export const settled = (page) =>
   page.waitForFunction(() => document.documentElement.matches(":is([data-state=ready], [data-state=error]):not([data-reading])"));
 
-/** Waits until all of the program has been fetched: what a lab does without comes after its first picture. */
-export const whole = (page) =>
-  page.waitForFunction(() => performance.getEntriesByType("resource").some(({ name, responseEnd }) => name.endsWith("_rest.wasm") && responseEnd > 0));
-
 /** Does something and waits for the run that it causes. */
 export async function afterRun(page, action) {
   const before = await runs(page);

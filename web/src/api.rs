@@ -1,17 +1,16 @@
 //! The interface for programs of other pages: a run as a function. `netsplit.js` exports it, `netsplit.d.ts` has
 //! its types.
 
-use js_sys::futures::future_to_promise;
-use js_sys::{Array, Error, JSON, Object, Promise, Reflect};
+use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_core::experiment;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
+use netsplit_core::presets;
 use netsplit_core::scenario::{self, Document};
 use netsplit_core::summary::{Line, Summary};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::labs::{self, Absence};
 use crate::protocol::{plain, set};
 
 /// Names of the options of [`run`].
@@ -20,33 +19,58 @@ const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
 /// Runs a scenario to its end: an object, JSON text, the name of a lab, or a link. Options are a `seed`; `set`: values of
 /// controls or paths, by name; and `sample`: one request in so many is kept.
 ///
-/// A lab is fetched from `home`, the address of the site. The promise is refused with an `Error` that has every issue, if
-/// the scenario or an option is refused.
+/// `labs` maps lab ids to scenario JSON, and `revisions` does the same for the file names of lab revisions.
+///
+/// # Errors
+/// An `Error` with every issue, if the scenario or an option is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn run(scenario: JsValue, options: JsValue, home: String) -> Promise {
-    future_to_promise(async move {
-        let summary = summary(&scenario, &options, &home).await;
-        Ok(shown(&summary.map_err(|issues| thrown(&issues))?))
-    })
+pub fn run(
+    scenario: &JsValue,
+    options: &JsValue,
+    labs: &Map,
+    revisions: &Map,
+) -> Result<JsValue, JsValue> {
+    let summary = summary(scenario, options, Catalog { labs, revisions });
+    Ok(shown(&summary.map_err(|issues| thrown(&issues))?))
 }
 
-/// Reads a link: its scenario, seed, lab, moment and view.
+/// Reads a link: its scenario, seed, lab, moment and view. `labs` and `revisions` are as for [`run`].
 ///
-/// A lab is fetched from `home`, the address of the site. The promise is refused with an `Error` that has every issue, if
-/// any part of the link cannot be read.
+/// # Errors
+/// An `Error` with every issue, if any part of the link is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn parse(link: JsValue, home: String) -> Promise {
-    future_to_promise(async move {
-        let link = match link.as_string() {
-            Some(text) => follow(&text, &home).await,
-            None => Err(refused(
-                "link",
-                &link,
-                "text, such as \"?lab=start&seed=7\"",
-            )),
+pub fn parse(link: &JsValue, labs: &Map, revisions: &Map) -> Result<JsValue, JsValue> {
+    let link = match link.as_string() {
+        Some(text) => follow(&text, Catalog { labs, revisions }),
+        None => Err(refused("link", link, "text, such as \"?lab=start&seed=7\"")),
+    };
+    parsed(link.map_err(|issues| thrown(&issues))?)
+}
+
+/// The labs and lab revisions that `netsplit.js` loads at import.
+#[derive(Clone, Copy)]
+struct Catalog<'a> {
+    labs: &'a Map,
+    revisions: &'a Map,
+}
+
+impl Catalog<'_> {
+    /// The scenario of a lab, or a message that lists the known labs.
+    fn lab(self, id: &str) -> Result<Document, String> {
+        let Some(text) = self.labs.get(&id.into()).as_string() else {
+            let known = Array::from(&self.labs.keys());
+            let known: Vec<_> = known.iter().filter_map(|id| id.as_string()).collect();
+            return Err(presets::unknown(id, known.iter().map(String::as_str)));
         };
-        parsed(link.map_err(|issues| thrown(&issues))?)
-    })
+        Document::parse(&text).map_err(|issues| issues.to_string())
+    }
+
+    /// The scenario of a lab revision.
+    fn revision(self, file: &str) -> Result<Document, Issues> {
+        let text = self.revisions.get(&file.into()).as_string();
+        let missing = || Issue::whole(format!("the site's labs.json lacks the revision {file}"));
+        Document::parse(&text.ok_or_else(missing)?)
+    }
 }
 
 fn parsed(link: Link) -> Result<JsValue, JsValue> {
@@ -72,8 +96,8 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
 }
 
 /// The summary of a run. Its notices begin with those of its link.
-async fn summary(scenario: &JsValue, options: &JsValue, home: &str) -> Result<Summary, Issues> {
-    let mut link = open(scenario, home).await?;
+fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Result<Summary, Issues> {
+    let mut link = open(scenario, catalog)?;
     let mut sample = None;
     if let Some(options) = options_of(options)? {
         if let Some(seed) = given(&options, "seed") {
@@ -92,38 +116,29 @@ async fn summary(scenario: &JsValue, options: &JsValue, home: &str) -> Result<Su
 }
 
 /// The scenario that is meant.
-async fn open(scenario: &JsValue, home: &str) -> Result<Link, Issues> {
+fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let Some(text) = scenario.as_string() else {
         return Document::parse(&json(scenario)?).map(Link::to);
     };
     if text.trim_start().starts_with('{') {
         Document::parse(&text).map(Link::to)
     } else if Link::is_meant(&text) {
-        follow(&text, home).await
+        follow(&text, catalog)
     } else {
-        let found = labs::find(&text, home).await.map_err(Absence::issue)?;
+        let found = catalog.lab(&text).map_err(Issue::whole)?;
         let query = format!("lab={text}");
         Ok(Link::open_with(&query, "", |_| Ok(found)))
     }
 }
 
-/// A whole link, with its lab and the revisions that it may need fetched.
-async fn follow(text: &str, home: &str) -> Result<Link, Issues> {
+/// A whole link, with its lab and the revisions that it may need.
+fn follow(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let (query, fragment) = Link::parts(text);
-    let Some(id) = Link::lab_of(query, fragment) else {
-        return Link::follow(text);
-    };
-    let found = match labs::find(&id, home).await {
-        Err(Absence::Unknown(says)) => Err(says),
-        Err(unreachable @ Absence::Unreachable(_)) => return Err(unreachable.issue().into()),
-        Ok(document) => Ok(document),
-    };
-    let fetched = labs::revisions(query, fragment, home).await;
     let mut revisions = Vec::new();
-    for (engine, text) in fetched.map_err(Issue::whole)? {
-        revisions.push((engine, Document::parse(&text)?));
+    for revision in Link::revisions_of(query, fragment) {
+        revisions.push((revision.engine, catalog.revision(&revision.file_name())?));
     }
-    Link::follow_with_revisions(text, |_| found, &revisions)
+    Link::follow_with_revisions(text, |id| catalog.lab(id), &revisions)
 }
 
 /// An object as JSON.

@@ -4,8 +4,8 @@ use js_sys::Reflect;
 use js_sys::futures::spawn_local;
 use wasm_bindgen::JsCast;
 use web_sys::{
-    Blob, BlobPropertyBag, Document, Element, EventTarget, HtmlAnchorElement, MouseEvent,
-    MouseEventInit, ScrollIntoViewOptions, ScrollLogicalPosition, Storage, Url, Window,
+    Blob, BlobPropertyBag, Document, Element, HtmlAnchorElement, ScrollIntoViewOptions,
+    ScrollLogicalPosition, Storage, Url, Window,
 };
 
 /// The window.
@@ -55,16 +55,6 @@ pub fn now() -> f64 {
 pub fn prefers(query: &str) -> bool {
     let list = window().match_media(query).ok().flatten();
     list.is_some_and(|list| list.matches())
-}
-
-/// A click as a person would make it.
-pub fn click(target: &EventTarget) {
-    let how = MouseEventInit::new();
-    how.set_bubbles(true);
-    how.set_cancelable(true);
-    if let Ok(event) = MouseEvent::new_with_mouse_event_init_dict("click", &how) {
-        let _ = target.dispatch_event(&event);
-    }
 }
 
 /// Scrolls as little as it takes to see an element.

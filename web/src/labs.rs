@@ -5,28 +5,18 @@ use std::cell::Cell;
 use js_sys::futures::spawn_local;
 use js_sys::{Function, Promise, Reflect};
 use netsplit_core::link::{DEFAULT_LAB, Link};
-use netsplit_core::params::{Issue, shorten};
+use netsplit_core::params::shorten;
 use netsplit_core::presets::{self, Listed};
-use netsplit_core::scenario::Document;
 use netsplit_core::session::{self, Amended, Intention, Opened, Reading, Request, Source};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Response, Worker};
 use yew::Callback;
 
+use crate::address;
 use crate::engine::{Engine, Report};
 use crate::shared::Shared;
 use crate::state::{Action, Manner, Missing};
 use crate::view::Dispatch;
-use crate::{address, rest};
-
-/// Reason why a lab is not here.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Absence {
-    /// There is none of that name: a sentence with the names that there are.
-    Unknown(String),
-    /// It could not be fetched: a sentence.
-    Unreachable(String),
-}
 
 /// A link as the page opens it first, and the lab that it would have opened.
 #[derive(Clone, PartialEq)]
@@ -108,12 +98,10 @@ pub fn visit(query: String, fragment: String, manner: Manner, dispatch: Dispatch
     });
 }
 
-/// A link with its lab and revisions fetched, and the rest of the program: only the first lab does without it.
+/// A link with its lab and revisions fetched.
 async fn source(query: String, fragment: String) -> Result<Source, Missing> {
     let home = address::base();
     let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
-    let has_revisions = !Link::revisions_of(&query, &fragment).is_empty();
-    let rest = (id.is_some() || has_revisions || !fragment.is_empty()).then(rest::load);
     let missing = |says| Missing {
         says,
         query: query.clone(),
@@ -131,9 +119,6 @@ async fn source(query: String, fragment: String) -> Result<Source, Missing> {
         },
     };
     let revisions = revisions(&query, &fragment, &home).await.map_err(missing)?;
-    if let Some(rest) = rest {
-        let _ = rest.await;
-    }
     if revisions.is_empty() || matches!(lab, Some(Err(_))) {
         return Ok(Source::Link {
             query,
@@ -168,23 +153,6 @@ pub async fn revisions(
         texts.push((revision.engine, text));
     }
     Ok(texts)
-}
-
-/// The scenario of a lab: the program's own, or that of the site whose address is `home`.
-///
-/// # Errors
-/// The reason why it is not here.
-pub async fn find(id: &str, home: &str) -> Result<Document, Absence> {
-    if let Some(preset) = presets::find(id) {
-        return Ok(preset.document());
-    }
-    let failed = |cause: String| Absence::Unreachable(unreachable(id, &cause));
-    if let Some(text) = text(id, home).await.map_err(failed)? {
-        return Document::parse(&text).map_err(|issues| failed(issues.to_string()));
-    }
-    let all = list(home).await.map_err(failed)?;
-    let known = all.iter().map(|lab| lab.id.as_str());
-    Err(Absence::Unknown(presets::unknown(id, known)))
 }
 
 /// The text of a lab of a site; `None` if it has none of that name.
@@ -252,15 +220,6 @@ pub async fn fetch(address: &str) -> Result<Response, JsValue> {
     let fetch: Function = Reflect::get(&global, &"fetch".into())?.dyn_into()?;
     let promise: Promise = fetch.call1(&global, &address.into())?.dyn_into()?;
     promise.await?.dyn_into()
-}
-
-impl Absence {
-    /// The reason as an issue of a call that named the lab.
-    pub fn issue(self) -> Issue {
-        match self {
-            Self::Unknown(says) | Self::Unreachable(says) => Issue::whole(says),
-        }
-    }
 }
 
 #[cfg(test)]

@@ -17,17 +17,14 @@ pub fn load_by(import: Option<Function>) {
 
 /// Loads a script; false where that is not possible.
 pub async fn load(script: &str) -> bool {
-    let Some(import) = IMPORT.with_borrow(Clone::clone) else {
-        return false;
-    };
-    let loads = import.call1(&JsValue::NULL, &script.into());
-    let loads = loads
-        .ok()
-        .and_then(|loads| loads.dyn_into::<Promise>().ok());
-    match loads {
-        Some(loads) => loads.await.is_ok(),
-        None => false,
-    }
+    import(script).await.is_some()
+}
+
+/// Loads a script and returns its module; `None` if that fails.
+pub(crate) async fn import(script: &str) -> Option<JsValue> {
+    let import = IMPORT.with_borrow(Clone::clone)?;
+    let module = import.call1(&JsValue::NULL, &script.into()).ok()?;
+    module.dyn_into::<Promise>().ok()?.await.ok()
 }
 
 /// The texts in a property of the element that an event comes from.

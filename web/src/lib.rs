@@ -3,7 +3,7 @@
 //! The page holds a design and a cursor ([`state`]); the worker reads, changes and runs it ([`worker`]). The page asks, the
 //! worker answers ([`protocol`], [`engine`]), and views draw what came back. Tools that look into the design ask the [`reader`].
 //! No view knows how any part of a system works: sliders, numbers, verdicts and inspector rows come from what the core declares and reports.
-//! Other pages run scenarios without any of this ([`api`]), measure published figures ([`references`]), and judge histories ([`histories`]).
+//! Other pages run scenarios without any of this ([`api`]) and measure published figures ([`references`]).
 
 pub mod address;
 pub mod api;
@@ -13,7 +13,6 @@ pub mod embed;
 pub mod engine;
 pub mod file;
 pub mod guidance;
-pub mod histories;
 pub mod keys;
 pub mod labs;
 pub mod late;
@@ -26,7 +25,6 @@ pub mod protocol;
 pub mod reader;
 pub mod reel;
 pub mod references;
-pub mod rest;
 pub mod sampler;
 pub mod scale;
 pub mod scene;

@@ -1,4 +1,4 @@
-//! The one program of the site: page, worker and interface for other pages are entries of it, so that a browser
+//! The main binary of the site: page, worker and interface for other pages are entries of it, so that a browser
 //! loads and compiles it once.
 
 use netsplit_web as _;

@@ -1,14 +1,13 @@
-//! Policies of products: their defaults, and their configuration, which `static/products.js` shows.
+//! Default call policies of products. `static/products.js` gets them from the tools binary.
 
-use netsplit_core::exports::{Format, export_call};
-use netsplit_core::imports::import;
-use netsplit_core::params::{Field, Issues, Path};
-use netsplit_core::products;
-use netsplit_core::scenario::Call;
-use wasm_bindgen::prelude::wasm_bindgen;
+use js_sys::{Function, Promise, Reflect};
+use serde::Deserialize;
+use wasm_bindgen::{JsCast, JsValue};
+
+use crate::late;
 
 /// A policy that a product has by default.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Deserialize)]
 pub struct Usual {
     /// The product.
     pub product: String,
@@ -20,52 +19,12 @@ pub struct Usual {
     pub about: String,
 }
 
-/// The policies that products have for a call by default.
-pub fn usual(call: &str) -> Vec<Usual> {
-    let of = |policy: products::Policy| {
-        let mut about = format!("{} {}. {}", policy.product, policy.version, policy.about);
-        if !policy.not_modelled.is_empty() {
-            about = format!("{about} Not modelled: {}", policy.not_modelled.join(" "));
-        }
-        Usual {
-            text: policy.text(),
-            path: format!("calls.{call}.{}", policy.part),
-            product: policy.product,
-            about,
-        }
-    };
-    products::policies().into_iter().map(of).collect()
-}
-
-/// Products whose configuration is written and read: for each the word that the functions below take, and its name.
-#[wasm_bindgen(skip_typescript)]
-pub fn formats() -> Vec<String> {
-    let all = Format::ALL.iter();
-    let both = all.flat_map(|(word, format)| [*word, format.name()]);
-    both.map(str::to_owned).collect()
-}
-
-/// The policies of a call, which are JSON, as configuration; remarks follow.
-///
-/// # Errors
-/// A sentence, if the product is not known.
-#[wasm_bindgen(skip_typescript)]
-pub fn exported(name: &str, policies: &str, format: &str) -> Result<Vec<String>, String> {
-    let value = serde_json::from_str(policies).unwrap_or_default();
-    let call = Call::read(&value, &Path::root(), &mut Issues::default());
-    let made = export_call(name, &call.unwrap_or_default(), format.parse()?);
-    Ok([vec![made.text], made.notes].concat())
-}
-
-/// Configuration as settings for a call, each a path and a value; behind an empty text what was not understood.
-///
-/// # Errors
-/// A sentence, if it cannot be read.
-#[wasm_bindgen(skip_typescript)]
-pub fn imported(name: &str, text: &str, format: &str) -> Result<Vec<String>, String> {
-    let read = import(text, format.parse()?)?;
-    let settings = read.settings(name)?.into_iter();
-    let settings = settings.flat_map(|(path, value)| [path, value]);
-    let end = std::iter::once(String::new());
-    Ok(settings.chain(end).chain(read.notes).collect())
+/// Loads the products' default policies for a call; `None` if the download fails.
+pub(crate) async fn load_defaults(call: &str) -> Option<Vec<Usual>> {
+    let module = late::import("products").await?;
+    let defaults = Reflect::get(&module, &"loadDefaults".into()).ok()?;
+    let defaults: Function = defaults.dyn_into().ok()?;
+    let json = defaults.call1(&JsValue::NULL, &call.into()).ok()?;
+    let json = json.dyn_into::<Promise>().ok()?.await.ok()?;
+    serde_json::from_str(&json.as_string()?).ok()
 }

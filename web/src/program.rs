@@ -5,7 +5,6 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::protocol::set;
-use crate::rest;
 
 #[wasm_bindgen]
 extern "C" {
@@ -31,17 +30,11 @@ pub fn boot_from_afar(home: &str) -> String {
     )
 }
 
-/// Address of the JavaScript around the program.
-pub fn address() -> String {
-    ADDRESS.with(|address| address.as_string().unwrap_or_default())
-}
-
-/// Message that this script waits for: the address of the program's JavaScript, its compiled parts, and the function that starts the worker.
+/// Message that this script waits for: the address of the program's JavaScript, its compiled module, and the function that starts the worker.
 pub fn program(start: &str) -> JsValue {
     let program = Object::new();
     ADDRESS.with(|address| set(&program, "address", address));
     set(&program, "module", &wasm_bindgen::module());
-    set(&program, "compiled", &rest::compiled());
     set(&program, "start", &start.into());
     program.into()
 }

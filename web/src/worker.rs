@@ -12,8 +12,8 @@ use wasm_bindgen::prelude::{Closure, wasm_bindgen};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent, MessagePort};
 
+use crate::protocol;
 use crate::warm_up::WarmUp;
-use crate::{protocol, rest};
 
 /// Milliseconds of work before the worker listens again. A tenth of a millisecond passes meanwhile, on a busy machine many more, and
 /// little is said: the page has one run out at a time and waits before it sends a newer one, so only frames of the run before wait.
@@ -87,7 +87,6 @@ fn warm_up_later(desk: &Rc<RefCell<Desk>>) {
     if this.pause.is_none() && this.session.is_idle() {
         let own = Rc::clone(desk);
         this.pause = Some(Timeout::new(PAUSE, move || {
-            let _ = rest::load();
             let mut desk = own.borrow_mut();
             desk.rested = true;
             desk.wake();

@@ -1,7 +1,7 @@
 // Accessibility: axe on every lab, and the keyboard alone.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, button, cards, cursor, dialog, labs, node, timeline, violations, whole } from "../page.mjs";
+import { BUTTON, LAB, button, cards, cursor, dialog, labs, node, timeline, violations } from "../page.mjs";
 
 function none(found) {
   if (found.length) assert.fail(found.join("\n"));
@@ -49,7 +49,6 @@ export const tests = {
 
   "axe finds nothing in the editor, with its text and a selected node": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await whole(page);
     await button(page, /^edit$/i).click();
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await button(page, "As text").click();

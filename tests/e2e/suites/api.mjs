@@ -62,6 +62,33 @@ everyLabAsNatively.minutes = 10;
 export const tests = {
   "every lab gives another page the digest that it gives natively": everyLabAsNatively,
 
+  "results can be read with and without await": async (world) => {
+    const page = await elsewhere(world);
+    const { digest, calls } = await page.evaluate(async () => {
+      const forms = async (result) => ({
+        isPromise: result instanceof Promise,
+        texts: [result, { ...result }, await result, await result.then((value) => value)].map((form) => JSON.stringify(form)),
+      });
+      const result = netsplit.run("load-balancing");
+      return { digest: result.digest, calls: [await forms(result), await forms(netsplit.parse("?lab=quorum&seed=7"))] };
+    });
+    assert.equal(digest, frozen.get("load-balancing 1"));
+    for (const { isPromise, texts } of calls) {
+      assert.ok(isPromise);
+      assert.equal(new Set(texts).size, 1);
+    }
+    assert.equal(JSON.parse(calls[1].texts[0]).seed, 7);
+  },
+
+  "invalid input rejects and never throws": async (world) => {
+    const page = await elsewhere(world);
+    const names = await page.evaluate(() => {
+      const results = [netsplit.run("nowhere"), netsplit.run(), netsplit.parse(7)];
+      return Promise.all(results.map((result) => result.catch((error) => error.name)));
+    });
+    assert.deepEqual(names, ["ScenarioError", "ScenarioError", "ScenarioError"]);
+  },
+
   "a lab, a link, an object and its JSON are one scenario": async (world) => {
     const page = await elsewhere(world);
     const digests = await page.evaluate(async () => {
@@ -112,7 +139,6 @@ export const tests = {
   },
 
   "what is wrong is thrown with path, found and allowed": async (world) => {
-    world.absent = /nowhere/;
     const page = await elsewhere(world);
     const cases = [
       [["parse", "?lab=start&rate=fast"], "rate", 'found "fast", allowed is a rate'],

@@ -1,7 +1,7 @@
 // A design of one's own: drawn from nothing by mouse, by keyboard and by touch.
 
 import assert from "node:assert/strict";
-import { afterRun, button, metrics, settled, whole, typed } from "../page.mjs";
+import { afterRun, button, metrics, settled, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -96,7 +96,6 @@ export const tests = {
 
   "a part is renamed, duplicated and removed, and undo brings it back": async (world) => {
     const page = await world.open("?lab=own-architecture");
-    await whole(page);
     await button(page, /^edit$/i).click();
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
     await editor(page).getByLabel("Name").fill("Purchases");
@@ -113,7 +112,6 @@ export const tests = {
 
   "a node spreads over zones": async (world) => {
     const page = await world.open();
-    await whole(page);
     await button(page, /^edit$/i).click();
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await afterRun(page, () => add(page, "Add zone").click());
@@ -127,7 +125,6 @@ export const tests = {
 
   "a tidy layout forgets the places of the author": async (world) => {
     const page = await world.open("?lab=sharding");
-    await whole(page);
     await button(page, /^edit$/i).click();
     const before = await metrics(page);
     await afterRun(page, () => add(page, "Tidy layout").click());
@@ -137,7 +134,6 @@ export const tests = {
 
   "what cannot be is said": async (world) => {
     const page = await world.open();
-    await whole(page);
     await button(page, /^edit$/i).click();
     await node(page, "db").click({ position: { x: 20, y: 12 } });
     await editor(page).getByRole("combobox", { name: "Connect to" }).selectOption("app");
@@ -146,7 +142,6 @@ export const tests = {
 
   "the text and the diagram are one": async (world) => {
     const page = await world.open();
-    await whole(page);
     await button(page, /^edit$/i).click();
     await add(page, "As text").click();
     const text = editor(page).getByRole("textbox", { name: "The scenario as JSON" });
@@ -163,7 +158,6 @@ export const tests = {
 
   "a parameter becomes a control": async (world) => {
     const page = await world.open();
-    await whole(page);
     await button(page, /^edit$/i).click();
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await page.getByRole("button", { name: "Queue as a control" }).click();

@@ -1,7 +1,7 @@
 // Labs: files of the site that are fetched when they are opened, and pages that are read without the program.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, alert, button, cards, dialog, labs, settled, violations, whole } from "../page.mjs";
+import { BUTTON, LAB, alert, button, cards, dialog, labs, settled, violations } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
 
@@ -70,22 +70,8 @@ export const tests = {
     world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
   },
 
-  "a part of the program that cannot be fetched is said, and comes when it can": async (world) => {
-    const page = await world.fresh();
-    await page.route("**/*_rest.wasm", (route) => route.abort());
-    await page.goto(world.address());
-    await settled(page);
-    await button(page, BUTTON.labs).click();
-    await alert(page).getByText("This part of the page could not be fetched").waitFor();
-    await page.unroute("**/*_rest.wasm");
-    await button(page, BUTTON.labs).click();
-    await cards(page).first().waitFor();
-    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
-  },
-
   "the gallery that cannot be fetched is said, and comes when it can": async (world) => {
     const page = await world.open();
-    await whole(page);
     await page.context().setOffline(true);
     await button(page, BUTTON.labs).click();
     await dialog(page).getByText("The list of labs could not be fetched").waitFor();

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, button, diagram, tab, timeline, whole } from "../page.mjs";
+import { BUTTON, LAB, button, diagram, tab, timeline } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
 const background = (page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
@@ -40,7 +40,6 @@ export const tests = {
 
   "nothing jumps with the cursor or the tab": async (world) => {
     const page = await world.open(`?lab=${LAB}`, { viewport: { width: 1440, height: 900 } });
-    await whole(page);
     const places = () => page.$$eval("#app :is(.tiles, .diagram, .panel, .time)", (all) => all.map((one) => one.offsetTop));
     const before = await places();
     const moves = ["End", "Home"].map((key) => () => timeline(page).press(key));

@@ -17,6 +17,11 @@ export const tests = {
           return all.filter(({ url }) => url.endsWith(".json")).length;
         });
       while ((await kept()) < 60) await page.waitForTimeout(200);
+      const tools = await page.evaluate(async () => {
+        const all = await (await caches.open("netsplit")).keys();
+        return all.map(({ url }) => url.match(/netsplit-tools-\w+\.(js|wasm)$/)?.[1]).filter(Boolean);
+      });
+      assert.deepEqual(tools.sort(), ["js", "wasm"], "the tools binary is cached");
       site.close();
       await page.reload();
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");

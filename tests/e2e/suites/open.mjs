@@ -42,37 +42,8 @@ export const tests = {
     assert.deepEqual(await metrics(other), numbers);
   },
 
-  "the first lab does without the rest of the program": async (world) => {
-    const page = await world.fresh();
-    const asked = [];
-    let release;
-    const released = new Promise((resolve) => (release = resolve));
-    await page.route("**/*_rest.wasm", async (route) => {
-      asked.push(route.request().resourceType());
-      // Who asks in another way stands still until it has the answer.
-      if (asked.at(-1) !== "fetch") release();
-      await released;
-      await route.continue();
-    });
-    await page.goto(world.address());
-    await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
-    await afterRun(page, () => page.locator("input[type=range]").first().press("ArrowRight"));
-    release();
-    // Whoever needs the rest before it is here asks in another way: `LATE` in site/src/program.rs names too much then.
-    assert.deepEqual(new Set(asked), new Set(["fetch"]));
-  },
-
-  "the page opens, changes and links a lab without the engine": async (world) => {
-    const page = await world.fresh();
-    await page.route("**/*_rest.wasm", () => {});
-    // Whatever reads a scenario is in a later part, and a later part is put in place by this.
-    await page.addInitScript(() => {
-      WebAssembly.Instance = function () {
-        throw new Error("the page has called a function that ENGINE or LATE in site/src/program.rs names");
-      };
-    });
-    await page.goto(world.address("?lab=start&seed=3"));
-    await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
+  "the page opens, changes and links a lab": async (world) => {
+    const page = await world.open("?lab=start&seed=3");
     await afterRun(page, () => slider(page, "rate").press("ArrowRight"));
     await page.waitForURL(/rate=/);
     await afterRun(page, () => button(page, BUTTON.undo).click());

@@ -37,6 +37,14 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
   },
 
+  "a failed download of the tools is reported": async (world) => {
+    const page = await world.fresh();
+    await page.route("**/netsplit-tools-*.wasm", (route) => route.abort());
+    await page.goto(world.address("?lab=start&select=lb->app"));
+    await page.getByText("Product defaults could not be downloaded").waitFor();
+    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
+  },
+
   "configuration goes out and comes in": async (world) => {
     const page = await atCall(world);
     await page.getByText("Configuration of products").click();

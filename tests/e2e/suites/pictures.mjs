@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, button, slider, violations, whole } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, button, slider, violations } from "../page.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
 
@@ -40,7 +40,6 @@ export const tests = {
 
   "what is drawn is saved as SVG and PNG": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await whole(page);
     await share(page);
     const svg = await saved(page, "SVG");
     assert.equal(svg.name, "diagram.svg");
@@ -55,7 +54,6 @@ export const tests = {
 
   "a stretch of the run becomes a film while the page is used": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await whole(page);
     await share(page);
     const film = await saved(page, "GIF");
     assert.equal(film.bytes.subarray(0, 6).toString(), "GIF89a");
@@ -65,7 +63,6 @@ export const tests = {
 
   "an embed shows what its writer chose": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await whole(page);
     await share(page);
     await dialog(page).getByLabel("Shows").selectOption({ label: "Diagram" });
     await dialog(page).getByRole("group", { name: "Controls for readers" }).getByLabel("App servers").uncheck();
@@ -84,7 +81,6 @@ export const tests = {
 
   "an embed of a changed lab brings its own picture": async (world) => {
     const page = await world.open(`?lab=${LAB}&${CONTROL.name}=${CONTROL.high}`);
-    await whole(page);
     await share(page);
     const text = await dialog(page).getByLabel("Element", { exact: true }).inputValue();
     const [, source] = text.match(/<img src="(data:[^"]+)"/);

@@ -1,7 +1,7 @@
 // Questions that people come with, each answered on the page by mouse, by keyboard and by touch.
 
 import assert from "node:assert/strict";
-import { afterRun, button, cursor, dialog, inspector, metrics, node, settled, sheet, typed, whole } from "../page.mjs";
+import { afterRun, button, cursor, dialog, inspector, metrics, node, settled, sheet, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -25,7 +25,6 @@ const difference = (page, metric) => page.locator(`[data-metric="${metric}"] .d`
 const QUESTIONS = {
   "three retries or a budget?": async (world, { press, open, options }) => {
     const page = await world.open("?lab=start&select=lb->app", options);
-    await whole(page);
     await press(page.locator('[data-part="calls.lb->app.retry"] > summary'));
     const attempts = typed(page, "calls.lb->app.retry.attempts");
     await attempts.fill("4");
@@ -40,7 +39,6 @@ const QUESTIONS = {
 
   "what does one slow server do to my p99?": async (world, { press, open, options }) => {
     const page = await world.open("?lab=start&t=1s", options);
-    await whole(page);
     await open(page, "Controls");
     await press(button(page, "Pin this run as A"));
     await press(process(page, 2));
@@ -53,7 +51,6 @@ const QUESTIONS = {
 
   "is W=2, R=2, N=3 linearizable?": async (world, { press, options }) => {
     const page = await world.open("?lab=quorum&n=3&w=2&r=2", options);
-    await whole(page);
     const verdicts = page.getByRole("region", { name: "Verdicts" });
     await press(verdicts.getByRole("button", { name: /^linearizable/i }));
     assert.match(await verdicts.getByRole("status").textContent(), /^Linearizable: ./, "it says why");
@@ -61,7 +58,6 @@ const QUESTIONS = {
 
   "how do I get it into my post?": async (world, { press, options }) => {
     const page = await world.open("?lab=start", options);
-    await whole(page);
     await press(button(page, /^share$/i));
     const frame = await dialog(page).getByLabel("Frame", { exact: true }).inputValue();
     const [, address] = frame.match(/src="([^"]+)"/);
@@ -71,7 +67,6 @@ const QUESTIONS = {
 
   "how do I show this very moment?": async (world, { press, open, options }) => {
     const page = await world.open("?lab=start&t=9s", options);
-    await whole(page);
     await press(part(page, "app"));
     await open(page, "Charts");
     await press(page.getByRole("tab", { name: "Log" }));

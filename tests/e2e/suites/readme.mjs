@@ -13,6 +13,16 @@ const README = readFileSync(new URL("../../../README.md", import.meta.url), "utf
 /** The address that stands for the reader's own site. */
 const PLACEHOLDER = "https://YOUR-HOST/netsplit/";
 
+/** The JavaScript examples in the READMEs of releases 4c37c88 and 9019ed6. */
+const RELEASED = [
+  `import { run, parse } from "${PLACEHOLDER}netsplit.js";
+const outcome = run("start", { seed: 7, set: { rate: "300/s" } });
+outcome.metrics.find(({ id }) => id === "availability").value;`,
+  `import { run, parse } from "${PLACEHOLDER}netsplit.js";
+const summary = await run("start", { seed: 7, set: { rate: "300/s" } });
+summary.metrics.find(({ id }) => id === "availability").value;`,
+];
+
 /**
  * The first group of every match in the README, pointed at the site under test.
  * @param {World} world
@@ -48,8 +58,9 @@ async function post(world, body) {
 
 /** @type {Record<string, (world: World) => Promise<void>>} */
 export const tests = {
-  "the JavaScript example gives the availability of a run": async (world) => {
-    for (const source of examples(world, /^```js\n(.*?)^```/gms)) {
+  "current and released JavaScript examples give the availability of a run": async (world) => {
+    const released = RELEASED.map((source) => source.replace(PLACEHOLDER, world.address()));
+    for (const source of [...examples(world, /^```js\n(.*?)^```/gms), ...released]) {
       const page = await world.fresh();
       await page.goto(`${world.origin}/post`);
       // The last line of the example is an expression: the module exports its value.

@@ -113,7 +113,7 @@ export const tests = {
   },
 
   "the first page does not carry the references": async () => {
-    const program = readdirSync(SITE).find((name) => name.endsWith("_bg.wasm"));
+    const program = readdirSync(SITE).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
     const bytes = readFileSync(path.join(SITE, program));
     assert.ok(bytes.includes("found no scenario") || bytes.length > 100_000, "this is the program");
     assert.equal(bytes.includes("Queueing Systems"), false, "it has a source of a reference in it");

@@ -74,8 +74,7 @@ pub struct Study {
 }
 
 impl State {
-    /// Asks a question of the present settings, or none any more. Not inlined, so that the page loads it later.
-    #[inline(never)]
+    /// Asks a question of the present settings, or none any more.
     pub(super) fn study(&mut self, topic: Option<Topic>) {
         let number = self.study.as_ref().map_or(0, |study| study.number) + 1;
         self.study = topic.map(|topic| Shared::new(self.study_of(topic, number)));

@@ -60,7 +60,6 @@ pub fn App(props: &AppProps) -> Html {
     wiring::use_keys(&state, &engine);
     wiring::use_root(&state, step == Step::Shown);
     wiring::use_drop(&state);
-    wiring::use_rest(&state);
     let glossary = use_glossary(step == Step::Shown && !embed.on);
     let (place, (_, height)) = use_size();
     wiring::use_embed(&state, &embed, height);

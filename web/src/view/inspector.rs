@@ -69,7 +69,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     let shown = (place.clone(), props.selection.clone(), possible.is_current);
     use_effect_with(shown, |(place, ..)| bring_up(place));
     use_in_sight(props);
-    let usual = use_usual(&props.selection);
+    let usual = use_usual(&props.selection, &props.dispatch);
     let name = props.selection.name();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -272,18 +272,24 @@ fn interventions(
     }
 }
 
-/// Defaults of products, where calls are edited.
+/// Product defaults for the selected call. Loading them also defines the configuration element.
 #[hook]
-fn use_usual(selection: &Selection) -> Shared<Vec<Usual>> {
-    use_effect_with((), |()| {
-        // The element for their configuration is empty until then.
-        spawn_local(async { _ = late::load("products").await });
+fn use_usual(selection: &Selection, dispatch: &Dispatch) -> Shared<Vec<Usual>> {
+    let defaults = use_state(Shared::<Vec<Usual>>::default);
+    let (setter, dispatch) = (defaults.setter(), dispatch.clone());
+    use_effect_with(selection.clone(), move |selection| {
+        if let Selection::Call(name) = selection.clone() {
+            spawn_local(async move {
+                if let Some(loaded) = policies::load_defaults(&name).await {
+                    setter.set(Shared::new(loaded));
+                } else {
+                    let message = "Product defaults could not be downloaded. Check the connection and select the call again.";
+                    dispatch.dispatch(Action::Problem(message.to_owned()));
+                }
+            });
+        }
     });
-    let known = use_memo(selection.clone(), |selection| match selection {
-        Selection::Call(name) => Shared::new(policies::usual(name)),
-        Selection::Node(_) | Selection::Process(_) => Shared::default(),
-    });
-    (*known).clone()
+    (*defaults).clone()
 }
 
 #[derive(Properties, PartialEq)]

@@ -1,13 +1,11 @@
 //! The story of the lab: its claim, things to try and to watch, things that are not modelled.
 
-use js_sys::futures::spawn_local;
 use netsplit_core::session::{Offer, Outline};
 use netsplit_core::time::Span;
 use yew::prelude::*;
 
 use super::Dispatch;
 use super::terms::{self, Term};
-use crate::rest;
 use crate::shared::Shared;
 use crate::state::Action;
 
@@ -105,12 +103,7 @@ pub fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
     let told = glossary.setter();
     use_effect_with(is_drawn, move |is_drawn| {
         if *is_drawn {
-            spawn_local(async move {
-                let _ = rest::load().await;
-                if rest::is_here() {
-                    terms::fetch(move |glossary| told.set(Shared::new(glossary)));
-                }
-            });
+            terms::fetch(move |glossary| told.set(Shared::new(glossary)));
         }
     });
     (*glossary).clone()

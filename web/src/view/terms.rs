@@ -18,8 +18,6 @@ pub struct Term {
 }
 
 /// Fetches the glossary of the site. If that fails, the texts can be read without it.
-// It comes with the rest of the program only if it stays a function.
-#[inline(never)]
 pub fn fetch(take: impl FnOnce(Vec<Term>) + 'static) {
     spawn_local(async move {
         let text = labs::read(&format!("{}glossary/terms.json", address::base())).await;
@@ -29,8 +27,6 @@ pub fn fetch(take: impl FnOnce(Vec<Term>) + 'static) {
 }
 
 /// A text in which the first use of each word explains itself. `place` tells apart the texts of a page.
-// As above.
-#[inline(never)]
 pub fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
     let mut parts = Vec::new();
     let mut end = 0;

@@ -31,13 +31,13 @@ pub fn Wire(props: &WireProps) -> Html {
     let start: Rc<RefCell<Start>> = use_mut_ref(|| None);
     let line = use_state_eq(|| None::<[f64; 4]>);
     let begin = start.clone();
-    use_listener("pointerdown", false, move |event: &PointerEvent| {
+    use_listener("pointerdown", move |event: &PointerEvent| {
         let target = event.target_dyn_into::<Element>();
         let node = target.and_then(|part| node_of(&part));
         *begin.borrow_mut() = node.map(|node| (node, place(event)));
     });
     let (from, drawn) = (start.clone(), line.setter());
-    use_listener("pointermove", false, move |event: &PointerEvent| {
+    use_listener("pointermove", move |event: &PointerEvent| {
         if let Some((_, (x, y))) = *from.borrow() {
             let (to_x, to_y) = place(event);
             if (to_x - x).abs().max((to_y - y).abs()) > MOVES {
@@ -46,7 +46,7 @@ pub fn Wire(props: &WireProps) -> Html {
         }
     });
     let (drawn, dispatch) = (line.setter(), props.dispatch.clone());
-    use_listener("pointerup", false, move |event: &PointerEvent| {
+    use_listener("pointerup", move |event: &PointerEvent| {
         drawn.set(None);
         let from = start.take();
         let (x, y) = place(event);

@@ -4,13 +4,12 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
-use js_sys::futures::spawn_local;
 use netsplit_core::editor::Edit;
 use netsplit_core::formats::Format;
 use netsplit_core::session::{Request, Response};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
-use web_sys::{DragEvent, Element, EventTarget, KeyboardEvent};
+use web_sys::{DragEvent, EventTarget, KeyboardEvent};
 use yew::prelude::*;
 
 use super::stretch::zoom_factor;
@@ -22,7 +21,7 @@ use crate::labs::{self, Opening};
 use crate::player::{Playback, Player};
 use crate::state::{Action, Dialog, Looking, Manner, State, Tab};
 use crate::theme::Theme;
-use crate::{address, browser, file, rest};
+use crate::{address, browser, file};
 
 /// The state with its dispatcher.
 pub(super) type Handle = UseReducerHandle<State>;
@@ -263,7 +262,7 @@ pub(super) fn use_address(state: &Handle, embed: &Embed) {
         });
     }
     let dispatch = state.dispatcher();
-    use_listener("popstate", false, move |_: &web_sys::Event| {
+    use_listener("popstate", move |_: &web_sys::Event| {
         let (query, fragment) = address::parts();
         labs::visit(query, fragment, Manner::Continued, dispatch.clone());
     });
@@ -280,7 +279,7 @@ pub(super) fn use_keys(state: &Handle, engine: &Engine) {
     let latest = use_mut_ref(|| state.clone());
     latest.replace(state.clone());
     let engine = engine.clone();
-    use_listener("keydown", false, move |event: &KeyboardEvent| {
+    use_listener("keydown", move |event: &KeyboardEvent| {
         let command = Press::read(event).and_then(|press| press.command());
         if let Some(command) = command {
             event.prevent_default();
@@ -337,7 +336,6 @@ pub(super) fn use_root(state: &Handle, drawn: bool) {
         let _ = root.set_attribute("data-run", &run.to_string());
         if *says != "loading" {
             browser::uncover();
-            let _ = rest::load();
         }
     });
     use_effect_with(state.theme, |theme| theme.show());
@@ -346,48 +344,20 @@ pub(super) fn use_root(state: &Handle, drawn: bool) {
     });
 }
 
-/// A click that opens something waits for the rest of the program, which may not come.
-#[hook]
-pub(super) fn use_rest(state: &Handle) {
-    /// Dialogs, tabs, studies, and parts of the diagram.
-    const OPENS: &str = "[aria-haspopup], [aria-controls], [data-study], [data-node], [data-call]";
-    let dispatch = state.dispatcher();
-    use_listener("click", true, move |event: &MouseEvent| {
-        let Some(target) = event.target().filter(|_| !rest::is_here()) else {
-            return;
-        };
-        let part = target.dyn_ref::<Element>();
-        if part.is_none_or(|part| !part.closest(OPENS).is_ok_and(|found| found.is_some())) {
-            return;
-        }
-        event.stop_propagation();
-        let dispatch = dispatch.clone();
-        spawn_local(async move {
-            let _ = rest::load().await;
-            if rest::is_here() {
-                browser::click(&target);
-            } else {
-                let says = "This part of the page could not be fetched. Try again when the connection is back.";
-                dispatch.dispatch(Action::Problem(says.to_owned()));
-            }
-        });
-    });
-}
-
 /// A file that is dropped anywhere on the page is opened.
 #[hook]
 pub(super) fn use_drop(state: &Handle) {
     // An attribute with a plain name can always be set; it is gone if the file leaves the window.
     let show = |over| drop(browser::root().toggle_attribute_with_force("data-drop", over));
-    use_listener("dragover", false, move |event: &DragEvent| {
+    use_listener("dragover", move |event: &DragEvent| {
         event.prevent_default();
         show(true);
     });
-    use_listener("dragleave", false, move |event: &DragEvent| {
+    use_listener("dragleave", move |event: &DragEvent| {
         show(event.related_target().is_some());
     });
     let dispatch = state.dispatcher();
-    use_listener("drop", false, move |event: &DragEvent| {
+    use_listener("drop", move |event: &DragEvent| {
         event.prevent_default();
         show(false);
         let files = event.data_transfer().and_then(|data| data.files());
@@ -414,30 +384,19 @@ pub(super) fn use_embed(state: &Handle, embed: &Embed, height: f64) {
     });
 }
 
-/// Listens to the window for as long as the component is there; `first` is before everybody else.
+/// Listens to the window for as long as the component is there.
 #[hook]
-pub(super) fn use_listener<E: JsCast + 'static>(
-    name: &'static str,
-    first: bool,
-    act: impl Fn(&E) + 'static,
-) {
+pub(super) fn use_listener<E: JsCast + 'static>(name: &'static str, act: impl Fn(&E) + 'static) {
     use_effect_with((), move |()| {
         let listen = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
             act(event.unchecked_ref());
         });
         let window: EventTarget = browser::window().into();
         // A window takes any listener.
-        let _ = window.add_event_listener_with_callback_and_bool(
-            name,
-            listen.as_ref().unchecked_ref(),
-            first,
-        );
+        let _ = window.add_event_listener_with_callback(name, listen.as_ref().unchecked_ref());
         move || {
-            let _ = window.remove_event_listener_with_callback_and_bool(
-                name,
-                listen.as_ref().unchecked_ref(),
-                first,
-            );
+            let _ =
+                window.remove_event_listener_with_callback(name, listen.as_ref().unchecked_ref());
         }
     });
 }
