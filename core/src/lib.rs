@@ -1,6 +1,16 @@
-//! Netsplit core: a whole distributed system as a deterministic simulation.
+//! Netsplit runs a whole distributed system as a deterministic simulation.
 //!
-//! One pure function, `run = f(engine version, scenario, seed)`: no I/O, no clock, no globals.
+//! A run is a pure function, `run = f(engine version, scenario, seed)`: no I/O, no clock, no globals.
+//!
+//! | task | start with | see also |
+//! |---|---|---|
+//! | Run a scenario | [`scenario::Document`], [`presets`], [`experiment::run`] | [`summary`], [`recording`], [`replay`], [`link`] |
+//! | Run experiments | [`experiment::seeds`], [`experiment::sweep`], [`experiment::search`] | [`guidance`], [`views`], [`validation`] |
+//! | Check histories | [`verdicts::judge::check`] | [`history`], [`verdicts`] |
+//! | Use the state machines | [`consensus`], [`replication`], [`transactions`], [`resilience`], [`traffic`], [`events`], [`detection`] | [`machine`], [`time`], [`luck`] |
+//! | Import and export | [`config_import`], [`config_export`], [`latency_import`], [`run_export`] | [`products`] |
+//!
+//! # Example
 //!
 //! ```
 //! use netsplit_core::{experiment, presets, scenario};
@@ -12,34 +22,68 @@
 //! assert!(availability > Some(0.99));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! # Crates and features
+//!
+//! This crate is a facade over seven crates. Depend on `netsplit-machines` or `netsplit-checker` directly if you need only the state
+//! machines or the history checkers. Internals and the released names of renamed items compile but are hidden here;
+//! `docs/upgrading.md` lists the replacements.
+//!
+//! The default feature `presets` includes every lab. Without it, only `start` is included.
 
 #[doc(hidden)]
 mod deprecated;
+
+// The supported API.
+
+pub mod plan;
+pub mod recording;
+pub mod verdicts;
+
+#[doc(inline)]
+pub use netsplit_analysis::{experiment, guidance, validation, views};
+#[doc(inline)]
+pub use netsplit_base::{frame, luck, machine, panel, params, summary, time, topology, unit};
+#[doc(inline)]
+pub use netsplit_checker::history;
+#[doc(inline)]
+pub use netsplit_engine::{ENGINE, simulation, vocabulary};
+#[doc(inline)]
+pub use netsplit_interop::{config_export, config_import, latency_import, products, run_export};
+#[doc(inline)]
+pub use netsplit_machines::{
+    consensus, detection, events, replication, resilience, traffic, transactions,
+};
+#[doc(inline)]
+pub use netsplit_model::{
+    evaluation, link, node_kinds, policies, presets, replay, scenario, stores,
+};
+
+// Internals that the page and the CLI use.
+
+#[doc(hidden)]
+pub mod editor;
+#[doc(hidden)]
+pub mod session;
+
+#[doc(hidden)]
+pub use netsplit_base::sort;
+#[doc(hidden)]
+pub use netsplit_engine::{driver, gate, kernel, letters, observer, packet};
+#[doc(hidden)]
+pub use netsplit_model::planner;
+
+// Released names of renamed modules.
+
 #[doc(hidden)]
 #[expect(deprecated, reason = "released paths")]
 pub use deprecated::{metrics, outcome};
-
-pub use deprecated::{plan, recording, verdicts};
-
-pub mod editor;
-pub mod session;
-
-pub use netsplit_analysis::{experiment, guidance, validation, views};
-pub use netsplit_base::{frame, luck, machine, panel, params, sort, summary, time, topology, unit};
-pub use netsplit_checker::history;
+#[doc(hidden)]
 pub use netsplit_engine::simulation as nodes;
-pub use netsplit_engine::{
-    ENGINE, driver, gate, kernel, letters, observer, packet, simulation, vocabulary,
-};
-pub use netsplit_interop::{config_export, config_import, latency_import, products, run_export};
+#[doc(hidden)]
 pub use netsplit_interop::{
     config_export as exports, config_import as imports, latency_import as measured,
     run_export as formats,
 };
-pub use netsplit_machines::{
-    consensus, detection, events, replication, resilience, traffic, transactions,
-};
-pub use netsplit_model::{
-    evaluation, link, node_kinds, planner, policies, presets, replay, scenario, stores,
-};
+#[doc(hidden)]
 pub use netsplit_model::{evaluation as observers, node_kinds as kinds};

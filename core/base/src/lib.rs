@@ -1,4 +1,30 @@
-//! Time, seeded randomness, declared parameters and plain result types of Netsplit.
+//! Foundation types of Netsplit: virtual time, seeded randomness, declared parameters and results.
+//!
+//! | modules | contents |
+//! |---|---|
+//! | [`time`], [`unit`](mod@unit) | instants and durations in whole nanoseconds; units of metrics |
+//! | [`luck`] | counter-based random numbers and latency distributions |
+//! | [`params`] | parameters declared as data, and validation errors |
+//! | [`machine`] | the contract between a state machine and its driver |
+//! | [`summary`], [`topology`], [`frame`], [`panel`] | plain data: the results of a run, its diagram, its state at one instant, its tables |
+//! | [`sort`] | sorting functions that are compiled once, to keep binaries small |
+//!
+//! This crate depends on no other Netsplit crate. It knows no protocol, simulator or scenario format.
+//!
+//! # Example
+//!
+//! A random draw is a pure function of seed, entity, purpose and key, so other draws cannot affect it.
+//!
+//! ```
+//! use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+//!
+//! let random = Luck::new(Seed(7));
+//! let draw = |entity| random.draw(Entity::named(entity), Purpose::Arrival, DrawKey::ordinal(0)).uniform();
+//!
+//! let first = draw("app/1");
+//! assert_ne!(draw("app/2"), first);
+//! assert_eq!(draw("app/1"), first);
+//! ```
 
 #[doc(hidden)]
 mod deprecated;

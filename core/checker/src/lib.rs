@@ -1,7 +1,43 @@
 //! Checks recorded histories for linearizability, isolation anomalies and session guarantees.
+//!
+//! | module | contents |
+//! |---|---|
+//! | [`history`] | the history model, and parsers for JSON, EDN and `jepsen.log` |
+//! | [`verdicts`] | the checkers; [`verdicts::judge::check`] parses a file and selects the checker for it |
+//!
+//! A check ends in a [`Holds`]. A search that exhausts its step budget is undecided, never a pass. Invalid input is an [`Issue`]
+//! that names the line.
+//!
+//! This crate does not know the simulator or scenarios: a history may come from any system.
+//!
+//! # Example
+//!
+//! A read that starts after a write has completed must not return the previous value.
+//!
+//! ```
+//! use netsplit_checker::verdicts::judge::{Question, check};
+//! use netsplit_checker::Holds;
+//!
+//! let stale_read = "
+//!     {:process 0, :type :invoke, :f :write, :value 1}
+//!     {:process 0, :type :ok,     :f :write, :value 1}
+//!     {:process 0, :type :invoke, :f :write, :value 2}
+//!     {:process 0, :type :ok,     :f :write, :value 2}
+//!     {:process 1, :type :invoke, :f :read,  :value nil}
+//!     {:process 1, :type :ok,     :f :read,  :value 1}";
+//!
+//! let report = check(stale_read.as_bytes(), &Question::default(), None, |_| {})?;
+//! assert_eq!(report.judged.holds(), Holds::No);
+//! # Ok::<(), netsplit_checker::Issue>(())
+//! ```
 
 #[doc(hidden)]
 mod deprecated;
 
 pub mod history;
 pub mod verdicts;
+
+#[doc(inline)]
+pub use netsplit_base::params::Issue;
+#[doc(inline)]
+pub use netsplit_base::summary::{Evidence, Holds, Verdict};

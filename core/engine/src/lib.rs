@@ -1,4 +1,43 @@
-//! The deterministic discrete-event simulator of Netsplit.
+//! The deterministic discrete-event simulator of Netsplit: it executes a [`plan::Plan`] and produces a [`recording::Recording`].
+//!
+//! | modules | contents |
+//! |---|---|
+//! | [`kernel`] | the event queue, network, clocks, disks and fault effects |
+//! | [`plan`] | the input: a validated scenario with names resolved to indices |
+//! | [`simulation`] | the event loop: clients, calls, tasks, transport and faults |
+//! | [`driver`], [`gate`] | extension points: the state machine of a process, and admission control for a call |
+//! | [`protocols`] | drivers and gates for the machines of `netsplit-machines` |
+//! | [`vocabulary`], [`packet`], [`letters`] | shared enums, message headers and message payloads |
+//! | [`recording`] | the output: trace, requests, observations, time series and digest |
+//! | [`observer`] | the types that declare metrics, verdicts and charts |
+//!
+//! This crate does not know the scenario format or any node kind. `netsplit-model` builds the plans.
+//!
+//! # Design notes
+//!
+//! - Every process has its own host. A `crash` with scope `host` is silent; with scope `process` it refuses connections.
+//! - Callers find a leader by redirection and cache it until it fails. A redirect does not count as an attempt, because no work was done.
+//! - Reseeding ([`simulation::Simulation::with_luck_from`]) swaps the random source before the first event of an instant. The past
+//!   stays bit-identical, and earlier draws stand even if they take effect later. Values that are recomputed but must never change,
+//!   such as a shard's position on a hash ring, use [`driver::Runtime::lasting_draw`].
+//! - A released worker slot is passed on through a list, not by recursion, so a long queue cannot overflow the stack.
+//!
+//! # Example
+//!
+//! Events are ordered by time, then class (faults first), then scheduling order.
+//!
+//! ```
+//! use netsplit_base::time::Instant;
+//! use netsplit_engine::kernel::{Class, Queue};
+//!
+//! let mut queue = Queue::new();
+//! queue.schedule(Instant(20), Class::Normal, "request arrives");
+//! queue.schedule(Instant(20), Class::Fault, "server crashes");
+//! queue.schedule(Instant(10), Class::Normal, "request is sent");
+//!
+//! let order: Vec<_> = std::iter::from_fn(|| queue.pop()).map(|(_, event)| event).collect();
+//! assert_eq!(order, ["request is sent", "server crashes", "request arrives"]);
+//! ```
 
 #[doc(hidden)]
 pub mod deprecated;

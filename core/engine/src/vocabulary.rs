@@ -1,7 +1,6 @@
-//! Words that every layer shares: what messages say, what requests do, how they end, what machines do and report.
+//! Enums shared by all layers: message kinds, request verbs, outcomes, and the observations and reports of state machines.
 //!
-//! A machine that brings new words adds its lines here; nobody else lists them. The order within an enum is part of every
-//! digest: new words go to the end.
+//! A new machine adds its variants here and nowhere else. Variant order is part of every digest, so new variants go at the end.
 
 mod decrees;
 mod events;

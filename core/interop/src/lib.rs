@@ -1,4 +1,28 @@
 //! Converts between Netsplit and other tools: Envoy, Istio, gRPC, resilience4j, Polly, load-test output and trace formats.
+//!
+//! | module | contents |
+//! |---|---|
+//! | [`config_import`], [`config_export`] | product configuration to and from call policies |
+//! | [`latency_import`] | measured latencies to distributions |
+//! | [`run_export`] | a run as a Jepsen history, Perfetto trace, Mermaid diagram, time series or report |
+//! | [`products`] | the default policies of products (`core/interop/products.json`) |
+//!
+//! Converters take and return text, and report the settings that they cannot translate. This crate does not know files, the network
+//! or any user interface.
+//!
+//! # Example
+//!
+//! Import the timeout of a gRPC service config.
+//!
+//! ```
+//! use netsplit_interop::config_export::Format;
+//! use netsplit_interop::config_import::import;
+//!
+//! let config = r#"{"methodConfig": [{"name": [{"service": "db"}], "timeout": "0.25s"}]}"#;
+//! let imported = import(config, Format::Grpc)?;
+//! assert_eq!(imported.policies["db"]["timeout"], "250ms");
+//! # Ok::<(), String>(())
+//! ```
 
 pub mod config_export;
 pub mod config_import;

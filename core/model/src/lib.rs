@@ -1,4 +1,34 @@
 //! Netsplit scenarios: node kinds, call policies, the planner, metrics, verdicts and the labs.
+//!
+//! | modules | contents |
+//! |---|---|
+//! | [`scenario`] | the JSON document and its typed form |
+//! | [`node_kinds`], [`stores`], [`policies`] | one folder for each node kind, replication mode and call policy |
+//! | [`planner`] | validates a scenario and compiles it to a plan |
+//! | [`runner`] | plans, simulates and evaluates in one call |
+//! | [`evaluation`] | computes metrics, charts and verdicts from a recording |
+//! | [`replay`] | reconstructs the state at any instant of a recording |
+//! | [`presets`], [`link`] | the labs (`core/model/presets`) and shareable links |
+//!
+//! This crate handles one run at a time. It does not know experiments over many runs, other tools' formats, or any user interface.
+//!
+//! # Example
+//!
+//! In the first lab a replica crashes. One retry hides the crash from the users.
+//!
+//! ```
+//! use netsplit_model::{presets, runner, scenario};
+//!
+//! let mut document = presets::named("start")?.document();
+//! let without_retry = runner::summarise(&document, 1)?;
+//! scenario::apply(&mut document, "attempts", "2")?;
+//! let with_retry = runner::summarise(&document, 1)?;
+//!
+//! let [before, after] = [without_retry, with_retry].map(|summary| summary.metric("availability")?.value);
+//! assert!(before.is_some_and(|ratio| ratio < 0.99));
+//! assert!(after.is_some_and(|ratio| ratio > 0.99));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 #[doc(hidden)]
 mod deprecated;

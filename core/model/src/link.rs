@@ -1,6 +1,6 @@
-//! Links: a lab with the differences from it, readable; or a whole scenario, compressed.
+//! Shareable links: a lab id with readable overrides, or a whole compressed scenario.
 //!
-//! `?lab=start&rate=200/s&seed=7` names a preset and the differences from it. `#s1=...` holds a scenario as JSON, deflated
+//! `?lab=start&rate=200/s&seed=7` names a lab and its overrides. `#s1=...` holds a scenario as JSON, deflated
 //! and in base64url. Opening a broken link reports its problems and loads its valid parts.
 
 mod baseline;

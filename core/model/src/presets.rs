@@ -1,6 +1,6 @@
-//! The gallery: every preset, in the order in which it is shown.
+//! The labs, in gallery order.
 //!
-//! Without the feature `presets` only the first is here: the page fetches the others when they are opened.
+//! Without the feature `presets`, only the first is compiled in: the page fetches the others on demand.
 
 mod revisions;
 mod search;

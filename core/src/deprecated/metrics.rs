@@ -1,5 +1,5 @@
-//! The released module `metrics`, on top of `observers`.
-#![deprecated = "use `observers` or `experiment::judge`"]
+//! The released module `metrics`, on top of `evaluation`.
+#![deprecated = "use `evaluation` or `experiment::judge`"]
 
 use netsplit_base::summary::{Better, Chart, Curve, Histogram, Metric, NodeSummary, RouteSummary};
 use netsplit_base::time::Span;

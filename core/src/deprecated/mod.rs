@@ -1,6 +1,7 @@
-//! Released paths of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
+//! Released modules and names that have been replaced. `docs/upgrading.md` lists the replacements.
 //!
-//! Each module here is named after the module that re-exports it, in one hidden line. Nothing else in core may use it.
+//! Each crate keeps the released names of its own items in its `deprecated.rs`. Released names that span crates are hidden items of the
+//! facade's `plan`, `recording` and `verdicts`. The rest is here, and other modules only re-export it.
 //!
 //! Only aliases and wrappers produce a deprecation warning: the compiler ignores `#[deprecated]` on a re-export. Two cases
 //! are re-exports nevertheless. Variants cannot be imported through a type alias (`use Holds::*`), and an alias with the name
@@ -39,96 +40,7 @@ pub mod outcome {
     pub type Verdict = crate::summary::Verdict;
 }
 
-pub mod plan {
-    pub use netsplit_engine::plan::*;
-    pub use netsplit_model::node_kinds::contract::*;
-
-    use netsplit_machines::consensus::raft::Parameters;
-    use netsplit_machines::replication::quorum::QuorumSettings;
-
-    pub use netsplit_engine::plan::{Load as Demand, Op as StepPlan};
-    pub use netsplit_model::node_kinds::saga::{
-        OrchestratorSettings, OrderPlan, ParticipantSettings,
-    };
-
-    #[deprecated = "use `plan::DynamicTarget`"]
-    pub type Aim = crate::plan::DynamicTarget;
-    #[deprecated = "use `plan::ResolvedTarget`"]
-    pub type Aimed = crate::plan::ResolvedTarget;
-    #[deprecated = "use `plan::MessageTimes`"]
-    pub type Kinds = crate::plan::MessageTimes;
-
-    #[deprecated = "use `plan::Program`"]
-    pub type Handler = Vec<StepPlan>;
-
-    /// The kind of a node. A plan does not contain it.
-    #[deprecated = "use `Shape::traits` or `NodeShape::kind`"]
-    #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-    pub enum Role {
-        Client,
-        Balancer,
-        Service,
-        Store,
-        Orchestrator,
-        Participant,
-    }
-
-    /// The replication mode of a store. A plan does not contain it.
-    #[deprecated = "use `NodeSettings::machine_as`"]
-    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-    pub enum ReplicationSettings {
-        Single { durable: bool },
-        Raft(Parameters),
-        Quorum(QuorumSettings),
-    }
-}
-
-pub mod recording {
-    pub use netsplit_engine::recording::*;
-
-    pub use netsplit_engine::vocabulary::{
-        BreakerState, Cause, MessageKind, NO_REQUEST, Observed, ReplicaRole as Standing,
-        ReportName, SagaChange, Status, Verb as OperationKind, written_by,
-    };
-    pub use netsplit_model::node_kinds::saga::observer::{Saga, SagaStep, sagas};
-    pub use netsplit_model::replay::Replay;
-    pub use netsplit_model::stores::leadership::{LogEntry, ReplicaLog};
-
-    #[deprecated = "use `recording::ClientRequest`"]
-    pub type Operation = crate::recording::ClientRequest;
-}
-
 pub(crate) mod session {
     pub use crate::session::{Request as Ask, Response as Answer};
     pub use netsplit_base::panel::LogLine;
-}
-
-pub mod verdicts {
-    pub use netsplit_checker::verdicts::*;
-
-    use netsplit_base::summary::Verdict;
-    use netsplit_engine::observer::Facts;
-    use netsplit_engine::plan::Plan;
-    use netsplit_engine::recording::Recording;
-
-    /// The verdicts of the first release.
-    #[deprecated = "use `observers::verdicts`, which lists all"]
-    pub const IDS: [&str; 11] = [
-        "linearizable",
-        "election-safety",
-        "log-matching",
-        "leader-completeness",
-        "state-machine-safety",
-        "all-or-compensated",
-        "money-conserved",
-        "nothing-stuck",
-        "breaker-legal",
-        "conservation",
-        "littles-law",
-    ];
-
-    #[deprecated = "use `observers::check`"]
-    pub fn verdicts(plan: &Plan, recording: &Recording) -> Vec<Verdict> {
-        netsplit_model::evaluation::check(&Facts::new(plan, recording))
-    }
 }

@@ -1,7 +1,7 @@
-//! Changes of a diagram: parts are added, connected, duplicated and removed, and whatever comes of it runs.
+//! Diagram editing: adds, connects, duplicates and removes nodes, and keeps the scenario runnable.
 //!
-//! A change is tried on the document and the plan is asked: what it refuses is refused here, in its words. What the rest of the scenario
-//! said about a part that is gone (faults, controls, objectives) goes with it, and the answer names it.
+//! An edit is a patch to the document that the planner validates. The editor has no rules of its own, and reports the planner's errors.
+//! Removing a node also removes the faults, controls and objectives that refer to it, and the result lists them.
 
 mod controls;
 mod leftovers;

@@ -1,4 +1,8 @@
-//! The conversation between a page and its worker, independent of both.
+//! The protocol between the page and its worker, independent of both.
+//!
+//! The worker edits the scenario and the page stores it. The page sends an intention with scenario text that it does not parse, and
+//! receives a [`Design`], so a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so
+//! that they and the runs never block each other.
 
 mod design;
 mod documents;

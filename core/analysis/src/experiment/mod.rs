@@ -1,4 +1,4 @@
-//! Functions over runs.
+//! Experiments: single runs, comparisons over many seeds, parameter sweeps, fault search, and checks of a lab's claims.
 
 mod chance;
 mod claims;

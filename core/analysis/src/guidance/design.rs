@@ -1,12 +1,12 @@
-//! A design that follows from answers: a scenario that runs, with a sensible policy on every call.
+//! Generates a runnable scenario from questionnaire answers, with a sensible policy on every call.
 //!
 //! ```text
-//! users --> load balancers --> app --> [cache] --> database, or a router before shards
+//! users --> load balancers --> app --> [cache] --> database, or a router in front of shards
 //!                               |
-//!                               +--> an orchestrator before its participants, or orders whose events others hear of
+//!                               +--> an orchestrator and its participants, or an order service that publishes events
 //! ```
 //!
-//! A server and the leader of the database crash in the middle of each run, so that its objectives say something.
+//! A server and the database leader crash in the middle of each run, so that the objectives test fault tolerance.
 
 mod behind;
 #[cfg(test)]

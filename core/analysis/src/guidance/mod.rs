@@ -1,4 +1,6 @@
-//! Guidance over any scenario: what will hurt, how to decide, and where to begin.
+//! Design guidance for any scenario: an advisor that finds weaknesses, and a questionnaire that generates a starting design.
+//!
+//! Advice is measured. Designs run through a caching simulator, and a fix is offered only after a comparison with the original on the same seeds.
 
 pub mod advisor;
 mod assessment;

@@ -1,8 +1,7 @@
-//! Validation: published figures and closed forms, beside the measurements of the engine.
+//! Validates the simulator against published figures and closed-form results.
 //!
-//! A [`Topic`] is data: scenarios, changes to them, measurements over a number of runs, and the figures of a paper or
-//! formula. There is no code for any one topic: a reference runs like any scenario. The tolerance is part of the data too,
-//! and a figure that does not hold is reported as such.
+//! A [`Topic`] is data: scenarios, overrides, measurements over several runs, expected figures and tolerances. No topic has its own
+//! code: a reference runs like any other scenario. A figure outside its tolerance is reported as failed.
 
 mod magnitude;
 mod measure;

@@ -1,8 +1,7 @@
-//! Views of a stretch of a run: operations as bars, messages between processes, and causes and effects; and of single requests, where their time
-//! went.
+//! View data for a time range of a run: operation timelines, space-time diagrams, causal chains and per-request latency breakdowns.
 //!
-//! Everything is computed from the whole recording; only what lies in the stretch is returned, and never more than a page can
-//! draw. Notes say what is left out.
+//! Lanes and happened-before are computed over the whole recording. A view returns only the requested range, capped at what a page can
+//! draw, with notes on the omissions.
 
 mod causal_trace;
 mod causality;

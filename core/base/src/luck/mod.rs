@@ -1,7 +1,7 @@
-//! Luck: every random outcome is a pure function of seed, entity, purpose and key.
+//! Counter-based randomness: every draw is a pure function of seed, entity, purpose and key.
 //!
-//! No sequence is shared: the outcome of attempt 1 of request 7 does not depend on earlier draws. So a request has the
-//! same fortune under two designs, curves are smooth under a slider, and an intervention cannot change the past.
+//! There is no shared sequence: attempt 1 of request 7 does not depend on earlier draws. A request therefore gets the same random values
+//! under two designs (common random numbers), curves change smoothly under a slider, and an injected fault cannot change the past.
 //!
 //! ```text
 //! Seed ---------- Luck --- draw(entity, purpose, key) --> Draw --- uniform, chance, below
@@ -9,7 +9,7 @@
 //!                                    Distribution -> Sampler --> Span        Zipf --> key
 //! ```
 //!
-//! Random words come from Threefry (see `threefry`), samples from inverting one uniform, and all functions beyond
+//! Random words come from Threefry (see `threefry`), samples from inverse transform sampling, and all functions beyond
 //! `+ - * / sqrt` from `libm`, so that native and wasm builds agree bit for bit.
 
 mod distribution;

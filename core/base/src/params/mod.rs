@@ -1,9 +1,11 @@
 //! Parameters declared as data.
 //!
-//! One declaration of a field (name, type, default, range, one line of help) drives reading, checking,
-//! printing, the JSON Schema, the sliders of the page and the tables of the documentation. The macros
-//! [`declare!`](crate::params), `choices!` and `tagged!` turn declarations into plain structs and enums
-//! that implement [`Field`].
+//! One field declaration (name, type, default, range, one line of help) drives parsing, validation, printing, the JSON Schema, the
+//! page's sliders and the reference tables. The macros [`declare!`](crate::params), `choices!` and `tagged!` turn declarations into plain
+//! structs and enums that implement [`Field`].
+//!
+//! Serde's derive is not used because it stops at the first error and loses the path inside tagged values. Declarations report every
+//! error with its path.
 
 mod declare;
 #[doc(hidden)]

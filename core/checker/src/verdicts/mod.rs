@@ -1,4 +1,4 @@
-//! Checkers that stand on their own: they judge histories, of a run or of anything else.
+//! Standalone history checkers. A history may come from a simulated run or from a real system.
 
 pub mod evidence;
 pub mod guarantees;

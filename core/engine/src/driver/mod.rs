@@ -1,14 +1,17 @@
-//! Drivers: what a process runs beside its slots, such as a store or an orchestrator, and the contract with whatever runs it.
+//! The contract between the simulation and a driver: the stateful part of a process, such as a store or an orchestrator.
 //!
 //! ```text
-//! request, once its work is done --> act     --+
-//! letter of a process ------------> receive    |            send, reply, timers, sync,
-//! timer, sync --------------------> timer ...  +-> Runtime: observe, report, draw
-//! crash, recovery, new settings --> crash ...--+
+//! request, after its service time --> act      --+
+//! message from a process -----------> receive    |            send, reply, timers, sync,
+//! timer, sync ----------------------> timer ...  +-> Runtime: observe, report, draw
+//! crash, recovery, new settings ----> crash ...--+
 //! ```
 //!
-//! A driver reaches only what [`Runtime`] offers. It holds the machines and the disk of one process, and knows nothing of the
-//! kernel, of other processes, or of what becomes of its observations.
+//! A driver owns the state machines and the disk of one process, and can use only [`Runtime`]. It does not know the kernel, other
+//! processes, or how its observations are used. In return, the simulation knows no node kind.
+//!
+//! Replication protocols share one driver, [`Replica`], which handles their messages, timers and disk. A message from a replica to itself
+//! bypasses the network.
 
 mod checkpoint;
 mod conversation;

@@ -1,4 +1,7 @@
-//! Events, network, clocks and disks: the base of every node, without knowledge of any.
+//! The simulation kernel: event queue, network, clocks, disks and fault effects. It knows no node kind.
+//!
+//! Packet loss on a stream is resolved at send time, as a sum of retransmission timeouts, so it needs no events. Only a network
+//! partition holds messages at the link.
 
 mod clock;
 mod condition;

@@ -1,7 +1,10 @@
-//! The forms in which a pattern declares its observations: metrics, verdicts, charts, tables, marks, words.
+//! The types with which a pattern declares its metrics, verdicts, charts, tables, marks and log text.
 //!
-//! Each is a value with its functions: when it applies, how it is measured. A pattern puts its own into one [`Observer`];
-//! `observers::all` lists those. Nothing is matched by its id elsewhere, so what has a name also has a function.
+//! Each declaration carries its own functions: when it applies and how it is measured. A pattern collects its declarations in one
+//! [`Observer`], and `netsplit_model::evaluation::all` lists the observers. No other code matches on an id, so every id has an implementation.
+//!
+//! A verdict can pass only through [`Judgement::checked`], which takes the number of cases examined. A truncated run never passes, and
+//! work that the recording lists as unfinished does not count as a violation.
 
 mod course;
 mod facts;

@@ -1,4 +1,6 @@
 //! Targets that are known only when their fault begins: `leader:db` is the leader at that time.
+//!
+//! The resolved target is recorded, so views need not query the machines. Nothing before the fault depends on it.
 
 use super::shape::Shape;
 

@@ -1,6 +1,6 @@
-//! A scenario, resolved: names are indices, texts are samplers, faults have moments and targets.
+//! A resolved scenario: names are indices, distributions are samplers, and faults have times and targets.
 //!
-//! Here is what a plan holds; the planner of `netsplit-model` makes it.
+//! This module only defines the data. The planner of `netsplit-model` builds it, so the engine does not depend on node kinds.
 
 mod capacity;
 mod data_path;

@@ -22,6 +22,8 @@
 //!                             5  fail as 1 did
 //!                             6  (the end: answer)
 //! ```
+//!
+//! An instruction's index keys its random draws, so appending steps does not change the draws of earlier ones.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

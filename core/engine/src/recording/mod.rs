@@ -1,6 +1,6 @@
-//! What was observed of a run: plain data, from which everything that is shown is computed.
+//! The output of a run: plain data from which every metric, verdict and view is computed.
 //!
-//! Operations and series are exact and complete. Only the trace is sampled, by request, when a run is large.
+//! Operations and time series are exact and complete. Only the trace is sampled, by request, when a run is large.
 
 mod digest;
 mod entry;

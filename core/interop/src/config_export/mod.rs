@@ -1,7 +1,7 @@
-//! Policies of calls as configuration of products: a design that holds in the simulation can be tried in earnest.
+//! Exports call policies as product configuration, so that a simulated design can be tried on a real system.
 //!
-//! Each value says which policy it comes from. Policies that a product does not have, or takes in another sense, are told:
-//! in comments, or beside the text where the format has none.
+//! Each value names the policy that it comes from. Policies that a product lacks or interprets differently are reported in comments, or
+//! in separate notes if the format has no comments.
 
 mod envoy;
 mod grpc;

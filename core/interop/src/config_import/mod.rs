@@ -1,6 +1,6 @@
-//! Configuration of products, read back into policies of calls: what runs in earnest can be tried here.
+//! Imports product configuration as call policies, so that a real system's settings can be simulated.
 //!
-//! Whole files are read and parts of them, such as a single `retry_policy`. What is not understood is told, each with its path.
+//! The input is a whole file or a fragment, such as a single `retry_policy`. Each unsupported setting is reported with its path.
 
 mod envoy;
 mod fields;

@@ -1,4 +1,4 @@
-//! A run in formats that other tools read.
+//! Exports a run in formats that other tools read.
 
 mod account;
 mod jepsen;

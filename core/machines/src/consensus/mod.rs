@@ -1,4 +1,4 @@
-//! Agreement of replicas on one sequence of commands: a folder per protocol, and what protocols share.
+//! Consensus on a sequence of commands: one folder for each protocol, plus the parts that they share.
 
 mod client;
 pub mod key_value;

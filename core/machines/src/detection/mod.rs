@@ -1,21 +1,21 @@
-//! Failure detection: who of a group is up, as the others can tell.
+//! Failure detectors: each member of a group estimates which other members are up.
 //!
 //! ```text
-//! Started --------+                      +--> Send   a heartbeat, a question, an answer
-//! Received -------+--> Detector::step -->+--> Wake   me after so long
-//! Woken ----------+                      +--> Thinks that another one is up, suspected or failed
+//! Started --------+                      +--> Send   a heartbeat, probe or acknowledgement
+//! Received -------+--> Detector::step -->+--> Wake   set a timer
+//! Woken ----------+                      +--> Thinks a member is up, suspected or failed
 //! ```
 //!
-//! Nobody can tell a member that has crashed from one that is slow, or whose messages are lost (Fischer, Lynch and Paterson 1985).
-//! So every detector has a threshold, and pays for each second that it gains with false alarms. Its quality is the time to detect,
-//! how often it is wrong, and for how long (Chen, Toueg and Aguilera 2002, "On the quality of service of failure detectors").
+//! A crashed member is indistinguishable from one that is slow or whose messages are lost (Fischer, Lynch and Paterson 1985).
+//! Every detector therefore has a threshold that trades detection time against false positives. Its quality is measured by detection time,
+//! mistake rate and mistake duration (Chen, Toueg and Aguilera 2002, "On the quality of service of failure detectors").
 //!
-//! | detector | notices | costs each member, in a group of n |
+//! | detector | detects | cost for each member, in a group of n |
 //! |---|---|---|
-//! | [`Heartbeats`] with [`FixedTimeout`] | silence for longer than a fixed time | n-1 messages an interval |
-//! | [`Heartbeats`] with [`PhiAccrual`] | silence that is unlikely, by the pauses so far | n-1 messages an interval |
-//! | [`Probes`] | several questions in a row without an answer | 2(n-1) messages an interval |
-//! | [`Swim`] | a question without an answer, not even by way of others | 2 messages an interval, and few more |
+//! | [`Heartbeats`] with [`FixedTimeout`] | silence longer than a fixed timeout | n-1 messages an interval |
+//! | [`Heartbeats`] with [`PhiAccrual`] | silence that is improbable given past intervals | n-1 messages an interval |
+//! | [`Probes`] | several consecutive unanswered probes | 2(n-1) messages an interval |
+//! | [`Swim`] | a probe that fails both directly and indirectly | 2 messages an interval, plus a few |
 
 mod fixed_timeout;
 mod heartbeats;

@@ -1,4 +1,4 @@
-//! Events on their way from those who publish them to those who subscribe: machines without any tie to the simulation.
+//! Messaging state machines: subscriptions, consumer groups, the transactional outbox and event sourcing.
 
 mod change;
 mod event_store;

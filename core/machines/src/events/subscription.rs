@@ -1,23 +1,22 @@
-//! A subscription: the events of a topic on their way to one subscriber, by a partitioned log or by a queue.
+//! A subscription delivers a topic's events to one subscriber, from a partitioned log or a queue.
 //!
 //! ```text
 //!                                             acknowledged -> done
 //! published -> [lane] -> delivered --+
-//!                            ^        |      not acknowledged -> pause --+-> dead, after so many deliveries
+//!                            ^        |      not acknowledged -> pause --+-> dead letter, after the delivery limit
 //!                            +--------|----------------------------------+
 //! ```
 //!
-//! A log has many lanes, its partitions. Events of one key share a lane, which delivers one at a time, and one that fails holds
-//! up all behind it. A queue has one lane that delivers many at once, and one that fails lets the others pass. In both, an event that
-//! pauses keeps its place among those under way, so a subscriber that is down is asked for a few events, not for all.
+//! A log has one lane for each partition. Events with the same key share a lane, which delivers one at a time, so a failing event blocks
+//! those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
+//! awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
 //!
-//! Where the processes of a subscriber share out the lanes ([`super::Group`]), a lane is closed while it has no owner, and one whose owner
-//! asks for events only now and then delivers what was there when it asked.
+//! In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
+//! were present at the time of the poll.
 //!
-//! An event is committed once it is acknowledged, so a subscriber that fails gets it again (at least once); or as soon as it is
-//! delivered, so that nobody gets it twice (at most once).
+//! An event is committed when it is acknowledged (at-least-once) or when it is delivered (at-most-once).
 //!
-//! An event that is too old is dropped, whether it was delivered or not: a log that is kept for a time waits for nobody.
+//! An event older than the retention period is dropped, whether or not it was delivered.
 //!
 //! Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", sections 3.2 and 3.3; Amazon
 //! SQS Developer Guide, "Visibility timeout" and "Dead-letter queues".

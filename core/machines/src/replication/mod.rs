@@ -1,4 +1,4 @@
-//! Replication of stores and logs: one file or folder per mode.
+//! Replication of stores and logs: one file or folder for each mode.
 
 pub mod in_sync;
 pub mod leader_follower;

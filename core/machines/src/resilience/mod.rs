@@ -1,8 +1,8 @@
-//! Resilience of callers to failures of their callees: policies without any tie to the simulation.
+//! Policies that protect a caller from failures of its callees.
 //!
-//! A policy takes the time and its draws as arguments; it has no clock and no luck of its own. In the order in which a
-//! call meets them: the deadline limits its time, the breaker decides if it is made, the rules decide if its failure is
-//! retried, limits hold for all retries together, and the back-off gives the wait before a retry.
+//! A policy takes the time and random draws as arguments, and has no clock or random state. A call meets the policies in this order: the
+//! deadline limits its duration, the circuit breaker admits it, the retry rules decide whether a failure is retried, retry limits cap all
+//! retries together, and backoff sets the delay before a retry.
 
 mod backoff;
 mod breaker;

@@ -1,4 +1,4 @@
-//! Arrivals, load balancing, queueing, caches and partitions: machines without any tie to the simulation.
+//! Traffic state machines: arrivals, load balancing, queueing, caching, sharding and service discovery.
 
 mod arrivals;
 mod balancing;

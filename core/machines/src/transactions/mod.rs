@@ -1,4 +1,4 @@
-//! Atomic changes across services: one folder per pattern.
+//! Transactions: sagas, atomic commit, database isolation, locks, leases and idempotency keys.
 
 pub mod database;
 pub mod idempotency;

@@ -1,4 +1,5 @@
-//! Every observer of a run: those of every run here, and those that modes of stores, kinds of nodes and gates of calls bring.
+//! Computes metrics, charts and verdicts from a recording. It lists every observer: the general ones here, and those of store modes,
+//! node kinds and call policies.
 
 mod accounting;
 mod cost;

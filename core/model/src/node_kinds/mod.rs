@@ -1,7 +1,7 @@
-//! Kinds of nodes, a folder each: parameters, checks, plan, process, and observers.
+//! Node kinds. Each folder holds one kind's parameters, validation, planning, driver and observers.
 //!
-//! A kind is registered twice: as a variant of [`Kind`], which gives it its word in scenarios, and here.
-//! Everybody else calls [`of`] for the kind of a node, and reads [`OBSERVERS`] for metrics, verdicts and words.
+//! A kind is registered twice: as a variant of [`Kind`], which names it in scenarios, and here.
+//! Other code calls [`of`] for a node's kind, and reads [`OBSERVERS`] for metrics, verdicts and log text.
 
 pub mod balancer;
 pub mod broker;

@@ -1,6 +1,8 @@
-//! Makes a plan of a scenario: checks it and resolves it.
+//! Validates a scenario and compiles it to a plan.
 //!
-//! This is the only step that can refuse; after it nothing can fail.
+//! This is the last step that can reject a scenario; nothing fails after it.
+//!
+//! A failover monitor stands for a quorum across its replicas' zones, so a zone or region fault hits it only if it covers a majority of them.
 
 mod calls;
 mod chaos;

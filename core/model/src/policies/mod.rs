@@ -1,7 +1,7 @@
-//! Policies of calls that are gates, a folder each: parameters, checks and the gate.
+//! Call policies that act as gates: they admit, delay or reject an attempt. Each folder holds one policy's parameters, validation and gate.
 //!
-//! A policy is registered twice: as a field of [`Call`], which gives it its name in scenarios, and in [`gates`], in the order in
-//! which an attempt meets them.
+//! A policy is registered twice: as a field of [`Call`], which names it in scenarios, and in [`gates`], in the order in
+//! which an attempt passes them.
 
 pub mod breaker;
 pub mod bulkhead;

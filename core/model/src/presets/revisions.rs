@@ -1,7 +1,7 @@
 //! Earlier revisions of labs, kept for links that no longer apply to the current lab.
 //!
 //! A link stores only its differences from a lab. When a lab loses a released path or control value, its released JSON is
-//! kept as `core/revisions/<id>.e<engine>.json` and listed here. The compatibility tests say when that is needed.
+//! kept as `core/model/revisions/<id>.e<engine>.json` and listed here. The compatibility tests say when that is needed.
 
 /// A lab as it was released with an earlier engine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -37,7 +37,7 @@ pub fn revisions() -> &'static [Revision] {
 }
 
 impl Revision {
-    /// Name of its file, in `core/revisions/` and in the site's `labs/`.
+    /// Name of its file, in `core/model/revisions/` and in the site's `labs/`.
     pub fn file_name(&self) -> String {
         format!("{}.e{}.json", self.lab, self.engine)
     }

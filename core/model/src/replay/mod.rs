@@ -1,6 +1,6 @@
-//! A recording, looked at in any moment: the trace, folded up to there.
+//! Reconstructs the state of a run at any instant by folding its trace.
 //!
-//! Keyframes every few thousand entries make a jump cheap; between them the entries are applied one by one.
+//! Keyframes every few thousand entries make seeking cheap; the entries after a keyframe are applied one by one.
 
 mod impairment;
 mod log;

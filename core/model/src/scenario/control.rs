@@ -1,4 +1,4 @@
-//! Controls with their present values: what a slider shows, and how a typed value reaches the document.
+//! Controls and their current values: what a slider shows, and how an entered value is written to the document.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Share, is_logarithmic};

@@ -1,7 +1,9 @@
-//! The scenario: a system, its load, its faults, and the objectives that should hold.
+//! A scenario: a system, its workload, its faults and its objectives (SLOs).
 //!
-//! A scenario is a JSON document ([`Document`]). Reading it gives a [`Scenario`], in which each value is
-//! of its type and within its range but names may lead nowhere. [`netsplit_engine::plan::Plan`] checks the rest.
+//! A scenario is a JSON [`Document`]. Parsing it gives a [`Scenario`], in which every value has the right type and range but names are
+//! unresolved. The [planner](crate::planner) checks the rest.
+//!
+//! Run limits travel with the `Document`, outside its text, so an experiment that edits a clone honours the caller's limits.
 
 mod accepts;
 mod call;

@@ -1,6 +1,6 @@
 //! Nodes: what stands in a diagram.
 //!
-//! A kind of node declares its own parameters in its folder of `kinds`; what all nodes have is declared here, once.
+//! A kind of node declares its own parameters in its folder of `node_kinds`; what all nodes have is declared here, once.
 
 use netsplit_base::params::{self, Field, Issues, Object, Param, Path, declare, tagged};
 use serde_json::Value;

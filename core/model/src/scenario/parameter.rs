@@ -1,4 +1,4 @@
-//! Parameters by their paths: listed with their editors, set, added and taken away.
+//! Lists, sets, adds and removes parameters by path.
 
 use std::sync::Arc;
 

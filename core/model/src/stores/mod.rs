@@ -1,7 +1,7 @@
-//! Modes of stores, a folder each: parameters, checks, process, and what is observed of it.
+//! Replication modes of stores. Each folder holds one mode's parameters, validation and observers.
 //!
-//! A mode is registered twice: as a variant of [`Replication`], which gives it its word in scenarios, and here. Everybody else
-//! asks [`of`] for what it can do, and [`OBSERVERS`] for what is observed of it.
+//! A mode is registered twice: as a variant of [`Replication`], which names it in scenarios, and here. Other code
+//! calls [`of`] for a mode's capabilities, and reads [`OBSERVERS`] for its metrics and verdicts.
 
 pub mod leader_follower;
 pub mod leadership;

@@ -1,12 +1,11 @@
-//! Searches for a failure: other seeds and random faults, until something is violated that held before; then the scenario is made as
-//! small as it can be and still fail.
+//! Searches seeds and random faults for a run that fails a check which passed before, then shrinks it to a minimal failing scenario.
 //!
 //! ```text
-//! run      1   2   3   4  ...          each has luck and faults of its own
-//!          ok  ok  ok  broken
-//!                      |
-//! faults               3 -> 1          without those that do not matter
-//! the one that is left 5 s -> 200 ms   milder, shorter, later
+//! run              1   2   3   4  ...      each has its own seed and faults
+//!                  ok  ok  ok  failed
+//!                              |
+//! faults                       3 -> 1          drop the faults that do not matter
+//! remaining fault              5 s -> 200 ms   make it milder, shorter, later
 //! ```
 
 mod coverage;

@@ -1,9 +1,9 @@
-//! The advisor: it reads a scenario and names what will hurt, each with why, a change that mends it, and the lab that shows it.
+//! The advisor finds design weaknesses in a scenario. Each finding has a reason, a fix, and a lab that demonstrates it.
 //!
-//! Nothing of this is wrong by itself, and a lab may show it on purpose; so it is asked for, and never refused. What a change is worth
-//! in this very scenario is measured: see [`super::assess`].
+//! A weakness is not an error, and a lab may have one on purpose, so the advisor runs only on request and never rejects a scenario.
+//! [`super::assess`] measures the effect of a fix on the scenario at hand.
 //!
-//! A rule is a function from the system to findings, a line in `RULES`, and a case in `mistakes.json`.
+//! A rule consists of a function from the system to findings, an entry in `RULES`, and a test case in `mistakes.json`.
 
 mod calls;
 mod chains;

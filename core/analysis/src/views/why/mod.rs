@@ -1,8 +1,8 @@
-//! Why a latency is what it is: where the time of single requests went, and what slow ones have that others have not.
+//! Latency analysis: where requests spent their time, and how slow requests differ from the rest.
 //!
-//! A run that was made again, following some of its requests, has their [steps](netsplit_engine::recording::Step). They make
-//! journeys, whose critical path fills the latency; groups of them are compared, and single ones shown as waterfalls. The same journeys
-//! explain failed requests and the delays of events.
+//! A rerun traces selected requests and records their [steps](netsplit_engine::recording::Step). The steps form a journey whose critical
+//! path adds up to the latency. Groups of journeys are compared, and single ones are shown as waterfalls. The same journeys explain
+//! failed requests and event delays.
 
 mod critical;
 mod deliveries;

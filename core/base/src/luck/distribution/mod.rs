@@ -1,18 +1,18 @@
-//! Distributions of time spans: their text, their checks, their means and quantiles.
+//! Duration distributions: syntax, validation, means and quantiles.
 //!
-//! | text | law |
+//! | syntax | distribution |
 //! |---|---|
-//! | `250ms` | always the same |
-//! | `uniform(5ms, 10ms)` | evenly spread between two times |
+//! | `250ms` | constant |
+//! | `uniform(5ms, 10ms)` | uniform between two durations |
 //! | `exp(5ms)` | exponential with this mean: memoryless |
-//! | `normal(10ms, 2ms)` | normal with this mean and standard deviation; what would be below zero is zero |
-//! | `lognormal(p50=20ms, p99=90ms)` | lognormal through these two percentiles: most latencies |
-//! | `pareto(50ms, 1.5)` | power-law tail above a minimum with this exponent |
-//! | `mix(95%: exp(5ms), 5%: pareto(50ms, 1.5))` | one of several, by share |
-//! | `75ms + exp(5ms)` | a constant plus another |
-//! | `quantiles(0%: 1ms, 50%: 5ms, 100%: 200ms)` | measured percentiles, joined by straight lines |
+//! | `normal(10ms, 2ms)` | normal with this mean and standard deviation, clamped at zero |
+//! | `lognormal(p50=20ms, p99=90ms)` | lognormal through these two percentiles: fits most latencies |
+//! | `pareto(50ms, 1.5)` | power-law tail with this minimum and exponent |
+//! | `mix(95%: exp(5ms), 5%: pareto(50ms, 1.5))` | weighted mixture |
+//! | `75ms + exp(5ms)` | a constant plus another distribution |
+//! | `quantiles(0%: 1ms, 50%: 5ms, 100%: 200ms)` | measured percentiles, interpolated linearly |
 //!
-//! No sample is longer than an hour: a power-law tail would otherwise produce centuries.
+//! Samples are capped at one hour: a power-law tail would otherwise produce centuries.
 
 mod law;
 mod sampler;

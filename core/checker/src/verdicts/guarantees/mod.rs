@@ -1,18 +1,18 @@
-//! Promises of stores that are weaker than linearizability: sequential and causal consistency, and the guarantees of a session.
+//! Consistency models weaker than linearizability: sequential consistency, causal consistency and the session guarantees.
 //!
 //! ```text
 //! linearizable -> sequential -> causal -> read your writes, monotonic reads, monotonic writes, writes follow reads
 //! ```
 //!
-//! Each promises all that stands to its right. None but the first knows of time: what counts is what each client did one after the other,
-//! and what it found. So keys are judged together, not each for itself.
+//! Each model implies those to its right. Only linearizability uses real time; the others use each client's program order and the values
+//! that it read. Keys are therefore checked together, not one by one.
 //!
-//! Causal consistency is causal memory: each client has an order of its own in which it explains what it found, and all of them keep what clients did and
-//! found before. If every write has a value of its own, that is decided exactly (`past`), and so are the guarantees of a session (`sessions`); if not,
-//! the history is refused. Sequential consistency is one order for all, which has to be searched for (`order`).
+//! Causal consistency means causal memory: each client has its own serialization that explains its reads, and every serialization respects
+//! program order and reads-from. If written values are unique, causal consistency (`past`) and the session guarantees (`sessions`) are
+//! decided exactly; otherwise the history is rejected. Sequential consistency needs one total order, which requires a search (`order`).
 //!
 //! Sources: Ahamad, Neiger, Burns, Kohli and Hutto 1995, "Causal memory"; Lamport 1979, "How to make a multiprocessor computer that correctly executes
-//! multiprocess programs"; and those of the modules.
+//! multiprocess programs"; and those cited in the submodules.
 
 mod deeds;
 mod order;

@@ -1,4 +1,4 @@
-//! Are transactions isolated? By the dependencies between them, after Adya.
+//! Checks transaction isolation with Adya's dependency graph.
 //!
 //! ```text
 //! T1 wrote a version, T2 wrote the next one     T1 -ww-> T2
@@ -6,9 +6,9 @@
 //! T1 read a version,  T2 wrote the next one     T1 -rw-> T2
 //! ```
 //!
-//! In any order that explains what everybody read, T1 comes before T2. So there is none if dependencies go in a circle, and the
-//! kind of the circle names the anomaly. The order of versions must be known: then the answer is exact, and takes time in
-//! proportion to reads and writes. Histories from outside the simulator reveal only part of that order; `polygraph` checks those.
+//! T1 precedes T2 in any serial order that explains all reads. A dependency cycle therefore rules out such an order, and its edge types
+//! name the anomaly. Given the version order, which the simulator knows, the check is exact and linear in the number of reads and writes.
+//! External histories reveal only part of that order. `polygraph` checks those, and passes a history only if it finds a witness order.
 //!
 //! Sources: Adya 1999, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions",
 //! chapters 3 and 4; Alvaro and Kingsbury 2020, "Elle" (names of anomalies).

@@ -1,15 +1,14 @@
-//! Linearizability, exactly: can all operations be put in one order that respects real time and in which every read returns
-//! what was written last?
+//! Exact linearizability checking: is there a total order of the operations that respects real time and in which every read returns
+//! the latest write?
 //!
 //! ```text
 //!   client 0   |-- write 1 --|   |-- write 2 --|
 //!   client 1                                      |-- read -> 1 --|      stale: no such order
 //! ```
 //!
-//! Each key is checked for itself: a history is linearizable if and only if its part on every key is (locality: Herlihy
-//! and Wing 1990, "Linearizability: a correctness condition for concurrent objects", theorem 1). The answer is exact,
-//! or "undecided" when the limit of steps is reached; it is never wrong. A violation comes with a minimal set of operations that
-//! cannot be ordered, and a sentence that says why.
+//! Keys are checked separately: a history is linearizable if and only if each key's subhistory is (locality: Herlihy
+//! and Wing 1990, "Linearizability: a correctness condition for concurrent objects", theorem 1). The result is exact,
+//! or undecided if the step limit is reached. A violation comes with a minimal set of operations that cannot be ordered, and an explanation.
 
 mod explain;
 mod memo;

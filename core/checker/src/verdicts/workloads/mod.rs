@@ -1,7 +1,7 @@
-//! Checkers of workloads other than registers, as tests under Jepsen run them: sets, counters, banks, queues, transactions.
+//! Checkers for Jepsen workloads other than registers: sets, counters, banks, queues and transactions.
 //!
-//! Each judges operations as [`workload::read`](crate::history::workload::read) reads them, and says in sentences what is wrong. They
-//! follow the checkers of Jepsen and Elle where a history leaves room: each file says where.
+//! Each checks the operations parsed by [`workload::read`](crate::history::workload::read) and describes the anomalies that it finds.
+//! Where a history is open to interpretation they follow Jepsen and Elle, as noted in each file.
 
 mod analysis;
 mod anomalies;

@@ -1,4 +1,4 @@
-//! A store that a Raft group keeps, see [`netsplit_machines::consensus::raft`].
+//! The driver of a store replicated by Raft, see [`netsplit_machines::consensus::raft`].
 
 mod observe;
 

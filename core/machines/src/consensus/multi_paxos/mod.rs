@@ -1,28 +1,28 @@
-//! Multi-Paxos: one leader runs phase one of Paxos once for all entries to come, and then only phase two for each.
+//! Multi-Paxos: a leader runs phase one of Paxos once for all future entries, then only phase two for each entry.
 //!
 //! ```text
 //! candidate  acceptor   acceptor
-//!    |--Prepare->|-------->|      promise to take part in no lower ballot, durable
-//!    |<-Promise--|---------|      with all that it has accepted beyond what the candidate knows to be chosen
-//!    |                            an election quorum: take over the latest value of each entry, and lead
+//!    |--Prepare->|-------->|      durably promise to reject lower ballots
+//!    |<-Promise--|---------|      with the entries accepted beyond the candidate's chosen prefix
+//!    |                            election quorum: adopt the latest value of each entry, and lead
 //!
 //! client     leader     acceptor   acceptor
-//!   |--command->|                                  accept it, in parallel with sending
-//!   |           |---Accept--->|-------->|          accept unless a higher ballot was promised, durable
-//!   |           |<--Accepted--|---------|          a commit quorum: chosen, carry it out
-//!   |<--answer--|                                  what is chosen travels with the next message
+//!   |--command->|                                  accept locally, in parallel with sending
+//!   |           |---Accept--->|-------->|          durably accept unless a higher ballot was promised
+//!   |           |<--Accepted--|---------|          commit quorum: chosen, apply it
+//!   |<--reply---|                                  the chosen index travels with the next message
 //! ```
 //!
-//! Use it where Raft fits, too: a write costs the same round trip. Here any replica can lead, whatever it has, because it learns
-//! the rest in phase one; and the two quorums may differ. Only an election quorum and a commit quorum must meet, so five replicas
-//! can commit with two if they elect with four: writes are faster, and elections need more.
+//! It fits wherever Raft does, and a write costs the same round trip. Unlike in Raft, any replica can lead, because it learns missing
+//! entries in phase one, and the two quorums may differ in size. Only election and commit quorums must intersect, so five replicas
+//! can commit with two if they elect with four: writes are faster, and elections need more replicas.
 //!
-//! Safety: **agreement** (no two replicas carry out different entries at one index), **completeness** (whoever leads has all
-//! that was chosen in lower ballots), and exactly-once semantics for commands with a stamp. Liveness, while an election quorum
+//! Safety: **agreement** (no two replicas apply different entries at one index), **completeness** (a leader has every entry
+//! chosen in lower ballots), and exactly-once semantics for stamped commands. Liveness, while an election quorum
 //! is up and connected: a leader emerges, and commands are committed.
 //!
-//! An acceptor takes the entries of a leader in order, from the first that it does not know to be chosen: simpler than entry by
-//! entry, and as fast unless messages are lost. Requirements on the driver: as for [`super::paxos`]. Membership is fixed, and the log is never compacted.
+//! An acceptor takes a leader's entries in order, from the first that it does not know to be chosen. This is simpler than independent
+//! slots, and as fast unless messages are lost. Driver requirements: as for [`super::paxos`]. Membership is fixed, and the log is never compacted.
 //!
 //! Sources: Lamport 2001, "Paxos made simple", section 3; Howard, Malkhi and Spiegelman 2016, "Flexible Paxos: quorum
 //! intersection revisited".

@@ -1,26 +1,25 @@
-//! Paxos: replicas choose one value for each decree, whoever proposes, and carry the values out in the order of the decrees.
+//! Paxos: replicas choose one value for each decree, from any proposer, and apply the values in decree order.
 //!
 //! ```text
 //! client    proposer      acceptor   acceptor
-//!   |--request->|                                a ballot of its own, durable
-//!   |           |---Prepare---->|-------->|      promise to take part in no lower ballot, durable
-//!   |           |<---Promise----|---------|      with what it has accepted before
-//!   |           |                                a quorum: take over the latest of these, or propose what waits
-//!   |           |----Accept---->|-------->|      accept unless a higher ballot was promised, durable
-//!   |           |<---Accepted---|---------|      a quorum: the value is chosen
-//!   |<--answer--|----Decided--->|-------->|      carry it out
+//!   |--request->|                                persist a new ballot
+//!   |           |---Prepare---->|-------->|      durably promise to reject lower ballots
+//!   |           |<---Promise----|---------|      with any previously accepted value
+//!   |           |                                quorum: adopt the latest such value, or propose a pending one
+//!   |           |----Accept---->|-------->|      durably accept unless a higher ballot was promised
+//!   |           |<---Accepted---|---------|      quorum: the value is chosen
+//!   |<--reply---|----Decided--->|-------->|      apply it
 //! ```
 //!
-//! Any process may propose at any time, so it needs no leader and no election; and two that propose at once can stop each
-//! other again and again: each promise to one breaks the round of the other. A random wait after each defeat ends such a
-//! duel sooner or later, a single proposer avoids it. A value costs two round trips and two writes to disk;
-//! [Multi-Paxos](super::multi_paxos) does without the first half as long as one leads.
+//! Any process may propose at any time, so there is no leader or election. Duelling proposers can livelock, because each promise to one
+//! aborts the other's round. Randomised backoff eventually ends a duel, and a single proposer avoids it. A value costs two round trips and
+//! two disk writes; [Multi-Paxos](super::multi_paxos) skips phase one while a leader is stable.
 //!
 //! Safety, for each decree: **agreement** (at most one value is chosen), **stability** (it stays chosen in every later ballot),
-//! **validity** (somebody has proposed it). Liveness, while a majority is up and connected: if one proposer is left alone for two
-//! round trips, its value is chosen.
+//! **validity** (it was proposed). Liveness, while a majority is up and connected: a proposer that is not preempted for two
+//! round trips gets its value chosen.
 //!
-//! Requirements on the driver: the rule of [`machine`](netsplit_base::machine), also for messages that a process sends to itself; a crash
+//! Driver requirements: the durability rule of [`machine`](netsplit_base::machine), also for messages that a process sends to itself; a crash
 //! loses everything but the durable records, from which [`Paxos::recover`] restarts. Messages may be lost, duplicated and
 //! reordered.
 //!

@@ -11,7 +11,7 @@
 //!   |--command-->|                                append, Persist in parallel with sending
 //!   |            |--AppendEntries-->|---->|       append, Persist
 //!   |            |<-----Matched-----|-----|       once durable
-//!   |<--answer---|                                a majority has it: commit, carry out
+//!   |<--reply----|                                a majority has it: commit, apply
 //!   |            |--AppendEntries-->|---->|       the commit index travels with the next message
 //! ```
 //!
@@ -21,10 +21,10 @@
 //! Safety (figure 3): **election safety** (at most one leader per term), **leader append-only**, **log matching** (two
 //! logs with the same index and term agree up to there), **leader completeness** (a committed entry is in the log of
 //! every later leader), **state machine safety** (no two replicas apply different commands at one index), and
-//! exactly-once semantics for commands with a stamp. Liveness, while a majority is up and connected: a leader emerges,
+//! exactly-once semantics for stamped commands. Liveness, while a majority is up and connected: a leader emerges,
 //! and commands are committed.
 //!
-//! Requirements on the driver: the rule of [`machine`](netsplit_base::machine) (outputs after a `Persist` in a step wait until
+//! Driver requirements: the durability rule of [`machine`](netsplit_base::machine) (outputs after a `Persist` in a step wait until
 //! it is durable); records become durable in order; [`Input::Persisted`] reports each; a crash loses everything but the
 //! durable records, from which [`Raft::recover`] restarts. Messages may be lost, duplicated and reordered.
 //!

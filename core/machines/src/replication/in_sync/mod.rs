@@ -1,4 +1,4 @@
-//! A log with a set of in-sync replicas: one replica leads, and what it appends is committed once every replica of the set has it.
+//! A replicated log with an in-sync replica set (ISR): an entry is committed once every replica in the ISR has it.
 //!
 //! ```text
 //! publisher         leader               followers            controller
@@ -11,18 +11,18 @@
 //!   |                  X                    |<-- Ping: term 2, 1 leads, in sync is 1
 //! ```
 //!
-//! Unlike a quorum the set adapts: n replicas bear n - 1 failures, one after the other, but each costs a pause of up to `lag`, in which
-//! nothing is committed. Only who is in sync may lead next, so nothing committed is lost. Two settings weaken that. An `unclean` election
-//! lets any replica lead when nobody in sync is there: available, and what it lacks is gone. And who appends may ask for less than
-//! the whole set to have an entry before it is confirmed ([`Acknowledge`]).
+//! Unlike a quorum, the ISR adapts: n replicas tolerate n - 1 successive failures, but each failure stalls commits for up to `lag`. Only an
+//! in-sync replica may become leader, so no committed entry is lost. Two settings weaken that. An `unclean` election lets any replica lead
+//! when no in-sync replica is up, which restores availability and loses the entries that it lacks. A producer may also request an
+//! acknowledgement from fewer replicas than the whole ISR ([`Acknowledge`]).
 //!
-//! A set of one is in sync with itself, so `minimum` refuses entries while the set is smaller: without it, `All` may mean one copy.
+//! The ISR can shrink to the leader alone, so `All` may mean one replica. `minimum` (min in-sync replicas) rejects entries while the ISR is too small.
 //!
-//! The leader sends only what its own disk has, so that it can go on in the same term after a short crash. The controller has no replacement
-//! here; while it is away the set stays as it is.
+//! The leader sends only entries that are on its own disk, so it can resume in the same term after a short crash. The controller has no
+//! failover here; while it is down, the ISR does not change.
 //!
-//! Sources: Apache Kafka, documentation 3.7, section 4.7, "Replication", and `replica.lag.time.max.ms`; KIP-101 (terms in the log tell where two
-//! logs part); Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing".
+//! Sources: Apache Kafka, documentation 3.7, section 4.7, "Replication", and `replica.lag.time.max.ms`; KIP-101 (leader epochs locate
+//! log divergence); Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing".
 
 mod controller;
 mod leader;

@@ -1,35 +1,35 @@
-//! Leader-follower replication: one replica takes all writes and sends its log to the others. A monitor asks all of them
-//! how they are, and appoints another leader when it has not heard from this one for too long.
+//! Leader-follower replication: the leader takes all writes and ships its log to the followers. A monitor pings every replica and
+//! promotes a follower when the leader times out.
 //!
 //! ```text
 //! client          leader               followers              monitor
 //!   | write x=5      |  Entries 7: x=5   |  |                     |
 //!   |--------------->|------------------>|->|                     |
 //!   |                |  disk             disk                     |
-//!   |<--- written ---|<-- Stored 7 ------|<-|   as many as wanted |
+//!   |<--- written ---|<-- Stored 7 ------|<-|   as many as required |
 //!   |                |<------------- Ping: term 1, 0 leads -------|
 //!   |                |-------------- Pong: log ends at 7 -------->|
 //!   |                X                   |<-- Ping: term 2, 1 leads    nothing heard for `timeout`
 //! ```
 //!
-//! The acknowledgement decides what a failover may lose: `Async` confirms a write as soon as the leader has it on disk, so
-//! what the followers do not have yet is lost with it; `SemiSync` waits for one follower, `Sync` for all that the monitor
-//! hears of. An old leader that comes back drops the entries that the new one does not have.
+//! The acknowledgement mode decides what a failover can lose. `Async` acknowledges a write once it is on the leader's disk, so
+//! unreplicated writes are lost with the leader. `SemiSync` waits for one follower, and `Sync` for all that the monitor can reach.
+//! An old leader that rejoins truncates the entries that the new leader lacks.
 //!
-//! The monitor decides alone, so a term has one leader. Nothing stops an old leader that is only cut off from the monitor:
-//! both take writes until they meet (split brain). With `fencing` a leader holds a lease instead: it stops by itself
-//! when the monitor has not answered it for `timeout`, which is before another one is appointed, if clocks run alike.
+//! The monitor decides alone, so each term has one leader. An old leader that is only partitioned from the monitor keeps running, and
+//! both leaders take writes until they meet (split brain). With `fencing`, a leader holds a lease and steps down when the monitor has not
+//! responded for `timeout`. That happens before a successor is promoted, provided that clocks run at the same rate.
 //!
-//! Reads by followers are behind, unless the client or the follower knows by how much: see [`Reads`]. In a session the client
-//! brings along the last index that it has seen, and a follower that has not got there waits, or refers to the leader. With a
-//! bound a follower answers only if it has lately asked the leader how far it is, and has got there since.
-//! A bound on versions is the leader's to keep: it confirms no write that would leave such a follower further behind, so writers pay.
+//! Follower reads are stale unless [`Reads`] bounds them. In a session, the client sends the last index that it has seen, and a follower
+//! that is behind waits or redirects to the leader. With a time bound, a follower responds only if it has recently fetched the leader's
+//! position and caught up to it. The leader enforces a version bound: it acknowledges no write that would leave such a follower further
+//! behind, so writers pay the cost.
 //!
-//! Use it where reads are many and a pause of seconds is bearable. It costs a copy of each write for each follower, and,
-//! synchronously, the slowest disk and network of them all. The monitor has no replacement here.
+//! Use it for read-heavy workloads that tolerate a failover of seconds. Each write is copied to every follower, and synchronous
+//! replication waits for the slowest disk and link. The monitor has no failover here.
 //!
 //! Sources: Kleppmann 2017, "Designing Data-Intensive Applications", chapter 5, "Leaders and followers"; Gray and
-//! Cheriton 1989, "Leases", section 2; Apache Kafka, KIP-101 (terms in the log tell where two logs part); Terry et al. 1994,
+//! Cheriton 1989, "Leases", section 2; Apache Kafka, KIP-101 (leader epochs locate log divergence); Terry et al. 1994,
 //! "Session guarantees for weakly consistent replicated data", and Terry 2013, "Replicated data consistency explained
 //! through baseball" (what each kind of read is good for).
 

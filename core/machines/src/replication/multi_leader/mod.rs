@@ -1,4 +1,4 @@
-//! Multi-leader replication: every replica takes writes at once, and sends them to the others later.
+//! Multi-leader replication: every replica accepts writes locally and replicates them asynchronously.
 //!
 //! ```text
 //! client 1        replica 0                         replica 1        client 2
@@ -7,30 +7,28 @@
 //!   |<--- written ---|                                 |--- written --->|
 //!   |                |------- Writes x=5 [1,0] ------->|                      neither had seen the other:
 //!   |                |<------ Writes x=6 [0,1] --------|                      a conflict
-//!   |                |------- Digest [1,1] ----------->|                      what is missing, if anything?
+//!   |                |------- Digest [1,1] ----------->|                      anti-entropy
 //! ```
 //!
-//! Each replica numbers the writes that it takes, and the others take them in that order. What got lost on the way, or came
-//! while a replica was down, is found by anti-entropy: now and then each tells the others how many writes of everybody it
-//! has, and gets the rest. Two writes of a key conflict if neither replica had the other write when it took its own. What
-//! happens then is a choice, and each leads all replicas to the same values whatever the order of arrival:
+//! Each replica numbers its writes, and the others apply them in that order. Anti-entropy repairs writes that were lost or sent while a
+//! replica was down: replicas periodically exchange version vectors and send the missing writes. Two writes to a key conflict if they are
+//! concurrent. Each conflict resolution converges, whatever the order of arrival:
 //!
-//! - `LastWriteWins`: the later timestamp counts. The other write is gone, although it was confirmed. Clocks that are wrong
-//!   make even a write that has seen the other one lose, unless they are hybrid: then a timestamp exceeds all that
-//!   its replica has seen.
-//! - `Siblings`: a write carries a version vector of what it replaces, which is all that its replica had of the key. What it
-//!   does not replace stays beside it, for the next writer to merge.
-//! - `Union`: a key is a set, each write adds its value, and none removes any: a grow-only set, the simplest CRDT.
-//! - `Crdt`: a key is a counter, or a set whose items can be removed, and every update counts: see [`Data`].
+//! - `LastWriteWins`: the later timestamp wins, and the other write is lost although it was acknowledged. With clock skew, even a causally
+//!   later write can lose. Hybrid logical clocks prevent that: a timestamp exceeds all that its replica has seen.
+//! - `Siblings`: a write carries a version vector of the versions that it replaces, which are all that its replica had for the key.
+//!   Concurrent versions remain as siblings for the next writer to merge.
+//! - `Union`: a key is a grow-only set, the simplest CRDT, and each write adds its value.
+//! - `Crdt`: a key is a counter or a set with removal, and every update takes effect: see [`Data`].
 //!
-//! In a session a user says which version of a key they have seen last, by its timestamp. A replica that has neither that one nor a newer
-//! one yet lets the read wait, and refuses it after a while: another replica may have it. Timestamps are hybrid then, so that a version
-//! that replaces another one is the newer one everywhere.
+//! In a session, a user sends the timestamp of the last version that they saw of a key. A replica without that version or a newer one
+//! delays the read and eventually rejects it, since another replica may have it. Sessions use hybrid timestamps, so that a version that
+//! replaces another is the newer one everywhere.
 //!
-//! With `causal` a replica shows a write only after all that the writer's replica had shown before it.
+//! With `causal`, a replica makes a write visible only after all writes that were visible at its origin.
 //!
-//! Use it for data centres that must each go on writing, quickly, whatever becomes of the links between them. It costs
-//! conflicts, and nobody can say what the value of a key is: only what it is here.
+//! Use it when every data centre must keep accepting writes at low latency, even during a network partition. The cost is conflicts, and
+//! that a key has no global value, only a value at each replica.
 //!
 //! Sources: Kleppmann 2017, "Designing Data-Intensive Applications", chapter 5, "Multi-Leader Replication" and "Detecting
 //! Concurrent Writes"; Terry et al. 1995, "Managing update conflicts in Bayou", section 3 (anti-entropy by vectors);

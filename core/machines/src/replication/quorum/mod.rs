@@ -1,50 +1,49 @@
-//! Leaderless replication by quorums: a write is confirmed when W of N replicas have it, a read when R have answered.
+//! Leaderless quorum replication: a write succeeds when W of N replicas have stored it, and a read when R have responded.
 //!
 //! ```text
 //! client        coordinator            replicas 0, 1, 2                   N = 3, W = 2, R = 2
 //!   | write x=5      |  Write x=5 (t, c)   |  |  |
 //!   |--------------->|-------------------->|->|->|   each: newer? then Persist; Written
 //!   |     written    |<--- Written --------|  |  |
-//!   |<---------------|<--- Written -----------|  |   W of them: answer; the third may come whenever
+//!   |<---------------|<--- Written -----------|  |   W of them: respond; the third may arrive later
 //!   | read x         |  Read x             |  |  |
 //!   |--------------->|-------------------->|->|->|
 //!   |                |<--- Value (t, c) 5 -|  |  |
-//!   |<------- 5 -----|<--- Value none ----------|   R of them: answer with the newest
-//!   |                |---- Write x=5 (t, c) --->|   read repair, after the answer
+//!   |<------- 5 -----|<--- Value none ----------|   R of them: respond with the newest
+//!   |                |---- Write x=5 (t, c) --->|   read repair, after the response
 //! ```
 //!
-//! Any process coordinates any request. With W + R > N every read sees every write that was confirmed before it. That
-//! alone is not linearizable: while a write is in progress, one read may see it and a later one may not. To be
-//! linearizable, a read writes back its result to W replicas before it answers, and a write first asks for the newest
-//! version, so that it is newer whatever the clocks say (the ABD algorithm).
+//! Any process can coordinate any request. With W + R > N, every read sees every write that was acknowledged before it. That
+//! alone is not linearizable: while a write is in flight, one read may see it and a later one may not. For
+//! linearizability, a read writes its result back to W replicas before it responds, and a write first fetches the newest
+//! version, so that its own is newer regardless of clock skew (the ABD algorithm).
 //!
-//! Where more processes than N replicas are at hand, quorums may be sloppy: a spare takes the write of a replica that is away,
-//! as a hint, and hands it over when the replica answers again.
+//! With more processes than N, quorums may be sloppy: a spare stores a write for an unreachable replica as a hint, and hands it off when
+//! the replica responds again (hinted handoff).
 //!
 //! ```text
 //! coordinator      replica 2       spare 3
-//!   | Write x=5        X             |      no answer within `patience`: replica 2 is away
+//!   | Write x=5        X             |      no response within `patience`: replica 2 is unreachable
 //!   |------ Hint for 2: x=5 -------->|      counts as the third of N
-//!   |                  |<-- Write ---|      replica 2 is back, and gets what it lacks
+//!   |                  |<-- Write ---|      replica 2 is back, and receives the missed writes
 //! ```
 //!
-//! So a write is confirmed as long as W processes of all are up. But W + R > N means nothing then: the W that have the write and
-//! the R that are asked need not meet. What replicas lack otherwise, such as writes that got lost, they find by
-//! anti-entropy: now and then each compares its Merkle tree with another's.
+//! A write then succeeds as long as any W processes are up, but W + R > N guarantees nothing: the write set and the read set need not
+//! intersect. Anti-entropy repairs other gaps, such as lost writes: each replica periodically compares its Merkle tree with another's.
 //!
-//! Use it where writes must continue while any minority of replicas is down, without the pause of an election.
-//! It costs waiting for W or R replicas, N messages per phase, and a second round trip each for write-back and
-//! read-before-write. A write that found no quorum has an unknown outcome: its copies at some replicas stay, and a
+//! Use it where writes must continue while any minority of replicas is down, without pausing for an election.
+//! It costs a wait for W or R replicas, N messages per phase, and a second round trip each for write-back and
+//! read-before-write. A write that reaches no quorum has an unknown outcome: it stays on some replicas, and a
 //! later read may return it.
 //!
-//! In a session a user says which version of a key they have seen last. A coordinator answers once a replica has reported that one or a
-//! newer one, and a write gets a later timestamp. So users see their own writes, and never less than before, even if W + R <= N.
+//! In a session, a user sends the last version that they saw of a key. The coordinator responds once a replica has reported that version
+//! or a newer one, and gives a write a later timestamp. This provides read-your-writes and monotonic reads even if W + R <= N.
 //!
-//! With replicas in several regions, quorums may be local: only replicas in the region of the coordinator count. Then nobody waits for
-//! another region, and users of one miss for a while what was confirmed in another.
+//! With replicas in several regions, quorums may be local: only replicas in the coordinator's region count. No request then waits for
+//! another region, but users may briefly miss writes that were acknowledged elsewhere.
 //!
-//! A spare answers reads with the hints that it has. A replica is taken for away by its coordinator alone, by silence, and is
-//! asked all the same: so its first answer ends that.
+//! A spare serves reads from its hints. Each coordinator marks a replica as unreachable on its own, by timeout, and keeps sending to it,
+//! so the first response clears the mark.
 //!
 //! Sources: `DeCandia` et al. 2007, "Dynamo", sections 4.4 to 4.7 (coordinators, quorums, read repair, hinted handoff,
 //! Merkle trees); Attiya,

@@ -10,7 +10,7 @@
 //!                      trial.successes of them succeeded
 //! ```
 //!
-//! Use it before every call to another process: callers of a dead or slow service get an answer at once and keep their
+//! Use it before every call to another process: callers of a dead or slow service fail fast and keep their
 //! threads, and the service gets time to recover. It costs requests that would have succeeded: those refused after the
 //! service has recovered, and those refused because the threshold is so low that chance opens the breaker.
 //!
@@ -19,7 +19,7 @@
 //!
 //! Sources: Nygard 2018, "Release It!", 2nd edition, section 5.2. The three libraries whose recorded behaviour
 //! this file reproduces: sony/gobreaker (generations, interval), failsafe-go (k of n, trial), resilience4j
-//! (rates, slow calls, minimum of calls, sliding window of time).
+//! (rates, slow calls, minimum call count, time-based sliding window).
 
 mod settings;
 #[cfg(test)]

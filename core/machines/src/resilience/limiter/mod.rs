@@ -1,14 +1,14 @@
-//! Limiters decide how many calls may pass: so many a second, so many in a window, so many at once, or as many as are answered well.
+//! Rate and concurrency limiters.
 //!
-//! | limiter | promises | a burst | memory |
+//! | limiter | guarantee | a burst | state |
 //! |---|---|---|---|
-//! | [`TokenBucket`] | `burst + rate t` calls in any time `t` | passes, or waits its turn | one instant |
-//! | [`WindowLimiter`] | so many calls in a window | passes, twice at the border of fixed windows | a counter, or each call |
-//! | [`AdaptiveLimit`] | as many calls at once as the callee answers quickly | finds the limit by itself | two numbers |
-//! | [`AdaptiveThrottle`] | little more than what a callee accepts | is refused by chance | two sums |
+//! | [`TokenBucket`] | at most `burst + rate t` calls in any time `t` | passes, or queues | one instant |
+//! | [`WindowLimiter`] | a maximum number of calls in a window | passes, doubled at a fixed window's boundary | a counter, or a log of calls |
+//! | [`AdaptiveLimit`] | as much concurrency as keeps latency low | moves the limit | two numbers |
+//! | [`AdaptiveThrottle`] | slightly more calls than the callee accepts | is rejected probabilistically | two sums |
 //!
-//! Use one before whatever must not be overrun, and the last two where nobody knows the limit. A limiter costs the calls that it refuses
-//! while there would have been room.
+//! Use a limiter in front of anything that must not be overloaded, and an adaptive one when its capacity is unknown. The cost is calls that
+//! are rejected while capacity was available.
 
 mod adaptive;
 mod throttle;

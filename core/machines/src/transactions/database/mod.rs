@@ -1,18 +1,17 @@
-//! A database in one process: transactions over several items, isolated from each other as far as it is told.
+//! A single-process database that runs multi-item transactions at a configurable isolation level.
 //!
 //! ```text
-//!                   reads                        writes                       a conflict
-//! read committed    the last commit              locked until the end         makes the second writer wait
-//! snapshot          the commits before it began  kept aside until the end     the second to commit is aborted
-//! serializable      locked until the end         locked until the end         makes one wait, or be aborted in a deadlock
-//! serializable      the commits before it began  kept aside until the end     aborts whoever may close a circle
-//! snapshot
+//!                         reads                   writes                  on conflict
+//! read committed          the latest commit       locked until the end    the second writer waits
+//! snapshot                a snapshot at begin     buffered until the end  the second committer aborts
+//! serializable            locked until the end    locked until the end    one waits, or aborts in a deadlock
+//! serializable snapshot   a snapshot at begin     buffered until the end  a transaction that may close a cycle aborts
 //! ```
 //!
-//! Writes are kept aside until the commit, so nobody reads what was never committed. Read committed loses updates: between
-//! a read and the write that follows from it others may write. A snapshot does not, but two transactions may each read what
-//! the other writes (write skew). Two-phase locking prevents that too, and readers wait for it; a serializable snapshot
-//! aborts instead, now and then for nothing.
+//! Writes are buffered until commit, so there are no dirty reads. Read committed allows lost updates: other transactions may write between
+//! a read and the write based on it. Snapshot isolation prevents that, but allows write skew: two transactions each read what
+//! the other writes. Two-phase locking prevents write skew too, and blocks readers. Serializable snapshot isolation
+//! aborts instead, with occasional false positives.
 //!
 //! Sources: Berenson et al. 1995, "A Critique of ANSI SQL Isolation Levels" (the levels, first committer wins); Gray and
 //! Reuter 1992, "Transaction Processing", chapters 7 and 8 (two-phase locking, deadlocks).

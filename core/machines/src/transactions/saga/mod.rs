@@ -1,4 +1,4 @@
-//! A saga is a transaction split into steps, each with a compensation: either all steps happen, or the completed ones are
+//! A saga is a transaction split into steps, each with a compensation: either all steps complete, or the completed ones are
 //! compensated in reverse order.
 //!
 //! ```text
@@ -11,18 +11,17 @@
 //!   |<---------- Compensated (7, 0) -|              |                    Compensated 7, 0: none left, ended
 //! ```
 //!
-//! Every order carries the key (saga, step), and a participant answers a repeated order as it did the first time, so the
-//! orchestrator may repeat it until it gets an answer. A record is durable before its consequences are sent, so the log
-//! says where to continue after a crash. An action without an answer may or may not have happened: it is compensated
-//! too, and a participant that gets a compensation first refuses the action when it arrives later.
+//! Every command carries the idempotency key (saga, step), and a participant repeats its first reply to a duplicate, so the
+//! orchestrator can retry until it gets a reply. A log record is durable before the resulting commands are sent, so the log
+//! shows where to resume after a crash. An action without a reply may or may not have happened, so it is compensated
+//! too. A participant that receives the compensation first rejects the late action.
 //!
-//! Steps may be joined, so that their orders are given at once: the next step waits for all of them, and where one is refused all of them are
-//! compensated.
+//! Steps may be joined to run in parallel. The next step waits for all of them, and if one is rejected, all of them are compensated.
 //!
-//! Use it where a change spans services without a common database and locks may not be held for long. It costs isolation:
-//! others see the money gone from A before it reaches B, or before it is back. And every step needs a compensation that
-//! cannot fail: here a compensation may overdraw an account. It may stay unanswered, though, and an orchestrator that
-//! gives up then leaves half a saga behind: [`SagaSettings::compensations`].
+//! Use it where a change spans services without a shared database and locks cannot be held for long. It gives up isolation:
+//! other transactions see the money missing from A before it reaches B or is refunded. Every step also needs a compensation that
+//! cannot fail, so here a compensation may overdraw an account. A compensation can still time out, and an orchestrator that
+//! gives up then leaves the saga partly applied: [`SagaSettings::compensations`].
 //!
 //! Source: Garcia-Molina and Salem 1987, "Sagas", on logging the begin of the saga, the end of each transaction, the
 //! abort and the end of each compensation; on backward recovery (compensate) and forward recovery (continue: a crash of

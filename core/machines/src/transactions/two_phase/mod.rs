@@ -1,45 +1,45 @@
-//! Two-phase commit: all participants promise first, then all carry out, or none does.
+//! Two-phase commit (2PC): all participants prepare and vote, then either all commit or none does.
 //!
 //! ```text
 //! coordinator                       A: debit 100    B: credit 100        logs
 //!   | Prepare ------------------------->|               |
 //!   | Prepare ----------------------------------------->|                A, B: Prepared, and the account is locked
 //!   |<---------------------------- Yes -|<--------- Yes-|
-//!   | (all have promised)               |   in doubt    |                coordinator: Committed
+//!   | (all have voted yes)              |   in doubt    |                coordinator: Committed
 //!   | Commit -------------------------->|               |
 //!   | Commit ------------------------------------------>|                A, B: Committed, and the lock is gone
 //!   |<--------------------------- Done -|<-------- Done-|                coordinator: Ended
 //! ```
 //!
-//! A participant that has said yes may neither carry out nor give up by itself: it is in doubt, and keeps its locks, until it hears the
-//! decision. If the coordinator is gone, it asks again and again, and everybody who needs the same account waits with it.
+//! A participant that has voted yes cannot commit or abort on its own: it is in doubt, and holds its locks, until it learns the
+//! decision. If the coordinator is down, the participant keeps polling, and every transaction that needs the same account blocks.
 //!
-//! Only a commit is written down by the coordinator. What its log does not know was aborted (presumed abort): so an abort costs
-//! no disk, and a coordinator that has crashed before it decided gives the right answer to whoever asks.
+//! The coordinator logs only commits. A transaction that is not in its log was aborted (presumed abort), so an abort needs
+//! no disk write, and a coordinator that crashed before deciding still answers inquiries correctly.
 //!
-//! With cooperative termination it asks the other participants too. That helps if one of them has heard the decision; if all are in doubt,
-//! all wait (Bernstein, Hadzilacos and Goodman 1987, "Concurrency Control and Recovery in Database Systems", section 7.4).
+//! With cooperative termination, a participant also asks the other participants. That helps if one of them knows the decision; if all are in doubt,
+//! all block (Bernstein, Hadzilacos and Goodman 1987, "Concurrency Control and Recovery in Database Systems", section 7.4).
 //!
-//! Three-phase commit puts a phase in between, so that nobody is ever in doubt while another one may have committed:
+//! Three-phase commit (3PC) adds a pre-commit phase, so that no participant is in doubt while another may have committed:
 //!
 //! ```text
 //! coordinator                       A               B                    logs
-//!   | (all have promised)               |               |
+//!   | (all have voted yes)              |               |
 //!   | PreCommit to both --------------->|-------------->|                A, B: PreCommitted
 //!   |<-------------------------- Ready -|<------- Ready-|                coordinator: Committed
 //!   | Commit to both ------------------>|-------------->|                A, B: Committed
 //! ```
 //!
-//! If the coordinator is gone, the participants settle it among themselves: to commit if who takes over knows that everybody has
-//! promised, else to abort. That cures the blocking as long as silence means a crash. Where the network is cut or somebody is only slow, both
-//! sides decide, and not always the same.
+//! If the coordinator is down, the participants decide among themselves: commit if the backup coordinator knows that all voted yes,
+//! otherwise abort. That avoids blocking only if a timeout implies a crash. With a network partition or a slow process, both
+//! sides decide, and their decisions may differ.
 //!
-//! Use it where a change must be seen whole or not at all, between few participants that are near each other. It costs four
-//! messages for each, and the availability of all: one that is away blocks the rest. Three phases cost six messages, and one more disk.
+//! Use it where a change must be atomic across a few nearby participants. It costs four messages for each participant, and needs
+//! all of them to be available: one that is down blocks the rest. 3PC costs six messages and one more disk write.
 //!
 //! Sources: Gray 1978, "Notes on data base operating systems", section 5.8.3.3; Mohan, Lindsay and Obermarck 1986, "Transaction
 //! management in the R* distributed database management system", section 3.1 (presumed abort); Skeen 1981, "Nonblocking commit protocols",
-//! sections 5 and 6 (three phases, and who decides when the coordinator is gone).
+//! sections 5 and 6 (three phases, and the termination protocol).
 
 mod coordinator;
 mod participant;

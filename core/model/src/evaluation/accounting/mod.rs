@@ -1,4 +1,4 @@
-//! The books of every run: each request ends once, and Little's law holds to the nanosecond.
+//! Accounting checks for every run: each request ends exactly once, and Little's law holds to the nanosecond.
 
 mod conservation;
 mod little;

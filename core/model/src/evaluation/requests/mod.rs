@@ -1,8 +1,12 @@
-//! Requests of clients: how many there were, how they ended, how long they took.
+//! Client request metrics: counts, outcomes and latency.
 //!
-//! They are counted by the moment at which they were meant to be sent, and measured if that lies in the window between
-//! warm-up and cool-down. Latency runs from that moment, so waiting before a request could be sent counts (Tene 2013, "How
-//! not to measure latency": no coordinated omission).
+//! A request is dated by its intended send time, and measured if that lies between warm-up and cool-down. Latency starts at that time, so
+//! it includes any wait before sending (Tene 2013, "How not to measure latency": no coordinated omission).
+//!
+//! `p99` covers all requests, because that is what users experience: a failed request counts with its time to failure. `p99_success`
+//! excludes failures, and an objective on it says so if there are many.
+//!
+//! A fallback is a separate outcome. Callers treat it as a success, and it counts towards availability but not goodput.
 
 mod budget;
 mod charts;

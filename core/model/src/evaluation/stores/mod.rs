@@ -1,4 +1,4 @@
-//! Stores: are they linearizable, and how fresh is what they return?
+//! Consistency verdicts and staleness metrics for stores.
 
 mod answers;
 mod bounded;

@@ -1,4 +1,7 @@
-//! Balancers: each passes requests on to one process behind it, and chooses by the `balance` of its call.
+//! Load balancers: each forwards a request to one backend process.
+//!
+//! A balancer is a service with one call and no concurrency limit. Its algorithm is the `balance` policy of that call, as for any other
+//! caller, so the parameter exists in one place.
 
 pub mod params;
 mod plan;

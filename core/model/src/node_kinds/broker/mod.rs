@@ -1,4 +1,4 @@
-//! Brokers: events on their way to those who subscribe, see [`netsplit_machines::events`].
+//! Message brokers: they store published events and deliver them to subscribers, see [`netsplit_machines::events`].
 //!
 //! ```text
 //! service -- publish --> [ slots ] --> disk --> each subscription --> a request of the subscriber, under its topic
@@ -6,10 +6,13 @@
 //!                                                    +-- acknowledged ----+
 //! ```
 //!
-//! The processes of a subscriber may share out the partitions of a topic. Then each tells the broker that it is up, as it would tell a
-//! registry, and an event goes to the owner of its partition alone.
+//! A delivery is an ordinary request to the subscriber, made by a background program of the broker, so concurrency limits, call policies,
+//! links and faults apply to it. The response is the acknowledgement, and the call's timeout is the visibility timeout.
 //!
-//! A broker on several processes has its log on all of them ([`netsplit_machines::replication::in_sync`]). The leader alone takes and delivers events.
+//! A subscriber's processes may form a consumer group. Each then sends heartbeats to the broker, as it would to a registry, and an event
+//! goes only to the owner of its partition.
+//!
+//! A broker with several processes replicates its log ([`netsplit_machines::replication::in_sync`]). Only the leader accepts and delivers events.
 
 mod ages;
 mod driver;

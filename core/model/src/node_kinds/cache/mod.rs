@@ -1,9 +1,9 @@
-//! Caches, aside of a store or before it, see [`netsplit_machines::traffic::Cache`].
+//! Caches, either cache-aside or inline in front of a store, see [`netsplit_machines::traffic::Cache`].
 //!
 //! ```text
-//! aside    read: value, or a miss            write: put, or drop
-//! before   read: value, else store -> keep   write through: store -> keep     around: store -> drop
-//!                                            write behind: keep, confirmed; later -> store
+//! aside    read: value, or a miss             write: put, or invalidate
+//! inline   read: value, else store -> fill    write-through: store -> fill     write-around: store -> invalidate
+//!                                             write-behind: fill, acknowledge; later -> store
 //! ```
 
 mod driver;

@@ -1,4 +1,4 @@
-//! Clients: where requests come from, at a rate or from users who wait for each answer.
+//! Clients generate requests: at a given rate (open loop), or from users who wait for each response (closed loop).
 
 pub mod params;
 mod plan;

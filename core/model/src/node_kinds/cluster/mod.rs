@@ -1,12 +1,13 @@
-//! Clusters: processes that watch each other, see [`netsplit_machines::detection`]. The first one that is thought to be up leads.
+//! Clusters: processes that monitor each other with a failure detector, see [`netsplit_machines::detection`]. The first member that is
+//! believed to be up is the leader.
 //!
 //! ```text
-//! caller -- request --> cluster/3 -- "cluster/1 leads" --> caller -- request --> cluster/1 -- answer
-//!                       cluster/2, cluster/3 ... <-- heartbeats, or questions and answers --> cluster/1
+//! caller -- request --> cluster/3 -- "cluster/1 leads" --> caller -- request --> cluster/1 -- response
+//!                       cluster/2, cluster/3 ... <-- heartbeats, or probes and acks --> cluster/1
 //! ```
 //!
-//! Until a crash of the leader is noticed, nobody answers. After a false alarm two lead at once, and so they do for a moment when a leader comes
-//! back: there is no vote.
+//! Requests fail until a leader's crash is detected. There is no election, so a false positive produces two leaders, and so does a leader's
+//! restart for a moment.
 
 mod driver;
 mod observer;

@@ -1,12 +1,13 @@
-//! Databases: they carry out transactions, see [`netsplit_machines::transactions::database`].
+//! Transactional databases, see [`netsplit_machines::transactions::database`].
 //!
 //! ```text
 //! service -- transaction "pay" of row 7 --> database: statement, statement, ... commit, log
 //!         <-- success, declined, conflict --
 //! ```
 //!
-//! A transaction is declared by its database and sent as a whole, as a stored procedure is. Time between statements, such as
-//! that of a caller who computes, is a statement of its own.
+//! A message cannot carry a program, so a transaction is declared by its database and invoked by number, like a stored procedure. Think
+//! time between statements is itself a statement. A transaction's effects are observed when its commit is durable, so verdicts never see
+//! work that a crash undid.
 
 mod driver;
 mod observer;

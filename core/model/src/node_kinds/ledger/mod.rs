@@ -1,4 +1,4 @@
-//! Ledgers: what services take for orders and give back, by the events that they hear, see [`netsplit_machines::events::Ledger`].
+//! Ledgers: event consumers that reserve stock or funds for orders and release them on failure, see [`netsplit_machines::events::Ledger`].
 
 mod driver;
 mod observer;

@@ -1,4 +1,4 @@
-//! Limiters: one limit for all processes of a service, which ask before they begin (a rate limit service).
+//! Rate limit services: one global limit that every process of a service checks before it handles a request.
 
 mod driver;
 pub mod params;

@@ -1,8 +1,8 @@
-//! Lock services: they grant locks with leases to the handlers of services, see [`netsplit_machines::transactions::leases`].
+//! Lock services: they grant leased locks with fencing tokens to service handlers, see [`netsplit_machines::transactions::leases`].
 //!
 //! ```text
-//! service -- wants lock 7 --> locks -- token 33 --> service: steps; transactions carry the token
-//!         -- gives back 33 -->                      (or crashes: then the lease ends)
+//! service -- acquire lock 7 --> locks -- token 33 --> service: steps; transactions carry the token
+//!         -- release 33 ------>                       (or crashes: then the lease expires)
 //! ```
 
 mod driver;

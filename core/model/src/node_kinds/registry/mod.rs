@@ -1,11 +1,11 @@
-//! Registries: they list the processes of services that register there, and forget those that are silent for too long.
+//! Service registries: they list registered processes and expire those whose heartbeats stop.
 //!
 //! ```text
-//! app/2 --heartbeat--> registry              silent for the time to live: app/2 is listed no more
-//! caller --which?----> registry --list--> caller -- request --> app/1, app/3
+//! app/2 --heartbeat--> registry              no heartbeat within the TTL: app/2 is removed
+//! caller --lookup----> registry --list--> caller -- request --> app/1, app/3
 //! ```
 //!
-//! A service that registers has `registers`, and a caller that asks has `discovery` among the policies of its call.
+//! A service registers with `registers`. A caller looks it up with the call policy `discovery`.
 
 mod driver;
 mod observer;

@@ -1,4 +1,4 @@
-//! The process of a router: requests pass through it, and keys move by calls of its own.
+//! The driver of a router: it forwards requests, and migrates keys with its own calls.
 
 mod pairs;
 

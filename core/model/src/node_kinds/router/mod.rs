@@ -1,12 +1,16 @@
-//! Routers of partitioned stores: each passes a request on to the store that has its key, see [`netsplit_machines::traffic::Directory`].
+//! Shard routers: each forwards a request to the store that owns its key, see [`netsplit_machines::traffic::Directory`].
 //!
 //! ```text
-//! request --> router --> the shard that has the key --> answer            other placement: read at the old shard,
-//!                    --> all shards, if the query is for no single key    write at the new one, note it on disk
-//!                    --> two shards, in a transaction on a pair of keys
+//! request --> router --> the shard that owns the key --> response     migration: read from the old shard,
+//!                    --> all shards (scatter-gather)                  write to the new one, log the move
+//!                    --> two shards, in a cross-shard transaction
 //! ```
 //!
-//! A shard is an ordinary store, so it may be replicated in any way, and is judged on its own as well.
+//! A shard is an ordinary store, which the router's driver calls with ordinary call policies. A shard may therefore use any replication
+//! mode. Verdicts check each shard, and the router as one store over all of them.
+//!
+//! A key is on one shard at a time: it migrates when no request is using it, and requests that arrive meanwhile wait. A router has a single
+//! process, because two would need consensus. It alone locks and logs cross-shard transactions, so shards need only compare-and-set.
 
 mod driver;
 mod observer;

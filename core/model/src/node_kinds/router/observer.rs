@@ -1,4 +1,4 @@
-//! Routers: how keys and requests are divided, what moves, and where data is.
+//! Router metrics and verdicts: key and load distribution, migrations and data placement.
 
 mod pairs;
 mod promises;

@@ -1,12 +1,13 @@
-//! Sagas: an orchestrator gives orders, participants carry them out and report, see [`netsplit_machines::transactions::saga`].
+//! Saga nodes: an orchestrator sends commands, and participants execute them and reply, see [`netsplit_machines::transactions::saga`].
 //!
 //! ```text
-//! request --> orchestrator --order--> work --> disk --report--> orchestrator --> disk --> next order, or answer
-//!             slot held until the saga has ended
+//! request --> orchestrator --command--> work --> disk --reply--> orchestrator --> disk --> next command, or response
+//!             worker held until the saga has ended
 //! ```
 //!
-//! Both sides name each other by the route between them. A saga has the number of the request that it is for,
-//! so whoever asks again, on whatever way, gets the same saga.
+//! Both sides identify each other by the route between them. A saga's id is that of the client request, so a retry reaches the same saga
+//! by any path. Commands are not calls: the orchestrator retries them itself, even after the client has given up, so call policies are
+//! rejected on these routes.
 
 pub mod observer;
 pub mod params;

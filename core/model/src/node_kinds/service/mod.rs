@@ -1,4 +1,4 @@
-//! Services: they work on requests and may call others, step by step.
+//! Services: they handle a request in steps, which may call other nodes.
 
 mod handlers;
 mod observer;

@@ -1,4 +1,6 @@
-//! Stores: they keep keys and values, replicated as their mode says, see [`crate::stores`].
+//! Key-value stores. [`crate::stores`] has their replication modes.
+//!
+//! A read waits for the disk if its key has a write that is not yet durable, so a crash cannot undo a value that was returned.
 
 pub mod params;
 mod plan;

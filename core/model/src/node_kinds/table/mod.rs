@@ -1,4 +1,4 @@
-//! Tables: rows in transactions, and events that are written with them, see [`netsplit_machines::events::Outbox`].
+//! Tables that write rows and their events in one transaction (the transactional outbox), see [`netsplit_machines::events::Outbox`].
 
 mod driver;
 mod observer;

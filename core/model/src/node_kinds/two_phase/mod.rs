@@ -1,17 +1,18 @@
-//! Orchestrators and participants that carry out transactions by two-phase or three-phase commit, see [`netsplit_machines::transactions::two_phase`].
+//! Coordinators and participants of two-phase and three-phase commit, see [`netsplit_machines::transactions::two_phase`].
 //!
 //! ```text
-//! request --> coordinator --prepare--> work, lock --> disk --promise--> coordinator --> disk --> answer
-//!                                                                            +--commit--> disk --> unlock
+//! request --> coordinator --prepare--> work, lock --> disk --vote--> coordinator --> disk --> response
+//!                                                                         +--commit--> disk --> unlock
 //! ```
 //!
-//! A coordinator of several processes has its log on all of them: whoever leads knows what was decided, and the others wait for nobody.
+//! A coordinator with several processes replicates its log, so a new leader knows every decision and participants do not block.
 //!
-//! A participant may stand on ordinary nodes: a store in the place of its disk (`stored`), and a service that it calls before it promises.
+//! A participant may use ordinary nodes: a store instead of its disk (`stored`), and a service that it calls before it votes.
 //!
-//! With three phases participants talk to each other, too, and settle what their coordinator has left.
+//! In three-phase commit, participants also talk to each other to finish the transactions of a failed coordinator.
 //!
-//! They are the nodes of [`crate::node_kinds::saga`] with another protocol: steps, accounts and numbers are the same.
+//! These are the nodes of [`crate::node_kinds::saga`] with another protocol. Steps, accounts and ids are the same, so a lab can switch
+//! the protocol and change nothing else.
 
 mod alarms;
 mod coordinator;

@@ -1,4 +1,4 @@
-//! Breakers: a caller stops calling what keeps failing, see [`netsplit_machines::resilience::CircuitBreaker`].
+//! Circuit breakers: a caller stops calling a callee that keeps failing, see [`netsplit_machines::resilience::CircuitBreaker`].
 
 pub(super) mod observer;
 pub mod params;

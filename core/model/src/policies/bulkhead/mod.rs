@@ -1,4 +1,4 @@
-//! Bulkheads: a caller has only so many attempts to one callee under way, see [`netsplit_machines::resilience::Bulkhead`].
+//! Bulkheads limit a caller's in-flight attempts to one callee, see [`netsplit_machines::resilience::Bulkhead`].
 
 pub mod params;
 

@@ -1,4 +1,4 @@
-//! Pools of connections: every attempt needs a connection of its caller to itself, see [`netsplit_machines::resilience::ConnectionPool`].
+//! Connection pools: every attempt needs exclusive use of a connection, see [`netsplit_machines::resilience::ConnectionPool`].
 
 pub(super) mod observer;
 pub mod params;

@@ -1,4 +1,4 @@
-//! Limits of calls: a caller sends only so many, see [`RateLimiter`], [`AdaptiveLimit`] and [`AdaptiveThrottle`].
+//! Client-side rate and concurrency limits, see [`RateLimiter`], [`AdaptiveLimit`] and [`AdaptiveThrottle`].
 
 use std::any::Any;
 use std::sync::Arc;

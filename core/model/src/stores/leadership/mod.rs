@@ -1,4 +1,7 @@
-//! Observations of every store whose replicas have a leader and a log: its leaders, the time without one, and the logs.
+//! Observations of stores with a leader and a log: leader changes, leaderless time and replica logs.
+//!
+//! A replica's log is rebuilt from the records that it persists, which are never sampled. The checkers therefore see what a crash lost
+//! without inspecting the state machine.
 
 mod invariants;
 mod leaders;

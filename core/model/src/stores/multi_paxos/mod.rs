@@ -1,4 +1,4 @@
-//! Mode `multi-paxos`: one leader, and quorums that only have to meet, see [`netsplit_machines::consensus::multi_paxos`].
+//! Mode `multi-paxos`: a stable leader with flexible quorums, see [`netsplit_machines::consensus::multi_paxos`].
 
 pub mod params;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Mode `paxos`: replicas agree on one entry of their log after the other, whoever proposes, see [`netsplit_machines::consensus::paxos`].
+//! Mode `paxos`: leaderless consensus on each log entry, see [`netsplit_machines::consensus::paxos`].
 
 pub(super) mod observer;
 pub mod params;

@@ -1,4 +1,4 @@
-//! Mode `single`: one process, no copy.
+//! Mode `single`: one process, no replication.
 
 mod driver;
 mod keys;

@@ -1,4 +1,4 @@
-//! Advice that starts from what failed: each objective or verdict that did not pass, its causes, and a measured cure.
+//! Diagnoses each objective or verdict that did not pass: its causes, and a measured fix.
 
 mod causes;
 mod check;

@@ -1,14 +1,14 @@
-//! One decree: the state of a replica in the choice of a single value, and the rules of the paper.
+//! Single-decree Paxos: a replica's state while one value is chosen, and the rules of the paper.
 //!
 //! ```text
-//! stand        a number that is greater than every ballot known here; ask for promises
-//! prepare      greater than what was promised: promise, and tell the value accepted last
-//! promised     by a quorum: the value of the highest ballot that anyone accepted; only if there is none, a new one
-//! accept       not less than what was promised: accept
-//! accepted     by a quorum: the value is chosen, now and in every later ballot
+//! stand        pick a ballot above every known ballot; request promises
+//! prepare      above the promised ballot: promise, and report the last accepted value
+//! promised     by a quorum: propose the accepted value with the highest ballot, or a new value if there is none
+//! accept       not below the promised ballot: accept
+//! accepted     by a quorum: the value is chosen, in this and every later ballot
 //! ```
 //!
-//! Phase one reaches a replica of every quorum that may have chosen a value, so no later ballot proposes another one.
+//! Phase one intersects every quorum that may have chosen a value, so no later ballot proposes a different one.
 
 use std::collections::{BTreeMap, BTreeSet};
 

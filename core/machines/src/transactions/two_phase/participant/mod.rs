@@ -1,14 +1,14 @@
-//! Participant: accounts, each locked by one transaction at a time, from its promise to the decision.
+//! A 2PC participant: it holds accounts, each locked by one transaction from prepare to the decision.
 //!
 //! ```text
 //!                    account is free           decision
 //! Prepare --> WAITING ---------> PREPARED ---------------> done, or forgotten
-//!                | Abort            | no decision for long: Ask, again and again
-//!                v                  | crash: it is PREPARED again, and locks what it locked
+//!                | Abort            | decision times out: Ask, repeatedly
+//!                v                  | crash: recovers as PREPARED, and reacquires its locks
 //!            forgotten
 //! ```
 //!
-//! With three phases it hears in between that all have promised (PRECOMMITTED), and need not wait for ever: see [`termination`].
+//! In 3PC it also learns that all participants voted yes (PRECOMMITTED), and need not block: see [`termination`].
 
 mod termination;
 

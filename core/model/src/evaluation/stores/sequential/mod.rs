@@ -1,12 +1,12 @@
-//! Sequential consistency: one order of all requests explains what everybody has read, and keeps the order of each user.
+//! Sequential consistency: one total order of all requests explains every read and respects each user's program order.
 //!
 //! ```text
 //! user 1   write x --- read y: none
 //! user 2   write y --- read x: none        causal, but whichever write was first, the other user must have seen it
 //! ```
 //!
-//! Unlike the clients of a history, a user may have several requests under way; those have no order. The question is NP-hard, so the search
-//! has a number of steps for each request. What it decides is exact.
+//! Unlike a client in a history, a user may have several requests in flight, and those are unordered. The problem is NP-hard, so the search
+//! has a step budget for each request. A decided result is exact.
 //!
 //! Sources: Lamport 1979, "How to make a multiprocessor computer that correctly executes multiprocess programs"; Gibbons and Korach 1997,
 //! "Testing shared memories", section 4.

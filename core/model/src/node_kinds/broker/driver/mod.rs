@@ -1,4 +1,4 @@
-//! The process of a broker: events in, deliveries out, and a disk that remembers both.
+//! The driver of a broker process: it accepts events, delivers them, and persists both.
 
 mod deliveries;
 mod recovery;

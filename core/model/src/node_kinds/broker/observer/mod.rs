@@ -1,4 +1,4 @@
-//! Events: how long they wait, what is lost, and what comes twice.
+//! Broker metrics and verdicts: consumer lag, lost events and duplicates.
 
 mod chains;
 mod groups;

@@ -1,4 +1,4 @@
-//! Clusters: how soon they notice a crash, how often they are wrong, and what that costs in messages.
+//! Cluster metrics: detection time, false positives and message overhead.
 
 mod fold;
 mod opinions;

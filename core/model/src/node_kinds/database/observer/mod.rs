@@ -1,4 +1,4 @@
-//! Databases: how transactions ended, whether they could have run one after the other, and whether rules hold.
+//! Database metrics and verdicts: transaction outcomes, serializability and invariants.
 
 mod fold;
 mod isolation;

@@ -1,4 +1,4 @@
-//! Entities and the events that they follow from; projections, and how far they are behind.
+//! Event sourcing metrics and verdicts: entity state against its events, and projection lag.
 
 mod entities;
 mod projections;

@@ -1,4 +1,4 @@
-//! Sagas: how they ended, what they promise, and how far each is.
+//! Saga metrics and verdicts: outcomes, guarantees and progress.
 
 mod fold;
 mod promises;

@@ -1,4 +1,4 @@
-//! Transactions by two-phase commit: how they ended, who was in doubt for how long, and whether each was carried out by all or none.
+//! Atomic commit metrics and verdicts: outcomes, time in doubt and atomicity.
 
 mod fold;
 mod promises;

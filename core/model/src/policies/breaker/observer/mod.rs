@@ -1,4 +1,4 @@
-//! Breakers: do they keep their rules, when were they open, and how they are at a moment.
+//! Circuit breaker observations: legal transitions, open periods and the state at an instant.
 
 mod rules;
 mod timeline;

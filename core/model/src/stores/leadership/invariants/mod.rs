@@ -1,4 +1,4 @@
-//! Watches the replicas of a group, observation by observation, and keeps the first breach of each promise.
+//! Checks the safety invariants of a replica group after each observation, and keeps the first violation of each.
 
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,4 @@
-//! Observations of stores whose replicas all take writes: conflicts, losses, and whether the replicas come to the same.
+//! Multi-leader metrics and verdicts: conflicts, lost writes and convergence.
 
 mod promises;
 mod table;

@@ -1,4 +1,4 @@
-//! Observations of stores that agree entry by entry: ballots, duels, and whether one value was decided.
+//! Paxos metrics and verdicts: ballots, duelling proposers and agreement.
 
 mod decrees;
 mod promises;

@@ -1,4 +1,4 @@
-//! Observations of stores of quorums: what replicas lack, and what spares keep for them.
+//! Quorum store observations: writes missing from replicas, and hints held by spares.
 
 mod expected;
 mod hints;

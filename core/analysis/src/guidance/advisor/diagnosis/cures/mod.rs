@@ -1,4 +1,4 @@
-//! Candidate cures for the symptoms of a run, the most conventional first. Measurement decides which of them work.
+//! Candidate fixes for the symptoms of a run, the most conventional first. Measurement decides which of them work.
 
 mod calls;
 mod nodes;

@@ -1,10 +1,9 @@
-//! Do breakers keep their rules? What was observed of calls and of states is held against a second account of
-//! the rules; no breaker is asked.
+//! Checks observed calls and state changes against an independent model of the circuit breaker rules.
 //!
 //! ```text
-//! closed     every call passes; it opens at once when the calls of this state reach the threshold, and only then
-//! open       no call passes; after its time, by the caller's clock, the next call finds it half open
-//! half open  so many probes pass, and what they show closes or opens it
+//! closed     every call passes; the breaker opens exactly when the calls of this state reach the threshold
+//! open       no call passes; after the open period, by the caller's clock, the next call finds it half-open
+//! half-open  a limited number of probes pass, and their results close or reopen it
 //! ```
 
 mod account;
