@@ -9,9 +9,9 @@ use netsplit_machines::consensus::raft::Parameters;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 #[doc(hidden)]
-pub use netsplit_engine::plan::{Load as Demand, Op as StepPlan};
+pub use crate::deprecated::plan::{OrchestratorSettings, OrderPlan, ParticipantSettings};
 #[doc(hidden)]
-pub use netsplit_model::node_kinds::saga::{OrchestratorSettings, OrderPlan, ParticipantSettings};
+pub use netsplit_engine::plan::{Load as Demand, Op as StepPlan};
 
 #[doc(hidden)]
 #[deprecated = "use `plan::DynamicTarget`"]

@@ -5,16 +5,16 @@
 pub use netsplit_engine::recording::*;
 
 #[doc(hidden)]
+pub use crate::deprecated::recording::{LogEntry, ReplicaLog};
+#[doc(hidden)]
+pub use crate::deprecated::recording::{Saga, SagaStep, sagas};
+#[doc(hidden)]
 pub use netsplit_engine::vocabulary::{
     BreakerState, Cause, MessageKind, NO_REQUEST, Observed, ReplicaRole as Standing, ReportName,
     SagaChange, Status, Verb as OperationKind, written_by,
 };
 #[doc(hidden)]
-pub use netsplit_model::node_kinds::saga::observer::{Saga, SagaStep, sagas};
-#[doc(hidden)]
 pub use netsplit_model::replay::Replay;
-#[doc(hidden)]
-pub use netsplit_model::stores::leadership::{LogEntry, ReplicaLog};
 
 #[doc(hidden)]
 #[deprecated = "use `recording::ClientRequest`"]

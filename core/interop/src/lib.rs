@@ -12,7 +12,7 @@
 //!
 //! # Example
 //!
-//! Import the timeout of a gRPC service config.
+//! Import the timeout of a gRPC service config. The config names no call, so its policies are under the empty name.
 //!
 //! ```
 //! use netsplit_interop::config_export::Format;
@@ -20,7 +20,7 @@
 //!
 //! let config = r#"{"methodConfig": [{"name": [{"service": "db"}], "timeout": "0.25s"}]}"#;
 //! let imported = import(config, Format::Grpc)?;
-//! assert_eq!(imported.policies["db"]["timeout"], "250ms");
+//! assert_eq!(imported.policies[""]["timeout"], "250ms");
 //! # Ok::<(), String>(())
 //! ```
 

@@ -1,7 +1,7 @@
 //! Released modules and names that have been replaced. `docs/upgrading.md` lists the replacements.
 //!
-//! Each crate keeps the released names of its own items in its `deprecated.rs`. Released names that span crates are hidden items of the
-//! facade's `plan`, `recording` and `verdicts`. The rest is here, and other modules only re-export it.
+//! Each crate keeps the released names of its own items in its `deprecated.rs`. The facade keeps the names that span crates: here, and as
+//! hidden items of `plan`, `recording` and `verdicts`. Other modules may only re-export this one.
 //!
 //! Only aliases and wrappers produce a deprecation warning: the compiler ignores `#[deprecated]` on a re-export. Two cases
 //! are re-exports nevertheless. Variants cannot be imported through a type alias (`use Holds::*`), and an alias with the name
@@ -38,6 +38,17 @@ pub mod outcome {
     pub type RouteSummary = crate::summary::RouteSummary;
     #[deprecated = "use `summary::Verdict`"]
     pub type Verdict = crate::summary::Verdict;
+}
+
+pub(crate) mod plan {
+    pub use netsplit_model::node_kinds::saga::{
+        OrchestratorSettings, OrderPlan, ParticipantSettings,
+    };
+}
+
+pub(crate) mod recording {
+    pub use netsplit_model::node_kinds::saga::observer::{Saga, SagaStep, sagas};
+    pub use netsplit_model::stores::leadership::{LogEntry, ReplicaLog};
 }
 
 pub(crate) mod session {
