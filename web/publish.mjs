@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-const { TRUNK_STAGING_DIR: site, NETSPLIT_SITE_PROFILE: profile, CARGO_TARGET_DIR = "target", ...own } = process.env;
+const { TRUNK_STAGING_DIR: site, NETSPLIT_BESIDE_TESTS: besideTests, CARGO_TARGET_DIR = "target", ...own } = process.env;
 // The toolchain and the flags of the page are not those of native programs.
 for (const name of ["RUSTUP_TOOLCHAIN", "CARGO_ENCODED_RUSTFLAGS"]) delete own[name];
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
@@ -29,8 +29,7 @@ for (const name of ["index.html", "netsplit.js", "products.js", "guidance-worker
 // The labs, run natively.
 const target = path.resolve(CARGO_TARGET_DIR);
 const native = { env: { ...own, CARGO_TARGET_DIR: target }, stdio: "inherit" };
-// By default with the features of the whole workspace, which reuses the test build.
-const selection = profile ? ["--profile", profile, "-p", "netsplit-site"] : ["--workspace"];
-const folder = { dev: "debug", test: "debug", bench: "release" }[profile || "dev"] ?? profile;
+// Naming a test selects the features of the test build, so that build is reused. Otherwise an unoptimised build is the quickest.
+const [folder, ...selection] = besideTests ? ["debug", "--workspace", "--test", "suites"] : ["draft", "--profile", "draft", "-p", "netsplit-site"];
 execFileSync("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"], native);
 execFileSync(path.join(target, folder, "netsplit-site"), [site], native);

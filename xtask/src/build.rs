@@ -12,7 +12,7 @@ pub(crate) fn build() -> Outcome {
 
 /// The same while the native tests are compiled. The site generator is taken from their build, so the core is not compiled again for it.
 pub(crate) fn beside_tests() -> Outcome {
-    finish(trunk()?.env("NETSPLIT_SITE_PROFILE", "test"))
+    finish(trunk()?.env("NETSPLIT_BESIDE_TESTS", "1"))
 }
 
 fn trunk() -> Outcome<Command> {
