@@ -37,7 +37,7 @@ fn validators(root: &Value, schema: &Value) -> Vec<Validator> {
     }
     match schema {
         Value::Object(parts) => {
-            found.extend(parts.values().flat_map(|part| validators(root, part)))
+            found.extend(parts.values().flat_map(|part| validators(root, part)));
         }
         Value::Array(parts) => found.extend(parts.iter().flat_map(|part| validators(root, part))),
         _ => {}
