@@ -71,13 +71,7 @@ impl Simulation {
                     original,
                     traced: packet.traced,
                 };
-                if condition.crashed || self.processes.is_starting(process) {
-                    self.send(request.response(Outcome::Refused, 0));
-                } else if packet.kind == MessageKind::Connect {
-                    self.accept_connection(&request);
-                } else {
-                    self.accept(request);
-                }
+                self.receive_request(process, condition.crashed, packet.kind, request);
             }
             // What it had begun is forgotten.
             _ if condition.crashed => out.note_received(&packet),
@@ -87,9 +81,7 @@ impl Simulation {
             }
             Body::Begun { call } => {
                 out.note_received(&packet);
-                if !condition.crashed {
-                    self.begun(call, packet.attempt);
-                }
+                self.begun(call, packet.attempt);
             }
             Body::Close { call } => {
                 out.note_received(&packet);
@@ -107,6 +99,24 @@ impl Simulation {
                 }
                 self.settle(call, packet.attempt, outcome, value);
             }
+        }
+    }
+
+    /// A request reached a host that is up. A process that has crashed or is starting refuses it.
+    #[inline]
+    fn receive_request(
+        &mut self,
+        process: u32,
+        crashed: bool,
+        kind: MessageKind,
+        request: Request,
+    ) {
+        if crashed || self.processes.is_starting(process) {
+            self.send(request.response(Outcome::Refused, 0));
+        } else if kind == MessageKind::Connect {
+            self.accept_connection(&request);
+        } else {
+            self.accept(request);
         }
     }
 
