@@ -46,18 +46,24 @@ fn format() -> Outcome {
 
 fn clippy() -> Outcome {
     let mut native = command("cargo", ["clippy", "--workspace", "--all-targets"]);
+    if linter_of_page().is_some() {
+        native.args(["--exclude", PAGE]);
+    }
     step(native.args(["--", "-D", "warnings"]), FIX)
 }
 
-/// Lints the page for its own target too, unless the Rust that compiles it came without Clippy.
-fn clippy_of_page() -> Outcome {
-    let has_clippy = |toolchain: &Toolchain| {
+/// The Rust that compiles the page, unless it came without Clippy.
+fn linter_of_page() -> Option<Toolchain> {
+    toolchain::present().filter(|toolchain| {
         let mut cargo: Command = toolchain.command("cargo");
         printed(cargo.args(["clippy", "--version"])).is_some()
-    };
-    let Some(toolchain) = toolchain::present().filter(has_clippy) else {
+    })
+}
+
+fn clippy_of_page() -> Outcome {
+    let Some(toolchain) = linter_of_page() else {
         println!(
-            "\nThe Rust that compiles {WASM} has no Clippy: the page was linted as native code only."
+            "\nThe Rust that compiles {WASM} has no Clippy: the page was linted as native code."
         );
         return Ok(());
     };

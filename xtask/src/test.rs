@@ -145,6 +145,8 @@ fn growth() -> Outcome {
 
 fn wasm() -> Outcome {
     let mut cargo = in_browser("test")?;
+    // Few suites run in the browser, so optimising the largest crate fully would take longer than it saves.
+    cargo.args(["--config", "profile.dev.package.netsplit-model.opt-level=1"]);
     cargo.args(["--no-fail-fast", "--lib", "--bins", "--tests"]);
     cargo.args(
         IN_BROWSER
