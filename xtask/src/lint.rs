@@ -76,7 +76,7 @@ fn clippy_of_page() -> Outcome {
         "--target",
         WASM,
     ]);
-    step(page.args(["--", "-D", "warnings"]), FIX)
+    step(page.args(["--no-deps", "--", "-D", "warnings"]), FIX)
 }
 
 fn documentation() -> Outcome {
