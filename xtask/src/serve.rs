@@ -12,7 +12,7 @@ const TRIES: u16 = 100;
 pub(crate) enum Optimised {
     /// Nothing: the quickest build.
     Nothing,
-    /// The engine only: the page is large, and simulates almost as fast as the published one.
+    /// Mainly the engine, without link-time optimisation.
     Engine,
     /// The page as it is published.
     Everything,

@@ -37,7 +37,7 @@ pub(crate) struct Call {
     pub(crate) context: CallContext,
 }
 
-/// An attempt that is under way.
+/// An attempt in flight.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attempt {
     /// Its number, from 1.

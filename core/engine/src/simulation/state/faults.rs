@@ -18,7 +18,7 @@ pub(crate) struct Targets {
     pub(crate) links: Vec<u32>,
 }
 
-/// In place of the number of a fault: a process is stopped by its supervisor.
+/// Sentinel fault index for a process that its supervisor stopped.
 const SUPERVISOR: u32 = u32::MAX;
 
 /// A rolling update that is under way.

@@ -31,7 +31,7 @@ impl Simulation {
         }
     }
 
-    /// An event is to go with the acknowledgement of the one that is handled.
+    /// Attaches an outgoing event to the acknowledgement of the current event.
     pub(super) fn enclose(&mut self, id: TaskId, topic: RequestKind) {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
@@ -41,7 +41,7 @@ impl Simulation {
         self.go_to(id, next);
     }
 
-    /// Takes down a piece of work that is done, and whether anybody still waits for what it is part of.
+    /// Records completed work, and whether a caller still waits for its request.
     pub(super) fn note_work(&mut self, id: TaskId) {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
