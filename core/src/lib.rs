@@ -56,7 +56,7 @@ pub use netsplit_machines::{
 };
 #[doc(inline)]
 pub use netsplit_model::{
-    evaluation, link, node_kinds, policies, presets, replay, scenario, stores,
+    evaluation, figures, link, node_kinds, policies, presets, replay, scenario, stores,
 };
 
 // Internals that the page and the CLI use.

@@ -6,6 +6,7 @@
 //! ```text
 //! Topology -> layout::Layout --+
 //! Frame -----------------------+-> diagram::draw  --+
+//! Figure -------------------------> figure::draw  --+
 //! Chart ---------------------------> chart::draw  --+-> scene::Scene -> svg::to_text, or a virtual DOM
 //! faults, cues ----------------> timeline::draw   --+
 //! StateTimeline ---------------------------> state_timelines::draw  --+
@@ -17,6 +18,7 @@
 pub mod chart;
 pub mod diagram;
 pub mod excerpt;
+pub mod figure;
 pub mod geometry;
 pub mod layout;
 pub mod lettering;

@@ -25,17 +25,17 @@ pub(crate) const GIVEN_UP: f64 = 10_000.0;
 /// Milliseconds after which a run that is out is abandoned for a newer one.
 const OVERDUE: f64 = 300.0;
 
-/// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, links, intentions.
-const LANES: usize = 11;
+/// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, figures, links, intentions.
+const LANES: usize = 12;
 
 /// The lane of runs.
 const RUNS: usize = 0;
 
 /// The lane of links; those before it are about a run.
-const LINKS: usize = 9;
+const LINKS: usize = 10;
 
 /// The lane of intentions.
-const INTENTIONS: usize = 10;
+const INTENTIONS: usize = 11;
 
 /// Report of the engine to the page.
 #[derive(Debug)]
@@ -308,6 +308,7 @@ impl Line {
             Response::SpaceTime { run, .. } => (6, *run),
             Response::Why { run, .. } | Response::Explained { run, .. } => (7, *run),
             Response::Written { run, .. } => (8, *run),
+            Response::Figure { run, .. } => (9, *run),
             Response::Linked { run, .. } => (LINKS, *run),
             Response::Amended(_) => (INTENTIONS, 0),
         };
@@ -337,6 +338,7 @@ fn lane_of(request: &Request) -> usize {
         Request::SpaceTime { .. } => 6,
         Request::Why { .. } | Request::Explain { .. } => 7,
         Request::Write { .. } => 8,
+        Request::Figure { .. } => 9,
         Request::Read(Reading::Link { .. }) => LINKS,
         Request::Read(Reading::Amend { .. }) => INTENTIONS,
     }
@@ -353,6 +355,7 @@ fn run_of(request: &Request) -> u32 {
         | Request::SpaceTime { run, .. }
         | Request::Why { run, .. }
         | Request::Explain { run, .. }
+        | Request::Figure { run, .. }
         | Request::Write { run, .. }
         | Request::Read(Reading::Link { run, .. }) => *run,
         Request::Read(Reading::Amend { .. }) => 0,

@@ -32,6 +32,7 @@ impl WarmUp {
             | Request::SpaceTime { .. }
             | Request::Why { .. }
             | Request::Explain { .. }
+            | Request::Figure { .. }
             | Request::Write { .. }
             | Request::Read(_) => {}
         }

@@ -34,6 +34,7 @@
 mod deprecated;
 
 pub mod evaluation;
+pub mod figures;
 pub mod link;
 pub mod node_kinds;
 pub mod planner;

@@ -2,9 +2,11 @@
 //!
 //! Without the feature `presets`, only the first is compiled in: the page fetches the others on demand.
 
+mod paths;
 mod revisions;
 mod search;
 
+pub use paths::{LEARNING_PATHS, LearningPath};
 pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search};
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{ControlState, Document, controls};
+use netsplit_model::scenario::{ControlState, Document, controls, standard_controls};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -19,6 +19,8 @@ pub struct Design {
     pub outline: Arc<Outline>,
     /// Its controls, beside the values of the original.
     pub controls: Vec<ControlState>,
+    /// The standard sliders. One that a control of the lab replaces is in `controls` too.
+    pub standard: Vec<ControlState>,
     /// Number of its faults.
     pub faults: u32,
     /// Name and label of each of its nodes.
@@ -48,6 +50,7 @@ impl Design {
             text: document.text(),
             outline: Arc::new(Outline::of(&scenario)),
             controls: controls(document, original),
+            standard: standard_controls(document, original),
             faults: faults.map_or(0, Vec::len) as u32,
             nodes: nodes().map(labelled).collect(),
             has_places: nodes().any(|(_, node)| !node["place"].is_null()),

@@ -30,6 +30,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_model::figures;
 use netsplit_model::replay::Replay;
 
 #[doc(hidden)]
@@ -95,6 +96,17 @@ impl Past {
         let (plan, recording) = (&self.plan, &self.recording);
         self.replay
             .get_or_init(|| Replay::new(Arc::clone(plan), Arc::clone(recording)))
+    }
+
+    fn figure(&self, id: &str, at: f64) -> Response {
+        let names = figures::names(&self.plan);
+        let exists = names.iter().any(|name| name.matches(id));
+        let figure = exists.then(|| self.replay().figure(id, Instant::from_secs(at)));
+        Response::Figure {
+            run: self.run,
+            names,
+            figure: figure.flatten().map(Box::new),
+        }
     }
 
     /// The run with its summary, which is made again.
@@ -201,6 +213,7 @@ impl Session {
                     diagram: viewer.space_time(&wanted),
                 });
             }
+            Request::Figure { run, at, id } => self.look(run, |past| past.figure(&id, at)),
             Request::Read(reading) => self.read(&reading),
             Request::Why { run, wanted } => self.inquire(run, wanted, latency_only),
             Request::Explain { run, wanted } => self.inquire(run, wanted, explained),

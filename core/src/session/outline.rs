@@ -30,6 +30,14 @@ pub struct Outline {
     pub source: String,
     /// Moments worth seeing, in seconds, each with its event.
     pub cues: Vec<(f64, String)>,
+    /// Start and duration, in seconds, of the cues that have a duration.
+    pub slow_motion: Vec<(f64, f64)>,
+    /// The figure that is shown first.
+    pub figure: String,
+    /// Ids of the metrics to show as tiles; empty for the default tiles.
+    pub tiles: Vec<String>,
+    /// Names of the controls that an embed shows; empty for the default controls.
+    pub embed_controls: Vec<String>,
 }
 
 /// A [`Try`] without its settings.
@@ -37,6 +45,10 @@ pub struct Outline {
 pub struct Offer {
     /// The step to try and the effect to look at, in words.
     pub says: String,
+    /// The answer to its question; empty if it asks none.
+    pub answer: String,
+    /// The figure to switch to.
+    pub figure: Option<String>,
     /// False if it is only words.
     pub acts: bool,
     /// Moment that the cursor goes to, in seconds.
@@ -61,6 +73,13 @@ impl Outline {
             watch: story.watch.clone(),
             not_modelled: story.not_modelled.clone(),
             source: story.source.clone(),
+            slow_motion: cues
+                .clone()
+                .filter_map(|cue| Some((cue.at.as_secs(), cue.lasts?.as_secs())))
+                .collect(),
+            figure: story.figure.clone(),
+            tiles: story.tiles.clone(),
+            embed_controls: story.embed_controls.clone(),
             cues: cues
                 .map(|cue| (cue.at.as_secs(), cue.says.clone()))
                 .collect(),
@@ -72,7 +91,12 @@ impl Offer {
     fn of(one: &Try) -> Self {
         Self {
             says: one.says.clone(),
-            acts: !one.set.is_empty() || !one.shows.is_empty() || one.at.is_some(),
+            answer: one.answer.clone(),
+            figure: one.figure.clone(),
+            acts: !one.set.is_empty()
+                || !one.shows.is_empty()
+                || one.at.is_some()
+                || one.figure.is_some(),
             at: one.at.map(Span::as_secs),
             shows: one.shows.clone(),
         }

@@ -8,6 +8,7 @@ use netsplit_base::panel::{LogLine, Sought, StateTable};
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_interop::run_export::Format;
+use netsplit_model::figures::{Figure, FigureName};
 use netsplit_model::link::Stem;
 use serde::{Deserialize, Serialize};
 
@@ -100,6 +101,15 @@ pub enum Request {
         run: u32,
         /// The requests that are shown one by one.
         wanted: WantedRequests,
+    },
+    /// A mechanism figure at an instant, and the list of all figures.
+    Figure {
+        /// Number of the run.
+        run: u32,
+        /// The instant, in seconds.
+        at: f64,
+        /// Id or family of the figure.
+        id: String,
     },
 }
 
@@ -247,5 +257,14 @@ pub enum Response {
         run: u32,
         /// Slow requests, failed requests and late events.
         explanation: Box<Explanation>,
+    },
+    /// The answer to [`Request::Figure`].
+    Figure {
+        /// Number of the run.
+        run: u32,
+        /// Every figure that the run offers.
+        names: Vec<FigureName>,
+        /// The requested figure; `None` if the run has no such figure.
+        figure: Option<Box<Figure>>,
     },
 }

@@ -296,6 +296,12 @@ impl State {
             Response::Explained { run, explanation } => {
                 self.why = Some((run, Shared::new(*explanation)));
             }
+            Response::Figure { run, names, figure } if run == self.shown => {
+                if *self.figures != names {
+                    self.figures = Shared::new(names);
+                }
+                self.figure = figure.map(|figure| Shared::new(*figure));
+            }
             Response::Amended(amended) => self.amended(amended),
             Response::Linked {
                 run,
@@ -307,6 +313,7 @@ impl State {
             | Response::Inspected { .. }
             | Response::Operations { .. }
             | Response::SpaceTime { .. }
+            | Response::Figure { .. }
             | Response::Why { .. }
             | Response::Written { .. } => {}
         }

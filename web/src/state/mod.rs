@@ -14,6 +14,7 @@ mod tests;
 mod trials;
 mod trying;
 
+use netsplit_core::figures::{Figure, FigureName};
 use netsplit_core::frame::Frame;
 use netsplit_core::link::Stem;
 use netsplit_core::panel::{LogLine, Sought, StateTable};
@@ -128,6 +129,12 @@ pub struct State {
     following: Option<(Shared<Design>, u32)>,
     /// State tables of the selected node at the cursor, with the index of that node.
     pub state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
+    /// The figure that the user or a link chose instead of the story's.
+    pub chosen_figure: Option<String>,
+    /// The figures that the run offers.
+    pub figures: Shared<Vec<FigureName>>,
+    /// The figure at the cursor; `None` while the architecture diagram is shown.
+    pub figure: Option<Shared<Figure>>,
     /// Light, dark, or as the system says.
     pub theme: Theme,
     /// True if the simulation does not answer.
@@ -256,6 +263,13 @@ impl Selection {
 }
 
 impl State {
+    /// Id or family of the figure to show.
+    pub fn wanted_figure(&self) -> &str {
+        self.chosen_figure
+            .as_deref()
+            .unwrap_or(&self.outline.figure)
+    }
+
     /// The page as a link opens it.
     pub fn open(link: &Opened) -> Self {
         let (design, seed) = link.first.clone();
@@ -301,6 +315,9 @@ impl State {
             chart: None,
             following: following.map(|(design, seed)| (design.into(), seed)),
             state_tables: None,
+            chosen_figure: None,
+            figures: Shared::default(),
+            figure: None,
             theme: Theme::Auto,
             broken: false,
         };

@@ -73,6 +73,9 @@ pub fn App(props: &AppProps) -> Html {
     };
     let sheet = sheets::use_sheet(&state);
     let is_covered = !embed.on && (sheet.is_some() || state.selection.is_some());
+    if embed.on {
+        return html! { <div class="app embed" ref={place}>{ super::embedded::draw(&state, &embed, step) }</div> };
+    }
     let bare = embed.controls.as_ref().is_some_and(Vec::is_empty);
     html! {
         <div class={classes!("app", bare.then_some("bare"), embed.on.then_some("embed"), is_covered.then_some("covered"), if embed.on { None } else { sheets::class(&sheet) })} ref={place}>

@@ -48,6 +48,7 @@ pub(super) fn use_engine(state: &Handle, engine: &Engine) {
     use_log(state, engine);
     use_stretch(state, engine);
     use_inside(state, engine);
+    use_figure(state, engine);
     use_why(state, engine);
     use_playing(state, engine, player);
 }
@@ -171,6 +172,19 @@ fn use_inside(state: &Handle, engine: &Engine) {
                 at: *at,
                 node,
             });
+        }
+    });
+}
+
+/// The figure follows the cursor.
+#[hook]
+fn use_figure(state: &Handle, engine: &Engine) {
+    let engine = engine.clone();
+    let wanted = (state.shown, state.cursor, state.wanted_figure().to_owned());
+    use_effect_with(wanted, move |wanted| {
+        let (run, at, id) = wanted.clone();
+        if run > 0 {
+            engine.ask(Request::Figure { run, at, id });
         }
     });
 }

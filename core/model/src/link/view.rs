@@ -11,9 +11,9 @@ use crate::scenario::{Tab, apply};
 pub const LONGEST_NAME: usize = 40;
 
 /// Names that say how to show a lab rather than what it is. No lab has a control of such a name.
-pub const VIEW_NAMES: [&str; 17] = [
+pub const VIEW_NAMES: [&str; 18] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
-    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
+    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step", "figure",
 ];
 
 /// The first release reserved only this many of [`VIEW_NAMES`]. Stored scenarios may have controls with the other names.

@@ -5,7 +5,7 @@
 mod impairment;
 mod log;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use netsplit_base::frame::{Flight, Frame, ProcessFrame, RouteFrame};
 use netsplit_base::panel::{Mark, StateTable, Tone};
@@ -16,6 +16,7 @@ use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
 
 use crate::evaluation;
+use crate::figures::{Figure, FigureName, Figures};
 use impairment::RouteLinks;
 
 /// Entries between two keyframes.
@@ -26,8 +27,9 @@ const KEYFRAME: usize = 2048;
 pub struct Replay {
     plan: Arc<Plan>,
     recording: Arc<Recording>,
-    /// Tables of what processes hold, each with its node.
-    tables: Vec<(u32, Box<dyn NodeTable>)>,
+    /// State tables, each with its node; built on first use.
+    tables: OnceLock<Vec<(u32, Box<dyn NodeTable>)>>,
+    figures: Figures,
     keyframes: Vec<State>,
 }
 
@@ -36,7 +38,8 @@ impl Clone for Replay {
         Self {
             plan: Arc::clone(&self.plan),
             recording: Arc::clone(&self.recording),
-            tables: tables(&self.plan, &self.recording),
+            tables: OnceLock::new(),
+            figures: Figures::of(&self.plan),
             keyframes: self.keyframes.clone(),
         }
     }
@@ -64,7 +67,8 @@ impl Replay {
             }
         }
         Self {
-            tables: tables(&plan, &recording),
+            tables: OnceLock::new(),
+            figures: Figures::of(&plan),
             plan,
             recording,
             keyframes,
@@ -74,7 +78,8 @@ impl Replay {
     /// The frame at one moment, for callers that need no other: the recording is read only up to that moment.
     pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
         let from_the_start = Self {
-            tables: Vec::new(),
+            tables: OnceLock::new(),
+            figures: Figures::of(plan),
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
             keyframes: vec![State::start(plan)],
@@ -84,10 +89,23 @@ impl Replay {
 
     /// State tables of a node at a moment, what happened at that moment included.
     pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
-        let own = self.tables.iter().filter(|(of, _)| *of == node);
+        let all = self
+            .tables
+            .get_or_init(|| tables(&self.plan, &self.recording));
+        let own = all.iter().filter(|(of, _)| *of == node);
         self.look(at, |moment| {
             own.map(|(_, table)| table.at(moment)).collect()
         })
+    }
+
+    /// The figures that this run offers, the most specific first.
+    pub fn figures(&self) -> Vec<FigureName> {
+        self.figures.names()
+    }
+
+    /// A figure at an instant. `id` is the id of a figure, or the name of a family for its first figure.
+    pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
+        self.look(at, |moment| self.figures.at(id, moment))
     }
 
     /// The recording.

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::document::get;
 use super::parameter::{self, find, read, write};
 use super::typed::{parse, print, within};
-use super::{Control, Document, Scenario};
+use super::{Control, Document, Scenario, StandardSlider};
 
 /// A control, or any parameter, as it stands now.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -30,6 +30,10 @@ pub struct ControlState {
     pub optional: bool,
     /// The value may change in the middle of a run.
     pub live: bool,
+    /// The standard slider whose place it takes.
+    pub standard: Option<StandardSlider>,
+    /// Values that are shown under another label, `none` among them: (value, label).
+    pub labels: Vec<(String, String)>,
 }
 
 /// Editor of a value.
@@ -69,6 +73,12 @@ pub enum Editor {
 }
 
 impl ControlState {
+    /// The label to show for a value, such as `unbounded` for `none`.
+    pub fn label_of<'a>(&'a self, value: &'a str) -> &'a str {
+        let found = self.labels.iter().find(|(own, _)| own == value);
+        found.map_or(value, |(_, label)| label)
+    }
+
     /// True if the value differs from the original's.
     pub fn is_changed(&self) -> bool {
         self.text != self.original
@@ -89,6 +99,31 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
         state(control, &now, &now_full, text, original)
     });
     states.flatten().collect()
+}
+
+/// The standard sliders: added latency, packet loss, error rate and load. A lab's own control may take the place of one.
+pub fn standard_controls(document: &Document, original: &Document) -> Vec<ControlState> {
+    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
+        return Vec::new();
+    };
+    let (now_full, then_full) = (now.write(), then.write());
+    let all = [
+        (StandardSlider::Latency, "Added latency", "0s", "500ms"),
+        (StandardSlider::Loss, "Packet loss", "0%", "50%"),
+        (StandardSlider::Errors, "Error rate", "0%", "50%"),
+        (StandardSlider::Load, "Load", "0.1", "10"),
+    ];
+    let states = all.map(|(slot, label, from, to)| {
+        let path = format!("global.{}", slot.word());
+        let [from, to] = [from, to].map(|end| end.parse::<f64>().map_or(end.into(), Value::from));
+        let written = serde_json::json!({ "name": path, "label": label, "path": path, "from": from, "to": to, "replaces": slot.word() });
+        let global: Control = netsplit_base::params::read(&written).ok()?;
+        let own = now.controls.iter().find(|own| own.replaces == Some(slot));
+        let control = own.unwrap_or(&global);
+        let text = current(control, &now, &now_full);
+        state(control, &now, &now_full, text, current(control, &then, &then_full))
+    });
+    states.into_iter().flatten().collect()
 }
 
 /// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
@@ -352,6 +387,8 @@ fn state(
         original,
         optional: control.template.is_none() && param.as_ref().is_some_and(|param| param.optional),
         live: param.is_some_and(|param| param.live),
+        standard: control.replaces,
+        labels: control.labels.clone().into_iter().collect(),
     })
 }
 

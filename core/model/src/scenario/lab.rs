@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::Value;
 
-use super::Scenario;
+use super::{Scenario, StandardSlider};
 
 declare! {
     /// A control that a lab puts in front: one slider, switch or choice over one or more paths.
@@ -37,6 +37,10 @@ declare! {
         at_most: Option<String> = None;
         /// Value at the start, where a template hides it.
         default: Option<Value> = None;
+        /// The standard slider whose place it takes, so that the page shows one slider instead of two.
+        replaces: Option<StandardSlider> = None;
+        /// Labels to show instead of values, by value: option names, and `none` (for example `unbounded`).
+        labels: BTreeMap<String, String> = BTreeMap::new();
         /// Named patches to choose from; the first is the start.
         options: Vec<Choice> = Vec::new();
     }
@@ -83,6 +87,16 @@ declare! {
     pub struct Story {
         /// The lesson, in one or two sentences.
         claim: String = String::new();
+        /// The figure that is shown first, such as `consensus` or `queue:app`; `diagram` is the architecture diagram.
+        figure: String = crate::figures::DIAGRAM.to_owned();
+        /// The instant that is shown first. The default is half a second after the first cue.
+        opens_at: Option<Span> = None, in 0.0..=86400.0;
+        /// Ids of the metrics to show as tiles, the most important first. An embed shows the first three.
+        tiles: Vec<String> = Vec::new();
+        /// Names of the one to three controls that an embed shows.
+        embed_controls: Vec<String> = Vec::new();
+        /// Search terms: synonyms, abbreviations and product names.
+        keywords: Vec<String> = Vec::new();
         /// Things to try, in their order.
         tries: Tries = Tries::default();
         /// A table of its source, beside what is measured.
@@ -99,9 +113,12 @@ declare! {
 }
 
 impl Scenario {
-    /// The moment that is shown first, in seconds: half a second into the first cue, when something is to be seen.
+    /// The instant that is shown first, in seconds: the story's choice, or half a second after the first cue.
     pub fn first_moment(&self) -> f64 {
         let duration = self.duration.as_secs();
+        if let Some(at) = self.story.opens_at {
+            return at.as_secs().min(duration);
+        }
         let first = self.story.cues.first();
         first.map_or(duration * 0.4, |cue| (cue.at.as_secs() + 0.5).min(duration))
     }
@@ -146,6 +163,8 @@ declare! {
     pub struct Cue {
         /// Its moment.
         at: Span, in 0.0..=86400.0;
+        /// Duration of the event. Playback slows down so that it takes a few seconds.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
         /// Event of that moment.
         says: String;
     }
@@ -156,6 +175,10 @@ declare! {
     pub struct Try {
         /// The step to try and the effect to look at, in words.
         says: String;
+        /// The answer to its question, revealed after trying.
+        answer: String = String::new();
+        /// The figure to switch to; the default keeps the current one.
+        figure: Option<String> = None;
         /// Values of controls or paths that differ from the lab's.
         set: BTreeMap<String, Value> = BTreeMap::new();
         /// Moment that the cursor goes to; evidence that is opened has one of its own.
@@ -272,6 +295,8 @@ impl Field for Written {
             let says = String::read(value, path, issues)?;
             return Some(Self(Try {
                 says,
+                answer: String::new(),
+                figure: None,
                 set: BTreeMap::new(),
                 at: None,
                 shows: Vec::new(),

@@ -12,6 +12,7 @@ mod control;
 mod document;
 mod fault;
 mod fault_sentence;
+mod global;
 mod json;
 mod lab;
 mod limit;
@@ -34,13 +35,14 @@ pub use call::{
     Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry, Tokens,
 };
 pub use change::{change, changed};
-pub use control::{ControlState, Editor, apply, controls};
+pub use control::{ControlState, Editor, apply, controls, standard_controls};
 pub(crate) use control::{kind_of, may_set};
 pub use document::{Document, LONGEST};
 pub use fault::{
     Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,
     Outages, Pause, Restart, Rollout, Scope, Set, Slow,
 };
+pub use global::{Global, StandardSlider};
 pub use json::read as read_json;
 pub use lab::{
     Choice, Claim, Control, Cue, Objective, Shown, SourceColumn, SourceRow, SourceTable, Story,
@@ -93,6 +95,8 @@ declare! {
         requests: BTreeMap<String, RequestType> = BTreeMap::new();
         /// Load of each client, by its name.
         workload: BTreeMap<String, Workload>;
+        /// Latency, packet loss, errors and load that apply to the whole system.
+        global: Global = defaults();
         /// Things that go wrong.
         faults: Vec<Fault> = Vec::new();
         /// Controls that the lab puts in front.

@@ -68,6 +68,8 @@ fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState 
         text,
         optional: param.optional,
         live: param.live,
+        standard: None,
+        labels: Vec::new(),
     }
 }
 

@@ -1,0 +1,16 @@
+//! The ring figure.
+
+use serde::{Deserialize, Serialize};
+
+use super::Family;
+
+pub(super) const FAMILY: Family = Family {
+    word: "ring",
+    subjects: |_| Vec::new(),
+    prepare: |_, _, _| unreachable!("it has no subjects"),
+};
+
+/// The state of the ring figure.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Ring {}

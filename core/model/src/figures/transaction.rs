@@ -1,0 +1,16 @@
+//! The transaction figure.
+
+use serde::{Deserialize, Serialize};
+
+use super::Family;
+
+pub(super) const FAMILY: Family = Family {
+    word: "transaction",
+    subjects: |_| Vec::new(),
+    prepare: |_, _, _| unreachable!("it has no subjects"),
+};
+
+/// The state of the transaction figure.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Transaction {}

@@ -1,0 +1,48 @@
+//! The four settings that every scenario has: added latency, packet loss, error rate and load.
+
+use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::time::Span;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
+declare! {
+    /// Conditions that apply to the whole system. The defaults change nothing.
+    pub struct Global {
+        /// One-way latency added to every message on every link.
+        latency: Span = Span::ZERO, in 0.0..=60.0;
+        /// Probability that a message is lost, on every link.
+        loss: Share = Share(0.0), in 0.0..=1.0;
+        /// Probability that a request fails, at every service and store.
+        errors: Share = Share(0.0), in 0.0..=1.0;
+        /// Factor on every open-loop request rate and closed-loop user count.
+        load: f64 = 1.0, in 0.01..=1000.0;
+    }
+}
+
+choices! {
+    /// One of the four standard sliders.
+    pub enum StandardSlider {
+        /// Added network latency.
+        Latency = "latency",
+        /// Packet loss.
+        Loss = "loss",
+        /// Error rate.
+        Errors = "errors",
+        /// Load.
+        Load = "load",
+    }
+}
+
+impl Serialize for StandardSlider {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.word())
+    }
+}
+
+impl<'de> Deserialize<'de> for StandardSlider {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let word = String::deserialize(deserializer)?;
+        let all = [Self::Latency, Self::Loss, Self::Errors, Self::Load];
+        let found = all.into_iter().find(|slider| slider.word() == word);
+        found.ok_or_else(|| de::Error::unknown_variant(&word, Self::WORDS))
+    }
+}

@@ -1,0 +1,32 @@
+//! Draws the mechanism figures. Each is laid out for the size that it is given, so its text is never scaled.
+
+mod canvas;
+mod consensus;
+mod log;
+mod queue;
+mod replicas;
+mod ring;
+mod transaction;
+
+use netsplit_core::figures::{Body, Figure};
+
+use crate::scene::Scene;
+use canvas::Canvas;
+
+/// The smallest width and height, in pixels, for which figures are laid out.
+pub const SMALLEST: (f64, f64) = (320.0, 220.0);
+
+/// Draws a figure into a box of this size, or of [`SMALLEST`] if that is larger.
+pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
+    let mut canvas = Canvas::new(width.max(SMALLEST.0), height.max(SMALLEST.1));
+    match &figure.body {
+        Body::Consensus(state) => consensus::draw(&mut canvas, state),
+        Body::Replicas(state) => replicas::draw(&mut canvas, state),
+        Body::Ring(state) => ring::draw(&mut canvas, state),
+        Body::Log(state) => log::draw(&mut canvas, state),
+        Body::Transaction(state) => transaction::draw(&mut canvas, state),
+        Body::Queue(state) => queue::draw(&mut canvas, state),
+        _ => {}
+    }
+    canvas.finish(format!("{}. {}", figure.name.title, figure.description))
+}
