@@ -62,9 +62,9 @@ fn label(excerpt: &Excerpt) -> String {
     let proof = bars.filter(|bar| excerpt.proof.contains(&bar.request));
     let says: Vec<&str> = proof.map(|bar| bar.says.as_str()).collect();
     if says.is_empty() {
-        return "Operations of a history".to_owned();
+        return "Operations in the history".to_owned();
     }
-    format!("Operations that show it. {}.", says.join(". "))
+    format!("Operations that prove the violation. {}.", says.join(". "))
 }
 
 /// The x of each moment, and behind them the right end: far enough apart for all words, or if there is no room, for those of the evidence, and at

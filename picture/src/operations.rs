@@ -67,7 +67,7 @@ fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
     let all = operations.lanes.iter().flat_map(|lane| &lane.bars);
     let proof = match all.filter(count).count() {
         0 => String::new(),
-        marked => format!(", {marked} of them prove a verdict"),
+        marked => format!(", with {marked} marked as evidence"),
     };
     format!(
         "{} from {:.3} s to {:.3} s{proof}",

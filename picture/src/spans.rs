@@ -100,7 +100,7 @@ impl Labels {
         let free = |taken: &[(f64, f64)]| {
             taken
                 .iter()
-                .all(|(a, b)| end + 8.0 < *a || start > *b + 8.0)
+                .all(|(a, b)| end + 16.0 < *a || start > *b + 16.0)
         };
         let row = self.rows.iter_mut().find(|(_, taken)| free(taken))?;
         row.1.push((start, end));

@@ -19,7 +19,7 @@ pub fn draw(
     faults: &[(f64, f64)],
 ) -> Scene {
     let mut scene = Scene::new("p-sparkline", width, height);
-    "Its course over the run".clone_into(&mut scene.label);
+    "Trend over the run".clone_into(&mut scene.label);
     let heights = (EDGE, height - EDGE);
     let x = |share: f64| EDGE + (width - 2.0 * EDGE) * share.clamp(0.0, 1.0);
     for (_, from, to) in spans::layers(faults) {

@@ -4,7 +4,7 @@ use netsplit_core::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::shown;
-use crate::number::print;
+use crate::number::{plural, print};
 use crate::scene::{Element, Group, Scene};
 use crate::spans::{self, Labels};
 use crate::time_axis::{RIGHT, TimeAxis};
@@ -41,32 +41,31 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     let top = (options.height - BELOW - BAR).max(BAR);
     let bar = Rect::new(axis.left, top, axis.right - axis.left, BAR);
     let mut scene = Scene::new("p-timeline", options.width, options.height);
+    let active = options.faults.iter().filter(|fault| fault.is_ever_active());
+    let active = active.count();
     scene.label = format!(
-        "Timeline at {:.3} s of {} s, {} faults",
+        "Timeline at {:.3} s of {} s, {}",
         options.cursor,
         print(axis.duration),
-        options
-            .faults
-            .iter()
-            .filter(|fault| fault.is_ever_active())
-            .count()
+        plural(active, "fault")
     );
     scene.elements.extend(track(&axis, bar, options));
     scene.elements.extend(ticks(&axis, bar));
     scene.elements.extend(points(&axis, bar, options));
     // The labels stand still while the playhead passes behind them.
     scene.push(playhead(&axis, bar, options.cursor));
-    let labels = labels(&axis, top, options.width);
+    let labels = labels(&axis, top, options.width, active);
     let faults = spans::labels_above(&axis, options.faults, labels);
     scene.elements.extend(faults);
     scene
 }
 
-/// As many rows of labels as there is height for, the lowest first.
-fn labels(axis: &TimeAxis, top: f64, width: f64) -> Labels {
+/// The rows for fault labels, the lowest first. Many faults get one row: in two, no label could be matched to its span.
+fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
     let rows: Vec<f64> = [top - 9.0, top - 22.0]
         .into_iter()
         .filter(|base| *base >= 19.0)
+        .take(if faults > 3 { 1 } else { 2 })
         .collect();
     Labels::new(&rows, axis.left.min(2.0), width - RIGHT.min(2.0))
 }
@@ -96,7 +95,8 @@ fn window(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
     let (high, low) = (print(bar.bottom() + 1.0), print(bar.bottom() + 3.0));
     let data = format!("M{from} {high}V{low}H{to}V{high}");
     (window.0 < window.1 && !whole).then(|| {
-        Element::path("p-window", data).titled("Requests that arrive in here are measured.")
+        Element::path("p-window", data)
+            .titled("Measurement window: only requests that arrive in this time range count.")
     })
 }
 

@@ -64,12 +64,12 @@ pub fn bars(why: &Why, width: f64) -> Scene {
 fn heading(name: &str, group: &Group) -> String {
     let mean = Unit::Seconds.print(group.mean);
     let requests = Unit::Count.print(f64::from(group.requests));
-    format!("{name}: {mean} on average, of {requests} requests")
+    format!("{name}: mean {mean}, n = {requests}")
 }
 
 fn in_words(part: &Part) -> String {
     let [slow, usual] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
-    format!("{}: {slow}, usually {usual}. ", part.says)
+    format!("{}: {slow}, typically {usual}. ", part.says)
 }
 
 /// The parts of one group beside each other, with their numbers where there is room.
@@ -211,7 +211,7 @@ fn drawn(row: &Row, axis: &TimeAxis, top: f64) -> Vec<Element> {
     };
     let rect = Rect::new(from, top + inset, (to - from).max(THIN), ROW - 2.0 * inset);
     let lasts = row.lasts().map(|lasts| Unit::Seconds.print(lasts));
-    let lasts = lasts.unwrap_or_else(|| "no end".to_owned());
+    let lasts = lasts.unwrap_or_else(|| "unfinished".to_owned());
     let end = if row.tone == Tone::Bad {
         format!("{lasts}, {}", row.outcome)
     } else {
@@ -266,7 +266,7 @@ fn class(spent: Spent) -> &'static str {
         Spent::Backoff => "p-traffic",
         Spent::InVain => "p-failure",
         Spent::Standstill => "p-bar-paused",
-        Spent::Rest => "p-fill-3",
+        Spent::Rest => "f-solid f-5",
     }
 }
 

@@ -159,3 +159,19 @@ fn distributions_keep_their_words_on_the_sheet() {
         }
     }
 }
+
+#[test]
+fn successes_are_green_and_failures_red_in_any_position() {
+    use netsplit_core::{experiment, presets};
+    let run = experiment::run(&presets::first().document(), 1).expect("the first lab runs");
+    let mut seen = Vec::new();
+    for shown in &run.summary.charts {
+        for (index, line) in shown.lines.iter().enumerate() {
+            let color = netsplit_picture::chart::color(shown, index);
+            assert_eq!(color == 3, line.name == "success", "{}", line.name);
+            assert_eq!(color == 7, line.name == "failure", "{}", line.name);
+            seen.push(color);
+        }
+    }
+    assert!(seen.contains(&3) && seen.contains(&7));
+}

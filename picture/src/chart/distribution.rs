@@ -16,7 +16,7 @@ const TOP: f64 = 20.0;
 /// Space below the plot, for the words of the axis.
 const BOTTOM: f64 = 20.0;
 
-/// Histogram of latencies on a logarithmic axis, with the outline of another run, and marks such as p50 and p99 in seconds.
+/// Latency histogram on a logarithmic axis, with the outline of another run, and marks such as p50 and p99 in seconds.
 pub fn histogram(
     data: &Histogram,
     other: Option<&Histogram>,
@@ -87,7 +87,7 @@ pub fn cdf(
 ) -> Scene {
     let sheet = Sheet::new([Some(data), other], width, height, marks);
     let scale = Scale::over(Unit::Share, [0.0, 1.0].into_iter(), false, sheet.heights());
-    let mut scene = sheet.scene("Share of requests by latency", &scale);
+    let mut scene = sheet.scene("Cumulative latency distribution", &scale);
     if let Some(run) = other.and_then(|other| sheet.sums(other, &scale)) {
         scene.push(baseline(run));
     }

@@ -9,7 +9,7 @@ const STEPS: f64 = 7.0;
 /// Values from 0 to 1 over time, as a strip; where nothing was measured it stays empty.
 pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-heat", width, height);
-    "Values over time, the darker the larger".clone_into(&mut scene.label);
+    "Heat map over time; darker cells have larger values".clone_into(&mut scene.label);
     let cells = (width.max(1.0) as usize / 2).clamp(1, values.len().max(1));
     let wide = width / cells as f64;
     let levels: Vec<Option<u8>> = (0..cells).map(|cell| level(values, cell, cells)).collect();

@@ -28,7 +28,7 @@ pub(super) fn head(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, 
         if at.x > SPACE && at.x + width > options.width - SPACE {
             at = Point::new(SPACE, at.y + ROW);
         }
-        all.extend(entry(index, at, words));
+        all.extend(entry(index, color(chart, index), at, words));
         at.x += width + SPACE;
     }
     (all, at.y)
@@ -57,13 +57,13 @@ fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
         .collect()
 }
 
-fn entry(index: usize, at: Point, words: String) -> [Element; 3] {
-    let class = format!("p-trace p-stroke-{}", color(index));
+fn entry(index: usize, color: usize, at: Point, words: String) -> [Element; 3] {
+    let class = format!("p-trace p-stroke-{color}");
     let middle = at.shifted(8.0, -4.0);
     let (from, to) = (middle.shifted(-8.0, 0.0), middle.shifted(8.0, 0.0));
     [
         Element::line(class, from, to),
-        trace::marker(index, middle),
+        trace::marker(index, color, middle),
         Element::words("", Face::Small, at.shifted(22.0, 0.0), Anchor::Start, words),
     ]
 }

@@ -104,13 +104,9 @@ fn pair(
 ) -> Element {
     let (across, up) = (&data.across[column], &data.up[row]);
     let print = |mean: Estimate| data.unit.print(mean.mean);
-    let measured = mean.map_or_else(|| "nothing measured yet".to_owned(), print);
+    let measured = mean.map_or_else(|| "not measured yet".to_owned(), print);
     let missed = mean.is_some_and(|mean| data.limits.iter().any(|limit| !limit.holds(mean.mean)));
-    let verdict = if missed {
-        ", an objective is missed"
-    } else {
-        ""
-    };
+    let verdict = if missed { ", an SLO failed" } else { "" };
     let says = format!("{across} and {up}: {measured}{verdict}");
     let is_here = data.here == (Some(column as f64), Some(row as f64));
     let mut children = vec![Element::rect(

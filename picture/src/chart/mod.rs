@@ -32,8 +32,10 @@ pub(crate) use trace::thin_line;
 const TOP: f64 = 8.0;
 /// Space below the plot, for the words of the axis of time.
 const BOTTOM: f64 = 20.0;
-/// Number of colours for lines.
-const COLORS: usize = 6;
+/// The colours of lines that are neither good nor bad.
+const NEUTRAL: [usize; 5] = [1, 2, 4, 5, 6];
+const GREEN: usize = 3;
+const RED: usize = 7;
 
 /// Options for drawing a chart.
 #[derive(Clone, Copy, Debug)]
@@ -151,9 +153,13 @@ pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
         .collect()
 }
 
-/// The number of the colour of a line, from 1.
-pub(crate) fn color(line: usize) -> usize {
-    line % COLORS + 1
+/// The number in the CSS classes `p-stroke-N` and `p-fill-N` of a line. Green and red are reserved for outcomes.
+pub fn color(chart: &Chart, line: usize) -> usize {
+    match chart.lines.get(line).map(|line| line.name.as_str()) {
+        Some("success") => GREEN,
+        Some("failure" | "stale" | "down" | "in doubt" | "declared failed") => RED,
+        _ => NEUTRAL[line % NEUTRAL.len()],
+    }
 }
 
 fn label(chart: &Chart, options: &ChartOptions<'_>) -> String {
@@ -256,7 +262,7 @@ fn cursor(
     for trace in traces {
         if let Some(value) = chart.place(at).and_then(|place| trace.value(place)) {
             let center = Point::new(x, scale.y(value));
-            all.push(trace::marker(trace.line, center));
+            all.push(trace::marker(trace.line, trace.color, center));
         }
     }
     all

@@ -166,7 +166,7 @@ impl<'a> Sheet<'a> {
         let x = self.x(self.data.here?);
         let (top, bottom) = (self.plot.y - 4.0, self.plot.bottom());
         let line = Element::line("p-cursor", Point::new(x, top), Point::new(x, bottom));
-        Some(line.titled("The present value"))
+        Some(line.titled("Current value"))
     }
 
     /// A mark on the line wherever it crosses an objective.
@@ -185,7 +185,10 @@ impl<'a> Sheet<'a> {
             };
             let center = from.towards(to, share.clamp(0.0, 1.0));
             let values = (&self.data.values[one], &self.data.values[other]);
-            let says = format!("{} tips between {} and {}", limit.want, values.0, values.1);
+            let says = format!(
+                "{} changes outcome between {} and {}",
+                limit.want, values.0, values.1
+            );
             Some(Element::circle("p-proof", center, 5.0).titled(says))
         };
         let limits = self.data.limits.iter();
@@ -204,7 +207,7 @@ impl<'a> Sheet<'a> {
             let x = self.x(place as f64);
             let room = Rect::new(x - half, self.plot.y, 2.0 * half, self.plot.height);
             let mean = self.data.means.get(place).copied().flatten();
-            let marker = mean.map(|mean| trace::marker(0, self.point(place, mean.mean)));
+            let marker = mean.map(|mean| trace::marker(0, 1, self.point(place, mean.mean)));
             let says = format!("{value}: {}", self.says(mean));
             let group = Group {
                 data: Some(("data-value", value.clone())),
@@ -225,7 +228,7 @@ impl<'a> Sheet<'a> {
 
     fn says(&self, mean: Option<Estimate>) -> String {
         let Some(mean) = mean else {
-            return "nothing measured yet".to_owned();
+            return "not measured yet".to_owned();
         };
         let print = |value| self.data.unit.print(value);
         let metric = name(self.data.metric);

@@ -18,6 +18,7 @@ const MOST: usize = 2000;
 pub(super) struct Trace {
     /// Its index in the chart.
     pub(super) line: usize,
+    pub(super) color: usize,
     bin: f64,
     /// One value for each end of a bin, from the start on.
     values: Vec<f64>,
@@ -37,6 +38,7 @@ pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
         .filter(|(index, _)| !options.hidden.contains(index))
         .map(|(line, shape)| Trace {
             line,
+            color: color(chart, line),
             bin,
             values: shape.values.iter().copied().take(moments).collect(),
             floor: Vec::new(),
@@ -86,7 +88,7 @@ impl Trace {
     /// The line in its style.
     pub(super) fn elements(&self, axis: &TimeAxis, scale: &Scale, style: Style) -> Vec<Element> {
         let runs = self.runs(axis, scale, &self.values);
-        let color = color(self.line);
+        let color = self.color;
         let line = Element::path(format!("p-trace p-stroke-{color}"), outline(&runs));
         let area = match style {
             Style::Line => None,
@@ -103,7 +105,7 @@ impl Trace {
     /// The line as that of the run to compare with.
     pub(super) fn baseline(&self, axis: &TimeAxis, scale: &Scale) -> Option<Element> {
         let runs = self.runs(axis, scale, &self.values);
-        let class = format!("p-trace p-baseline p-stroke-{}", color(self.line));
+        let class = format!("p-trace p-baseline p-stroke-{}", self.color);
         (!runs.is_empty()).then(|| Element::path(class, outline(&runs)))
     }
 
@@ -216,8 +218,8 @@ pub(super) fn between(upper: &[Vec<Point>], lower: &[Vec<Point>]) -> String {
 }
 
 /// The marker of a line at the cursor: its form tells lines apart where colours do not.
-pub(super) fn marker(line: usize, center: Point) -> Element {
-    let class = format!("p-marker p-stroke-{}", color(line));
+pub(super) fn marker(line: usize, color: usize, center: Point) -> Element {
+    let class = format!("p-marker p-stroke-{color}");
     let corner = |dx: f64, dy: f64| {
         let point = center.shifted(dx, dy);
         format!("{} {}", print(point.x), print(point.y))

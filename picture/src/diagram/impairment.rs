@@ -53,8 +53,8 @@ fn label(kind: Kind) -> &'static str {
     match kind {
         Kind::Slow => "slow",
         Kind::Faulty => "errors",
-        Kind::Clock => "wrong clock",
-        Kind::Lossy => "loses messages",
+        Kind::Clock => "clock skew",
+        Kind::Lossy => "packet loss",
     }
 }
 
@@ -132,7 +132,7 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
         .iter()
         .any(|route| words::share(route.cut) > 0.0)
     {
-        all.push(("cut", Box::new(cut)));
+        all.push(("network partition", Box::new(cut)));
     }
     all
 }

@@ -20,7 +20,7 @@ pub fn key() -> Scene {
     let rows = rows();
     let mut scene = Scene::new("p-key", WIDTH, ROW.0 * rows.len() as f64);
     let said: Vec<_> = rows.iter().map(|(words, _)| *words).collect();
-    scene.label = format!("Signs of the diagram: {}", said.join("; "));
+    scene.label = format!("Diagram legend: {}", said.join("; "));
     for (index, (words, sign)) in rows.into_iter().enumerate() {
         let at = Point::new(ROW.1 / 2.0, ROW.0 * (index as f64 + 0.5));
         scene.elements.extend(sign(at));
@@ -44,26 +44,26 @@ fn rows() -> Vec<(&'static str, Sign)> {
     };
     let impaired = |kind| -> Sign { Box::new(move |at| impairment::of(kind, at)) };
     vec![
-        ("a read on its way", message("read")),
-        ("a write on its way", message("write")),
-        ("an answer", message("success")),
-        ("a failure, on its way back", message("failure")),
+        ("read request in flight", message("read")),
+        ("write request in flight", message("write")),
+        ("successful response", message("success")),
+        ("error response", message("failure")),
         (
-            "works: the arc is the share of its slots",
+            "running; the arc shows thread utilisation",
             process("up", 0, 0.4),
         ),
-        ("so many requests wait for it", process("up", 7, 1.0)),
+        ("number of queued requests", process("up", 7, 1.0)),
         ("paused", process("paused", 0, 0.0)),
-        ("crashed: callers hear of it", process("crashed", 0, 0.0)),
         (
-            "its host is down: callers hear nothing",
-            process("host down", 0, 0.0),
+            "crashed; connections are refused",
+            process("crashed", 0, 0.0),
         ),
-        ("slower than usual", impaired(Kind::Slow)),
-        ("answers with errors", impaired(Kind::Faulty)),
-        ("its clock is wrong", impaired(Kind::Clock)),
-        ("loses messages", impaired(Kind::Lossy)),
-        ("cut: nothing passes", Box::new(impairment::cut)),
+        ("host down; requests time out", process("host down", 0, 0.0)),
+        ("slowed down", impaired(Kind::Slow)),
+        ("returns errors", impaired(Kind::Faulty)),
+        ("clock skew", impaired(Kind::Clock)),
+        ("packet loss", impaired(Kind::Lossy)),
+        ("network partition", Box::new(impairment::cut)),
     ]
 }
 

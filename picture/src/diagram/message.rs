@@ -32,7 +32,7 @@ pub(super) fn thinning(view: &View<'_>) -> Option<Element> {
     (all > MOST).then(|| {
         Element::words("p-faint", Face::Detail, at, Anchor::End, words)
             .keyed("thinning")
-            .titled("Which messages are drawn depends on their request only, never on what happens to them.")
+            .titled("Messages are sampled by request, regardless of their outcome.")
     })
 }
 

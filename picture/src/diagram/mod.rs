@@ -10,6 +10,7 @@ mod ring;
 mod route;
 mod sign;
 mod words;
+mod zone;
 
 pub use icon::outline;
 pub use key::key;
@@ -70,6 +71,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
     scene.label = describe(topology, frame);
     scene.interactive = marks.interactive;
     let layers = [
+        ("p-zones", zone::all(&view)),
         ("p-routes", route::all(&view)),
         ("p-nodes", node::all(&view)),
         ("p-rings", ring::all(&view)),
@@ -80,7 +82,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
     ];
     for (class, elements) in layers {
         let mut group = Group::of(elements);
-        group.hidden = matches!(class, "p-messages" | "p-tags");
+        group.hidden = matches!(class, "p-messages" | "p-tags" | "p-zones");
         scene.push(Element::group(class, group).keyed(class));
     }
     scene.elements.extend(message::thinning(&view));

@@ -70,7 +70,7 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
 
 /// The rate of messages between the processes. It stands for all lines, which would be hard to hit.
 fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
-    let rate = format!("{} between them", words::rate(state.rate));
+    let rate = format!("{} peer messages", words::rate(state.rate));
     let (class, says) = match words::cut(state) {
         Some(cut) => ("p-bad", format!("{rate}, {cut}")),
         None => ("", rate),
@@ -80,7 +80,7 @@ fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
     let says = if fits {
         says
     } else {
-        says.replace(" between them", "")
+        says.replace(" peer messages", "")
     };
     let says = Face::Detail.fit(&says, told.width).into_owned();
     let width = Face::Detail.width(&says) + 12.0;

@@ -218,12 +218,12 @@ pub(super) fn failed(state: &RouteFrame) -> Option<String> {
     (share(state.failed) > 0.0).then(|| percent(share(state.failed)))
 }
 
-/// `cut`, and how much of it if not all is.
+/// `partitioned`, with the percentage of links if only some are.
 pub(super) fn cut(state: &RouteFrame) -> Option<String> {
     match share(state.cut) {
         c if c <= 0.0 => None,
-        c if c >= 1.0 => Some("cut".to_owned()),
-        c => Some(format!("{} cut", percent(c))),
+        c if c >= 1.0 => Some("partitioned".to_owned()),
+        c => Some(format!("{} partitioned", percent(c))),
     }
 }
 
@@ -236,12 +236,13 @@ pub(super) fn message(topology: &Topology, flight: &Flight) -> String {
     };
     let from = end(link.map(|link| link.from));
     let to = end(link.map(|link| link.to));
-    format!(
-        "{} of request {}, attempt {}, from {from} to {to}",
-        name(&flight.kind),
-        flight.request,
-        flight.attempt
-    )
+    let kind = name(&flight.kind);
+    // Heartbeats and other protocol messages belong to no request.
+    if flight.request == u32::MAX {
+        return format!("{kind} from {from} to {to}");
+    }
+    let (request, attempt) = (flight.request, flight.attempt);
+    format!("{kind} from {from} to {to}, request #{request}, attempt {attempt}")
 }
 
 fn processes(count: usize) -> String {

@@ -17,6 +17,9 @@ use crate::steps;
 pub(super) const DOWN_WIDTH: f64 = 346.0;
 /// Shortest layer that is worth splitting on a wide screen.
 const LEAST_SPLIT: f64 = 620.0;
+/// Up to this many siblings, such as the shards of a router, always stay in one column on a wide screen.
+const MAX_SIBLINGS: usize = 10;
+
 /// Longest layer that two others may be folded into.
 const LONGEST_FOLD: f64 = 680.0;
 /// Length that layers on a phone lose with each step of pressure, which leaves room for passages.
@@ -389,9 +392,10 @@ fn split(
         Direction::Across => (limit_across(groups, items, gap(direction)), pressure),
     };
     let space = space_between(direction);
-    let pieces = groups
-        .iter()
-        .flat_map(|group| pieces(group, items, limit, space));
+    let pieces = groups.iter().flat_map(|group| match direction {
+        Direction::Across if group.len() <= MAX_SIBLINGS => vec![group.clone()],
+        _ => pieces(group, items, limit, space),
+    });
     let mut layers = pieces.collect();
     for _ in 0..folds {
         fold(&mut layers, items, space);

@@ -36,12 +36,24 @@ pub(super) fn boxes(topology: &Topology, spacing: Spacing) -> Vec<NodeBox> {
         .collect()
 }
 
-fn has_zones(topology: &Topology) -> bool {
+/// True if the processes run in more than one zone.
+pub(crate) fn has_zones(topology: &Topology) -> bool {
     let first = topology.processes.first();
     topology
         .processes
         .iter()
         .any(|process| first.is_some_and(|first| first.zone != process.zone))
+}
+
+/// The zone of a node whose processes all run in the same one.
+pub(crate) fn only_zone<'a>(topology: &'a Topology, node: &NodeShape) -> Option<&'a str> {
+    let own = topology.processes.iter().skip(node.first as usize);
+    let mut zones = own
+        .take(node.replicas as usize)
+        .map(|one| one.zone.as_str());
+    zones
+        .next()
+        .filter(|first| zones.all(|zone| zone == *first))
 }
 
 fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing) -> NodeBox {
@@ -52,7 +64,8 @@ fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing
     let widths = details.iter().map(|line| Face::Detail.width(line) + beside);
     let text_width = widths.fold(least, f64::max);
     let members = members(topology, node);
-    let blocks = blocks(topology, &members, zoned);
+    let spans_zones = zoned && only_zone(topology, node).is_none();
+    let blocks = blocks(topology, &members, spans_zones);
     let crowd = if ring::is_open(topology, node) {
         ring::crowd(blocks, text_width, spacing)
     } else {

@@ -35,7 +35,7 @@ use netsplit_core::topology::{RouteShape, Topology};
 use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
-pub(crate) use measure::{CELL, LINE, RADIUS};
+pub(crate) use measure::{CELL, LINE, RADIUS, has_zones, only_zone};
 pub(crate) use ring::between;
 pub use tag::Tag;
 
@@ -71,6 +71,9 @@ const MARGIN: f64 = 9.0;
 
 /// Space for a line of words below everything, as far as the margin has none.
 const FOOT: f64 = 15.0;
+
+/// Space above a box for the label of the zone frame around it.
+pub(crate) const ZONE_HEADING: f64 = 12.0;
 
 /// Layout of a topology.
 #[derive(Clone, PartialEq, Debug)]
@@ -229,7 +232,12 @@ impl Layout {
         let rects: Vec<Rect> = boxes.iter().map(|node| node.rect).collect();
         let bounds = bounds(&rects, &curves, direction, for_words);
         let wires = tag::tagged(topology, curves, &rects, bounds);
-        Self::framed(boxes, wires, direction)
+        let heading = if has_zones(topology) {
+            ZONE_HEADING
+        } else {
+            0.0
+        };
+        Self::framed(boxes, wires, direction, heading)
     }
 
     /// The smallest sheet in either direction: a lone box is not blown up to fill the screen.
@@ -241,8 +249,15 @@ impl Layout {
     }
 
     /// Moves everything so that it stands in the middle of a sheet just large enough.
-    fn framed(mut boxes: Vec<NodeBox>, mut wires: Vec<Option<Wire>>, direction: Direction) -> Self {
-        let extent = extent(&boxes, &wires);
+    fn framed(
+        mut boxes: Vec<NodeBox>,
+        mut wires: Vec<Option<Wire>>,
+        direction: Direction,
+        heading: f64,
+    ) -> Self {
+        let mut extent = extent(&boxes, &wires);
+        extent.y -= heading;
+        extent.height += heading;
         let least = Self::least(direction);
         let width = (extent.width + 2.0 * MARGIN).max(least.0);
         let height = (extent.height + 2.0 * MARGIN + FOOT).max(least.1);

@@ -60,8 +60,8 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         all.push(("lost".to_owned(), Box::new(cross)));
     }
     let tones = [
-        (Tone::Plain, "request begins", "p-began"),
-        (Tone::Good, "ends well", "p-ended"),
+        (Tone::Plain, "request starts", "p-began"),
+        (Tone::Good, "succeeds", "p-ended"),
     ];
     for (tone, words, class) in tones {
         if diagram.events.iter().any(|event| event.tone == tone) {
@@ -70,7 +70,7 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         }
     }
     if diagram.events.iter().any(|event| event.tone == Tone::Bad) {
-        all.push(("ends badly".to_owned(), Box::new(square)));
+        all.push(("fails".to_owned(), Box::new(square)));
     }
     all
 }
