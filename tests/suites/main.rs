@@ -30,6 +30,8 @@ mod faults;
 #[cfg(not(target_arch = "wasm32"))]
 mod forks;
 #[cfg(not(target_arch = "wasm32"))]
+mod global;
+#[cfg(not(target_arch = "wasm32"))]
 mod histories;
 #[cfg(not(target_arch = "wasm32"))]
 mod links;
@@ -52,6 +54,8 @@ mod rollouts;
 mod schema;
 #[cfg(not(target_arch = "wasm32"))]
 mod second_opinion;
+#[cfg(not(target_arch = "wasm32"))]
+mod terms;
 #[cfg(not(target_arch = "wasm32"))]
 mod theory;
 #[cfg(not(target_arch = "wasm32"))]

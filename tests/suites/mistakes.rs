@@ -78,7 +78,7 @@ fn refused() -> [Case; 7] {
             "nodes.events.topics.order.retention",
             json!("0s"),
             "nodes.events.topics.order.retention",
-            "allowed is 1ms to",
+            "expected 1ms to",
         ),
         (
             "nodes.bank.steps",
@@ -90,7 +90,7 @@ fn refused() -> [Case; 7] {
             "nodes.accounts.snapshots",
             json!(0),
             "nodes.accounts.snapshots",
-            "allowed is 1 to 1000000",
+            "expected 1 to 1000000",
         ),
     ]
 }

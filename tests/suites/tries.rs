@@ -148,7 +148,7 @@ fn a_try_that_cannot_be_done_is_refused_with_its_path() {
         (
             json!({ "set": { "colour": "red" } }),
             "set",
-            "no such control",
+            "expected a control",
         ),
         (json!({ "set": { "rate": "1ms" } }), "set", "a rate such as"),
         (json!({ "at": "31s" }), "at", "end of the run at 30s"),

@@ -133,12 +133,12 @@ pub enum EventKind {
 impl EventKind {
     /// All kinds with their words, in the order of a list.
     pub const ALL: [(Self, &'static str); 6] = [
-        (Self::All, "everything"),
-        (Self::Notable, "what went wrong or changed"),
+        (Self::All, "all events"),
+        (Self::Notable, "failures and changes"),
         (Self::Message, "messages"),
         (Self::Request, "requests"),
-        (Self::Fault, "faults and states"),
-        (Self::Step, "steps of protocols"),
+        (Self::Fault, "faults and status changes"),
+        (Self::Step, "protocol steps"),
     ];
 }
 

@@ -194,7 +194,7 @@ impl FromStr for Span {
     fn from_str(text: &str) -> Result<Self, String> {
         let refuse = || {
             format!(
-                "found \"{}\", allowed is a time such as 250ms, 1.5s, 2min or 1h",
+                "expected a time such as 250ms, 1.5s, 2min or 1h, found \"{}\"",
                 shorten(text)
             )
         };

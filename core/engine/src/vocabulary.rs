@@ -522,19 +522,23 @@ impl Observed {
     pub fn says(&self) -> Option<String> {
         match self {
             Self::Became { role, term } => match role {
-                ReplicaRole::Leader => Some(format!("leads term {term}")),
-                ReplicaRole::Candidate => Some(format!("stands in term {term}")),
+                ReplicaRole::Leader => Some(format!("becomes leader in term {term}")),
+                ReplicaRole::Candidate => Some(format!("starts an election for term {term}")),
                 ReplicaRole::Follower | ReplicaRole::PreCandidate => None,
             },
-            Self::Truncated { after } => Some(format!("drops entries after {after}")),
+            Self::Truncated { after } => Some(format!("truncates its log after entry {after}")),
             Self::Breaker { to, cause, .. } => {
-                (*cause != Cause::Crash).then(|| format!("breaker is {}", to.word()))
+                (*cause != Cause::Crash).then(|| format!("circuit breaker is {}", to.word()))
             }
-            Self::Repeated { .. } => Some("carries out a write again".to_owned()),
+            Self::Repeated { .. } => Some("applies a duplicate write".to_owned()),
             Self::Lost { key, value } => Some(format!("loses the write of {value} to key {key}")),
             Self::Startup(change) => change.says(),
-            Self::Configured(members) => Some(format!("goes by members {}", members.says())),
-            Self::Installed { index, .. } => Some(format!("takes the state after entry {index}")),
+            Self::Configured(members) => {
+                Some(format!("switches to configuration {}", members.says()))
+            }
+            Self::Installed { index, .. } => {
+                Some(format!("installs a snapshot up to entry {index}"))
+            }
             Self::Lookup { .. }
             | Self::Connections { .. }
             | Self::Ejected { .. }

@@ -157,7 +157,8 @@ impl Link {
         let (query, fragment) = Self::parts(text);
         let names_lab = query.split('&').any(|pair| pair.starts_with("lab="));
         if !names_lab && !fragment.starts_with("s1=") {
-            let problem = "this link holds no scenario; allowed is one with ?lab=... or #s1=...";
+            let problem =
+                "expected a link with ?lab=... or #s1=..., found no scenario in this link";
             return Err(Issue {
                 path: shorten(text),
                 problem: problem.to_owned(),
@@ -215,7 +216,7 @@ impl Link {
         };
         let issue = problem.map(|allowed| Issue {
             path: name.to_owned(),
-            problem: format!("found \"{}\", allowed is {allowed}", shorten(value)),
+            problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
         });
         self.problems.extend(issue);
     }
@@ -236,7 +237,9 @@ impl Link {
     fn try_interventions(&mut self, packed: &str) -> Result<(), Vec<String>> {
         let each = |issues: Issues| issues.0.iter().map(ToString::to_string).collect();
         let Value::Array(faults) = unpack(packed).map_err(each)? else {
-            return Err(vec!["this is not a list of interventions".to_owned()]);
+            return Err(vec![
+                "expected a list of faults, found another JSON value".to_owned(),
+            ]);
         };
         for fault in faults {
             self.document.intervene(fault);
@@ -297,7 +300,7 @@ fn unused(lab: &str) -> Issue {
     Issue {
         path: "lab".to_owned(),
         problem: format!(
-            "found \"{found}\" beside a whole scenario behind #, allowed is one of the two: the scenario was read"
+            "expected either a lab or a scenario after #, found both; the lab \"{found}\" was ignored"
         ),
     }
 }
@@ -306,7 +309,7 @@ fn unused(lab: &str) -> Issue {
 fn twice(name: &str) -> Issue {
     Issue {
         path: shorten(name),
-        problem: "this stands twice, allowed is once: the first was read".to_owned(),
+        problem: "expected this parameter once, found it twice; the first value is used".to_owned(),
     }
 }
 
@@ -334,7 +337,7 @@ fn source(
         return fallback();
     }
     if !fragment.is_empty() {
-        let problem = "what stands behind # is no scenario that can be read here: it may come from a newer Netsplit";
+        let problem = "expected s1=... after #, found another format; the link may come from a newer Netsplit";
         problems.push(Issue {
             path: "#".to_owned(),
             problem: problem.to_owned(),
@@ -475,17 +478,21 @@ mod tests {
     #[test]
     fn broken_links_say_what_is_wrong_and_load_the_rest() {
         for (query, fragment, part) in [
-            ("lab=nowhere", "", "allowed is one of start"),
-            ("lab=start&rate=fast", "", "allowed is a rate"),
-            ("lab=start&rate=9999/s", "", "allowed is 10/s to 600/s"),
-            ("lab=start&colour=red", "", "allowed are rate"),
+            ("lab=nowhere", "", "expected a lab (start"),
+            ("lab=start&rate=fast", "", "expected a rate"),
+            (
+                "lab=start&rate=9999999/s",
+                "",
+                "expected 0.001/s to 1000000/s",
+            ),
+            ("lab=start&colour=red", "", "expected a control (rate"),
             ("lab=start&seed=-1", "", "whole number"),
             ("lab=start&t=soon", "", "a time such as"),
             ("lab=start&e=999", "", "a newer Netsplit"),
-            ("lab=start&x=AAAA", "", "not whole"),
-            ("lab=start&seed=1&seed=2", "", "stands twice"),
-            ("lab=start&lab=quorum", "", "stands twice"),
-            ("", "s1=%%%", "not whole"),
+            ("lab=start&x=AAAA", "", "damaged"),
+            ("lab=start&seed=1&seed=2", "", "found it twice"),
+            ("lab=start&lab=quorum", "", "found it twice"),
+            ("", "s1=%%%", "damaged"),
             ("", "s1=q1YqU7Iy1FFKSizKzcxTsqoGAA", "s1"),
         ] {
             let link = Link::open(query, fragment);
@@ -521,7 +528,7 @@ mod tests {
         assert_eq!((link.lab.as_deref(), link.seed), (Some("start"), 7));
         for (text, part) in [
             ("https://example.org/", "holds no scenario"),
-            ("?lab=start&rate=fast", "allowed is a rate"),
+            ("?lab=start&rate=fast", "expected a rate"),
             ("?lab=start&e=999", "a newer Netsplit"),
         ] {
             let issues = Link::follow(text).unwrap_err().to_string();

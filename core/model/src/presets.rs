@@ -41,11 +41,21 @@ pub struct Listed {
     pub controls: Vec<String>,
     /// Names of what it measures.
     pub metrics: Vec<String>,
+    /// Search terms: synonyms, abbreviations and product names.
+    #[serde(default)]
+    pub keywords: Vec<String>,
 }
 
-/// A family as it is read: its name with a capital.
+/// The title of a family of labs.
 pub fn family_title(name: &str) -> String {
-    capital(name)
+    capital(match name {
+        "welcome" => "getting started",
+        "traffic" => "scaling and traffic",
+        "consistency" => "replication and consistency",
+        "transactions" => "transactions and events",
+        "own" => "your design",
+        other => other,
+    })
 }
 
 /// Lists presets by their files, `presets/<family>/<id>.json`.
@@ -163,7 +173,7 @@ pub fn named(id: &str) -> Result<Preset, Issues> {
 pub fn unknown<'a>(id: &str, known: impl Iterator<Item = &'a str>) -> String {
     let known = netsplit_base::params::listed(known);
     format!(
-        "there is no lab called \"{}\", allowed is one of {known}",
+        "expected a lab ({known}), found \"{}\"",
         netsplit_base::params::shorten(id)
     )
 }

@@ -35,8 +35,12 @@ impl Design {
         let (owner, _) = path.rsplit_once('.').unwrap_or_default();
         let listed = parameters(&document, &document, owner);
         let state = listed.into_iter().find(|state| state.name == path);
-        let state =
-            state.ok_or_else(|| refused(format!("there is no parameter at {}", shorten(path))))?;
+        let state = state.ok_or_else(|| {
+            refused(format!(
+                "expected the path of a parameter, found {}",
+                shorten(path)
+            ))
+        })?;
         let mut parts = path.split('.');
         let part = parts.nth(1).unwrap_or_default();
         let mut control = Map::new();

@@ -11,9 +11,9 @@ use super::Design;
 const LISTS: &[(&str, usize, &str)] = &[
     ("faults", 2, "fault"),
     ("controls", 2, "control"),
-    ("objectives", 2, "objective"),
+    ("objectives", 2, "SLO"),
     ("claims", 2, "claim"),
-    ("calls", 2, "policies of"),
+    ("calls", 2, "call policies of"),
     ("network", 3, "link"),
     ("story", 3, "text"),
 ];

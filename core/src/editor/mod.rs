@@ -127,8 +127,12 @@ impl Design {
     /// Kind of a node.
     fn kind(&self, name: &str) -> Result<&str, Issues> {
         let kind = self.value["nodes"].get(name).map(|node| &node["kind"]);
-        kind.and_then(Value::as_str)
-            .ok_or_else(|| refused(format!("there is no node \"{}\"", shorten(name))))
+        kind.and_then(Value::as_str).ok_or_else(|| {
+            refused(format!(
+                "expected the name of a node, found \"{}\"",
+                shorten(name)
+            ))
+        })
     }
 
     /// All calls, each with its caller and its callee.
@@ -188,7 +192,7 @@ impl Design {
                 first(&[&|| with(false).tried(), &|| with(true).tried()]).map_err(|_| {
                     let title = &part.title;
                     refused(format!(
-                        "{title} stands before another node: select that node, or a call, first"
+                        "{title} must be placed in front of another node; select that node or a call first"
                     ))
                 })
             }
@@ -284,7 +288,7 @@ impl Design {
         if let Some((from, to)) = part.split_once("->") {
             if self.calls_one(from)? {
                 let says = format!(
-                    "{} calls one node and no other: connect it to another node instead",
+                    "{} must call exactly one node; connect it to another node instead",
                     self.label(from)
                 );
                 return Err(refused(says));
@@ -304,7 +308,7 @@ impl Design {
                 _ if self.calls_one(&caller)? => {
                     let (caller, part) = (self.label(&caller), self.label(part));
                     let says = format!(
-                        "{caller} calls {part} and nothing else: connect it to another node first, or remove it"
+                        "{part} is the only node that {caller} calls; connect it to another node first, or remove {caller}"
                     );
                     return Err(refused(says));
                 }

@@ -74,7 +74,7 @@ impl Palette {
         found.ok_or_else(|| {
             let known = listed(self.parts.iter().map(|part| part.kind.as_str()));
             refused(format!(
-                "found the kind \"{}\", allowed is one of {known}",
+                "expected a node kind ({known}), found \"{}\"",
                 shorten(kind)
             ))
         })

@@ -25,6 +25,29 @@ const KEYS: &[&str] = &[
 /// Keys of steps that other steps are within.
 const WITHIN: &[&str] = &["do", "load"];
 
+/// The work that the palette puts within such a step while it has nothing else to wrap.
+const PLACEHOLDERS: [(&str, &str); 2] = [("load", "exp(20ms)"), ("do", "exp(5ms)")];
+
+/// True if the steps under a key are only such work, or none.
+fn is_placeholder(key: &str, steps: &Value) -> bool {
+    let work = PLACEHOLDERS.iter().find(|(own, _)| *own == key);
+    match (work, steps.as_array().map(Vec::as_slice)) {
+        (Some(_), Some([])) => true,
+        (Some((_, work)), Some([only])) => is(&only["work"], work),
+        _ => false,
+    }
+}
+
+/// The placeholder within the last step, at any depth.
+pub(super) fn placeholder(steps: &mut [Value]) -> Option<&mut Value> {
+    let mut own = steps.last_mut()?.as_object_mut()?.iter_mut();
+    let (key, within) = own.find(|(key, _)| WITHIN.contains(&key.as_str()))?;
+    if is_placeholder(key, within) {
+        return Some(within);
+    }
+    placeholder(within.as_array_mut()?)
+}
+
 fn is(value: &Value, name: &str) -> bool {
     value.as_str() == Some(name)
 }
@@ -93,6 +116,7 @@ fn without(step: Value, name: &str) -> Vec<Value> {
     }
     let mut own = step.as_object().into_iter().flatten();
     let within = own.find(|(key, _)| WITHIN.contains(&key.as_str()));
+    let within = within.filter(|(key, steps)| !is_placeholder(key, steps));
     let within = within.and_then(|(_, steps)| steps.as_array().cloned());
     within.unwrap_or_default()
 }

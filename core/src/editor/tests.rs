@@ -127,7 +127,7 @@ fn refusals_say_what_is_wrong() {
     let refused = [
         (
             connect(&data, "store", "service").unwrap_err(),
-            "Database calls nobody",
+            "Database cannot call other nodes",
         ),
         (
             connect(&data, "service", "store").unwrap_err(),
@@ -139,7 +139,7 @@ fn refusals_say_what_is_wrong() {
         ),
         (
             connect(&data, "nobody", "store").unwrap_err(),
-            "no node \"nobody\"",
+            "found \"nobody\"",
         ),
         (
             edit(&data, &Edit::Remove("users->service".into())).unwrap_err(),
@@ -214,9 +214,9 @@ fn a_node_stands_in_zones() {
     document = zone(&document, "users", "eu/a").unwrap();
     assert_eq!(names(&document, "users"), "eu/a");
     let nowhere = zone(&document, "store", "eu/a").unwrap_err().to_string();
-    assert!(nowhere.contains("has to stand somewhere"), "{nowhere}");
+    assert!(nowhere.contains("needs at least one zone"), "{nowhere}");
     let wrong = zone(&document, "store", "eu").unwrap_err().to_string();
-    assert!(wrong.contains("allowed is region/zone"), "{wrong}");
+    assert!(wrong.contains("expected region/zone"), "{wrong}");
 }
 
 #[test]
@@ -250,4 +250,22 @@ fn a_tidy_design_has_no_places_and_the_same_calls() {
         [true, false]
     );
     assert_eq!(calls(&tidy), calls(&placed));
+}
+
+#[test]
+fn a_backend_replaces_the_placeholder_of_a_cache_or_a_lock() {
+    let steps = |document: &Document| document.get("nodes.service.handlers").cloned();
+    let added = |kinds: &[&str]| {
+        let next = |document, kind: &&str| add(&document, kind, Some("service")).document;
+        kinds.iter().fold(blank(), next)
+    };
+    for wrapper in ["cache", "locks"] {
+        for backend in ["store", "database", "table", "service"] {
+            let [after, before] =
+                [[wrapper, backend], [backend, wrapper]].map(|kinds| added(&kinds));
+            assert_eq!(steps(&after), steps(&before), "{wrapper}, {backend}");
+        }
+        let removed = super::edit(&added(&[wrapper]), &Edit::Remove(wrapper.to_owned())).unwrap();
+        assert_eq!(steps(&removed.document), steps(&blank()), "{wrapper}");
+    }
 }

@@ -39,13 +39,17 @@ impl Design {
                 }
             }
         }
-        Err(first.unwrap_or_else(|| refused(format!("{} calls nobody", self.label(from)))))
+        Err(first
+            .unwrap_or_else(|| refused(format!("{} cannot call other nodes", self.label(from)))))
     }
 
     /// Makes a node call another one in the usual way, whether that runs or not.
     pub(super) fn wire(&mut self, from: &str, to: &str) -> Result<(), Issues> {
         if self.ways(from, to)? == 0 {
-            return Err(refused(format!("{} calls nobody", self.label(from))));
+            return Err(refused(format!(
+                "{} cannot call other nodes",
+                self.label(from)
+            )));
         }
         self.wire_by(from, to, 0);
         Ok(())
@@ -221,6 +225,14 @@ fn gain(items: &mut Vec<Value>, item: &Value, names: &Names<'_>) {
         return items.insert(0, new);
     }
     merge(&mut new, item, names);
+    // The first backend is what a cache or a lock was added for, so it takes the place of their placeholder.
+    let is_backend = ["call", "read", "transaction"]
+        .iter()
+        .any(|key| new.get(key).is_some());
+    if is_backend && let Some(within) = references::placeholder(items) {
+        *within = Value::Array(vec![new]);
+        return;
+    }
     let around = new.as_object_mut().into_iter().flat_map(Map::values_mut);
     for list in around {
         if let Some(usual) = list.get("rest").cloned() {

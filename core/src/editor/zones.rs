@@ -57,7 +57,7 @@ impl Design {
         }
         if own.is_empty() {
             let says = format!(
-                "{} has to stand somewhere: choose another zone instead",
+                "{} needs at least one zone; choose another zone instead",
                 self.label(name)
             );
             return Err(refused(says));

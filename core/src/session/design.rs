@@ -5,7 +5,9 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{ControlState, Document, controls, standard_controls};
+use netsplit_model::scenario::{
+    ControlState, Document, controls, global_controls, located, standard_among,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -21,6 +23,8 @@ pub struct Design {
     pub controls: Vec<ControlState>,
     /// The standard sliders. One that a control of the lab replaces is in `controls` too.
     pub standard: Vec<ControlState>,
+    /// The sliders of all `global` settings, the replaced ones included.
+    global: Vec<ControlState>,
     /// Number of its faults.
     pub faults: u32,
     /// Name and label of each of its nodes.
@@ -46,15 +50,26 @@ impl Design {
             (name.clone(), label.to_owned())
         };
         let faults = document.get("faults").and_then(Value::as_array);
+        let (controls, global) = (
+            controls(document, original),
+            global_controls(document, original),
+        );
         Ok(Arc::new(Self {
             text: document.text(),
             outline: Arc::new(Outline::of(&scenario)),
-            controls: controls(document, original),
-            standard: standard_controls(document, original),
+            standard: standard_among(&controls, &global),
+            controls,
+            global,
             faults: faults.map_or(0, Vec::len) as u32,
             nodes: nodes().map(labelled).collect(),
             has_places: nodes().any(|(_, node)| !node["place"].is_null()),
         }))
+    }
+
+    /// A control by its name in links: one of the lab's, or a `global` setting even if the lab replaces its slider.
+    pub fn control(&self, name: &str) -> Option<&ControlState> {
+        let mut all = self.controls.iter().chain(&self.global);
+        all.find(|control| control.name == name)
     }
 
     /// The scenario as compact JSON.
@@ -129,7 +144,9 @@ impl Source {
                 }
                 Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed)
             }
-            Self::File { text, .. } => Link::to(runnable(text)?),
+            Self::File { text, .. } => {
+                Link::to(runnable(text).map_err(|issues| located(text, issues))?)
+            }
         };
         Opened::of(&link)
     }

@@ -146,6 +146,6 @@ fn remove_fault(document: &mut Document, place: u32) -> Result<(), Issues> {
 fn gone(list: &str, place: u32) -> Issue {
     Issue {
         path: format!("{list}.{place}"),
-        problem: "the list has no such place".to_owned(),
+        problem: "this item no longer exists".to_owned(),
     }
 }

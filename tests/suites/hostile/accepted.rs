@@ -311,7 +311,8 @@ fn told(document: &Document) -> Vec<String> {
 #[test]
 fn a_region_that_does_not_exist_is_told() {
     let document = with(&[("network.regions", json!({ "home~moon": "80ms" }))]);
-    let expected = "network.regions.home~moon: no process is in moon";
+    let expected =
+        "network.regions.home~moon: no node runs in the region moon, so this latency has no effect";
     assert_eq!(told(&document), [expected]);
 }
 

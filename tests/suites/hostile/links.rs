@@ -28,12 +28,8 @@ fn open(query: &str, fragment: &str) -> Link {
 
 /// Links with one broken part: the query, the part that the problem names, and words of its sentence.
 const BROKEN: &[(&str, &str, &[&str])] = &[
-    (
-        "lab=nowhere",
-        "lab",
-        &["called \"nowhere\"", "one of start"],
-    ),
-    ("lab=%3Cscript%3E", "lab", &["one of start"]),
+    ("lab=nowhere", "lab", &["found \"nowhere\"", "a lab (start"]),
+    ("lab=%3Cscript%3E", "lab", &["a lab (start"]),
     (
         "lab=start&rate=fast",
         "rate",
@@ -41,14 +37,14 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
     ),
     ("lab=start&rate=1e400/s", "rate", &["a rate such as"]),
     (
-        "lab=start&rate=99999/s",
+        "lab=start&rate=9999999/s",
         "rate",
-        &["found 99999/s", "10/s to 600/s"],
+        &["found 9999999/s", "0.001/s to 1000000/s"],
     ),
     (
         "lab=start&replicas=1000000",
         "replicas",
-        &["found 1000000", "2 to 8"],
+        &["found 1000000", "1 to 1000"],
     ),
     (
         "lab=start&replicas=-1",
@@ -66,7 +62,7 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
     (
         "lab=start&nodes.app.wings=2",
         "nodes.app.wings",
-        &["no such parameter"],
+        &["unknown key"],
     ),
     (
         "lab=start&nodes.app=2",
@@ -85,7 +81,7 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
         &["found \"soon\"", "a time such as"],
     ),
     ("lab=start&e=999", "e", &["a newer Netsplit"]),
-    ("lab=start&x=AAAA", "x", &["not whole"]),
+    ("lab=start&x=AAAA", "x", &["damaged"]),
     (
         "lab=start&rate=100/s&rate=200/s",
         "rate",
@@ -217,7 +213,7 @@ fn bombs_and_depths_do_not_unfold() {
         unpack(&bomb)
             .expect_err("a bomb")
             .to_string()
-            .contains("unfolds to more")
+            .contains("decompresses to more")
     );
     open("", &format!("s1={bomb}"));
     open(&format!("lab=start&x={bomb}"), "");

@@ -80,7 +80,7 @@ fn names_that_are_none() {
         let issues = refusal(name, &Document::from_value(value).expect("an object"));
         assert!(issues[0].path.starts_with("nodes"), "{:?}", issues[0]);
         assert!(
-            issues[0].problem.contains("1 to 40 of a-z"),
+            issues[0].problem.contains("1 to 40 characters from a-z"),
             "{:?}",
             issues[0]
         );
@@ -139,36 +139,36 @@ fn too_much_of_everything() {
         (
             json!({ "nodes": many(201, &store) }),
             "nodes",
-            "found 201 nodes",
+            "nodes, found 201",
         ),
-        (json!({ "nodes": nodes }), "nodes", "found 2203 processes"),
+        (json!({ "nodes": nodes }), "nodes", "found 2203"),
         (
             json!({ "faults": vec![fault; 1001] }),
             "faults",
             "found 1001",
         ),
-        (crowds, "calls.app->c", "more than 100000 links"),
+        (crowds, "calls.app->c", "at most 100000 links"),
     ] {
-        check(&json!({ "set": set, "at": at, "says": [says, "allowed"] }));
+        check(&json!({ "set": set, "at": at, "says": [says, "expected"] }));
     }
 }
 
 /// Short texts that are no scenario, each with words of the refusal.
 const SMALL: [(&str, &str); 14] = [
-    ("", "not JSON"),
-    ("\u{0}\u{1}\u{2}", "not JSON"),
+    ("", "invalid JSON"),
+    ("\u{0}\u{1}\u{2}", "invalid JSON"),
     ("null", "not an object"),
     ("[]", "not an object"),
     ("{}", "found no version"),
-    ("{\"v\":2}", "found version 2, allowed is 1"),
+    ("{\"v\":2}", "expected version 1, found version 2"),
     ("{\"v\":18446744073709551615}", "newer"),
     ("{\"v\":-1}", "not a version"),
     ("{\"v\":1.0}", "not a version"),
     ("{\"v\":\"1\"}", "not a version"),
-    ("{\"v\":1e400}", "not JSON"),
-    ("{\"v\":NaN}", "not JSON"),
-    ("{\"v\":1}", "nodes: found nothing"),
-    ("{\"v\":1,\"nodes\":{},\"workload\":1e400}", "not JSON"),
+    ("{\"v\":1e400}", "invalid JSON"),
+    ("{\"v\":NaN}", "invalid JSON"),
+    ("{\"v\":1}", "nodes: expected a value, found nothing"),
+    ("{\"v\":1,\"nodes\":{},\"workload\":1e400}", "invalid JSON"),
 ];
 
 #[test]
@@ -178,13 +178,10 @@ fn text_that_is_no_scenario() {
     let inside = format!("{{\"v\":1,\"story\":{}", "{\"claim\":".repeat(10_000));
     let ten_megabytes = format!("{{\"v\":1,\"title\":\"{}\"}}", "a".repeat(10_000_000));
     let large = [
-        (deep, "not JSON"),
-        (deeper, "not JSON"),
-        (inside, "not JSON"),
-        (
-            ten_megabytes,
-            "found a document of 10000018 bytes, allowed are 2000000",
-        ),
+        (deep, "invalid JSON"),
+        (deeper, "invalid JSON"),
+        (inside, "invalid JSON"),
+        (ten_megabytes, "at most 2000000 bytes, found 10000018"),
     ];
     let small = SMALL.map(|(text, words)| (text.to_owned(), words));
     for (text, words) in small.into_iter().chain(large) {

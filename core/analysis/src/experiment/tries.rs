@@ -13,6 +13,7 @@ use super::{catalogue, plan};
 /// All problems, with the path of the try.
 pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
+    netsplit_model::planner::check_story(document, &mut issues);
     let tries = Path::root().child("story").child("tries");
     for (index, one) in document.scenario()?.story.tries.0.iter().enumerate() {
         let path = tries.child(&index.to_string());

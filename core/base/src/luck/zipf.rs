@@ -29,10 +29,10 @@ impl Zipf {
     /// One sentence when `n` is outside 1 to 1,000,000 or `s` outside 0 to 10.
     pub fn new(n: u32, s: f64) -> Result<Self, String> {
         if n == 0 || n > MOST_KEYS {
-            return Err(format!("found {n} keys, allowed are 1 to {MOST_KEYS}"));
+            return Err(format!("expected 1 to {MOST_KEYS} keys, found {n}"));
         }
         if !(0.0..=STEEPEST).contains(&s) {
-            return Err(format!("found a skew of {s}, allowed is 0 to {STEEPEST}"));
+            return Err(format!("expected a skew of 0 to {STEEPEST}, found {s}"));
         }
         let cumulative = cumulative(n, s);
         let guide = guide(&cumulative).into();
@@ -181,7 +181,7 @@ mod tests {
         ] {
             let sentence = Zipf::new(n, s).unwrap_err();
             assert!(
-                sentence.contains("found") && sentence.contains("allowed"),
+                sentence.contains("found") && sentence.contains("expected"),
                 "{sentence}"
             );
         }

@@ -152,8 +152,7 @@ macro_rules! choices {
                 match value.as_str() {
                     $( Some($word) => Some(Self::$variant), )+
                     _ => {
-                        let allowed = format!("one of {}", Self::WORDS.join(", "));
-                        $crate::params::expected(value, &allowed, path, issues);
+                        $crate::params::expected_word(value, Self::WORDS, path, issues);
                         None
                     }
                 }

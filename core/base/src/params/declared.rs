@@ -143,7 +143,7 @@ pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
 fn described(param: &Param) -> String {
     let (low, high) = (param.kind.print(param.min), param.kind.print(param.max));
     match (param.min.is_finite(), param.max.is_finite()) {
-        (true, true) => format!("{} From {low} to {high}.", param.help),
+        (true, true) => format!("{} Range: {low} to {high}.", param.help),
         _ => param.help.clone(),
     }
 }

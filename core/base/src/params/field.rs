@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
+use super::terms::{option_of, unknown_key};
 use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
 use crate::time::Span;
@@ -84,12 +85,21 @@ pub fn place(items: &[Value], part: &str) -> Option<usize> {
     items.iter().position(|item| item_name(item) == Some(part))
 }
 
-/// Adds an issue such as "found 5, allowed is a text".
+/// Adds an issue such as "expected a string, found 5".
 pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) {
     issues.add(
         path,
-        format!("found {}, allowed is {allowed}", describe(value)),
+        format!("expected {allowed}, found {}", describe(value)),
     );
+}
+
+/// Adds an issue for a value that is none of `words`, with the right word if the value is a standard term for one.
+pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Issues) {
+    let key = path.as_str().rsplit('.').next().unwrap_or_default();
+    let meant = value.as_str().and_then(|term| option_of(key, term, words));
+    let fix = meant.map_or_else(String::new, |word| format!("; did you mean \"{word}\"?"));
+    let (words, found) = (words.join(", "), describe(value));
+    issues.add(path, format!("expected one of {words}, found {found}{fix}"));
 }
 
 /// The entry of an object that has exactly one.
@@ -142,8 +152,7 @@ impl<'a> Object<'a> {
         let found = self.map.get(tag).unwrap_or(&Value::Null);
         let word = words.iter().find(|word| found == **word);
         if word.is_none() {
-            let allowed = format!("one of {}", words.join(", "));
-            expected(found, &allowed, &self.path.child(tag), issues);
+            expected_word(found, words, &self.path.child(tag), issues);
         }
         word.copied()
     }
@@ -176,7 +185,10 @@ impl<'a> Object<'a> {
         self.known.push(declared.name());
         let value = self.map.get(declared.name());
         if value.is_none() && declared.default.is_none() {
-            issues.add(path, "found nothing, but this field is required");
+            issues.add(
+                path,
+                "expected a value, found nothing; add this required key",
+            );
         }
         value
     }
@@ -187,11 +199,7 @@ impl<'a> Object<'a> {
             self.known.contains(&name.as_str()) || *name == SCHEMA && self.path.as_str().is_empty()
         };
         for name in self.map.keys().filter(|name| !is_known(name)) {
-            let allowed = self.known.join(", ");
-            issues.add(
-                &self.path.child(name),
-                format!("this field is not known; allowed are {allowed}"),
-            );
+            issues.add(&self.path.child(name), unknown_key(name, &self.known));
         }
     }
 }
@@ -204,7 +212,7 @@ macro_rules! text_field {
 
             fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
                 let Value::String(text) = value else {
-                    expected(value, concat!("a text such as \"", $example, "\""), path, issues);
+                    expected(value, concat!("a string such as \"", $example, "\""), path, issues);
                     return None;
                 };
                 text.parse().map_err(|problem: String| issues.add(path, problem)).ok()
@@ -314,7 +322,7 @@ impl Field for String {
         const LONGEST: usize = 4000;
         let text = value.as_str().filter(|text| text.len() <= LONGEST);
         if text.is_none() {
-            expected(value, "a text of at most 4000 bytes", path, issues);
+            expected(value, "a string of at most 4000 bytes", path, issues);
         }
         text.map(str::to_owned)
     }

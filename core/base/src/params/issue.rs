@@ -8,12 +8,12 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, PartialEq, Eq, Hash, Default, Debug, Serialize, Deserialize)]
 pub struct Path(String);
 
-/// One problem, and where it is.
+/// A validation error and its location.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Issue {
-    /// Dotted path; empty for the document as a whole.
+    /// Dotted path of the value; empty for the whole document.
     pub path: String,
-    /// Sentence that says what was found and what is allowed.
+    /// The error message: what was expected and what was found.
     pub problem: String,
 }
 
@@ -165,9 +165,9 @@ pub fn choose<T: Copy>(found: &str, allowed: &[(&str, T)]) -> Result<T, String> 
     let chosen = allowed.iter().find(|(name, _)| *name == found);
     chosen.map(|(_, value)| *value).ok_or_else(|| {
         format!(
-            "found \"{}\", allowed is {}",
-            shorten(found),
-            names.join(" or ")
+            "expected {}, found \"{}\"",
+            names.join(" or "),
+            shorten(found)
         )
     })
 }

@@ -12,6 +12,7 @@ mod declare;
 pub mod declared;
 mod field;
 mod issue;
+mod terms;
 mod unit;
 
 #[doc(hidden)]
@@ -20,12 +21,17 @@ pub use crate::{choices, declare, one_entry, tagged};
 pub use declared::{Declaration, Held};
 pub use field::Field;
 #[doc(hidden)]
-pub use field::{Object, SCHEMA, expected, is_item_name, is_name, item_name, only_entry, place};
+pub use field::{
+    Object, SCHEMA, expected, expected_word, is_item_name, is_name, item_name, only_entry, place,
+};
 #[doc(hidden)]
 pub use issue::choose;
 #[doc(hidden)]
 pub use issue::listed;
 pub use issue::{Issue, Issues, Path, capital, shorten};
+pub use terms::{OPTION_TERMS, STANDARD_TERMS};
+#[doc(hidden)]
+pub use terms::{is_same_term, option_of, unknown_key};
 pub use unit::{Bytes, Money, Rate, Share};
 
 use serde::{Deserialize, Serialize};
@@ -145,13 +151,13 @@ impl Kind {
                 .trim()
                 .parse::<u32>()
                 .map(f64::from)
-                .map_err(|_| format!("found \"{}\", allowed is a whole number", shorten(text))),
+                .map_err(|_| format!("expected a whole number, found \"{}\"", shorten(text))),
             _ => text
                 .trim()
                 .parse::<f64>()
                 .ok()
                 .filter(|number| number.is_finite())
-                .ok_or_else(|| format!("found \"{}\", allowed is a number", shorten(text))),
+                .ok_or_else(|| format!("expected a number, found \"{}\"", shorten(text))),
         }
     }
 

@@ -39,7 +39,7 @@ fn number(text: &str) -> Option<f64> {
 
 fn refused<T>(text: &str, allowed: &str) -> Result<T, String> {
     Err(format!(
-        "found \"{}\", allowed is {allowed}",
+        "expected {allowed}, found \"{}\"",
         super::issue::shorten(text)
     ))
 }

@@ -24,6 +24,8 @@ pub struct LinkProfile {
     pub latency: Sampler,
     /// Share of transmissions lost.
     pub loss: f64,
+    /// Probability of a further, independent loss, whatever `loss` and faults say.
+    pub added_loss: f64,
     /// Share of datagrams that arrive twice.
     pub duplicate: f64,
     /// Share of datagrams that are held back.
@@ -233,7 +235,8 @@ fn losses(
     luck: MessageLuck,
 ) -> Option<u32> {
     let usual = profile.loss;
-    if usual.max(condition.loss) <= 0.0 {
+    let added = profile.added_loss;
+    if usual.max(condition.loss) <= 0.0 && added <= 0.0 {
         return Some(0);
     }
     let is_lost = |try_number: u32| {
@@ -243,7 +246,8 @@ fn losses(
         } else {
             usual
         };
-        luck.draw(Purpose::Loss, try_number).chance(loss)
+        let either = loss + added - loss * added;
+        luck.draw(Purpose::Loss, try_number).chance(either)
     };
     let tries = if profile.stream { TRIES } else { 1 };
     (0..tries).find(|try_number| !is_lost(*try_number))
@@ -288,6 +292,7 @@ mod tests {
         LinkProfile {
             latency: text.parse::<Distribution>().unwrap().sampler(),
             loss: 0.0,
+            added_loss: 0.0,
             duplicate: 0.0,
             reorder: 0.0,
             reorder_by: Span::from_millis(10),

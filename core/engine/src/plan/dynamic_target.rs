@@ -164,7 +164,7 @@ impl ResolvedTarget {
             let names = match names.split_first() {
                 Some((leader, [])) => format!("{leader} (leader)"),
                 Some((leader, beside)) => format!("{leader} (leader), {}", beside.join(", ")),
-                None => "nobody".to_owned(),
+                None => "the leader (none elected)".to_owned(),
             };
             label = label.replacen(&target.text, &names, 1);
         }
@@ -184,7 +184,7 @@ impl ResolvedTarget {
         missing
             .map(|(target, _)| {
                 format!(
-                    "{}: nobody led at {}, so {} hit nothing",
+                    "{}: there was no leader at {}, so the fault on {} had no effect",
                     fault.path.as_str(),
                     fault.from,
                     target.text

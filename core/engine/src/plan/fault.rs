@@ -15,7 +15,7 @@ pub struct PlannedFault {
     pub path: Path,
     /// Its effect, in a few words.
     pub label: String,
-    /// Start time.
+    /// Start time; [`Instant::NEVER`] if it is disabled.
     pub from: Instant,
     /// End time; [`Instant::NEVER`] if it lasts.
     pub to: Instant,
@@ -65,7 +65,7 @@ impl PlannedFault {
     /// gone do not. Where a target is known only when the fault begins, what was found says the rest.
     pub fn does_something(&self) -> bool {
         let Some(effect) = self.effect else {
-            return true;
+            return self.from != Instant::NEVER;
         };
         let is_aimed = !self.processes.is_empty() || !self.links.is_empty();
         effect.has_magnitude() && (is_aimed || self.dynamic_target.is_some())

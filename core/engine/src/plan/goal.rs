@@ -78,18 +78,8 @@ impl Goal {
     /// # Errors
     /// A sentence that says what was found and what is allowed.
     pub fn parse(text: &str, catalogue: &Catalogue) -> Result<Self, String> {
-        let refuse = || {
-            let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
-            // Both lists together are too long to read, and a bound tells which is of use.
-            let known = if text.contains(">=") || text.contains("<=") {
-                format!("metrics: {}", listed(metrics))
-            } else {
-                format!("verdicts: {}", catalogue.verdicts.join(", "))
-            };
-            let text = shorten(text);
-            format!(
-                "found \"{text}\", allowed is a metric with a bound such as \"p99 <= 250ms\", or a verdict ({known})"
-            )
+        let refuse = |expected: &str, found: &str| {
+            format!("expected {expected}, found \"{}\"", shorten(found.trim()))
         };
         let split = [(">=", Comparison::AtLeast), ("<=", Comparison::AtMost)]
             .into_iter()
@@ -99,8 +89,16 @@ impl Goal {
             });
         match split {
             Some((id, comparison, bound)) => {
-                let unit = catalogue.unit_of(id).ok_or_else(refuse)?;
-                let bound = magnitude(bound, unit).ok_or_else(refuse)?;
+                let unit = catalogue.unit_of(id).ok_or_else(|| {
+                    let metrics = listed(catalogue.metrics.iter().map(|(id, _)| *id));
+                    refuse(&format!("a metric ({metrics})"), id)
+                })?;
+                let bound = magnitude(bound, unit).ok_or_else(|| {
+                    refuse(
+                        &format!("a threshold for {id} such as {}", example(unit)),
+                        bound,
+                    )
+                })?;
                 Ok(Self::Metric {
                     id: id.to_owned(),
                     comparison,
@@ -110,8 +108,29 @@ impl Goal {
             None if catalogue.verdicts.contains(&text.trim()) => {
                 Ok(Self::Verdict(text.trim().to_owned()))
             }
-            _ => Err(refuse()),
+            _ if text.contains(['<', '>', '=']) => Err(refuse(
+                "a comparison with <= or >=, such as \"p99 <= 250ms\"",
+                text,
+            )),
+            _ => {
+                let verdicts = catalogue.verdicts.join(", ");
+                let expected =
+                    format!("an SLO such as \"p99 <= 250ms\", or a verdict ({verdicts})");
+                Err(refuse(&expected, text))
+            }
         }
+    }
+}
+
+/// A threshold as it is written for a metric of this unit.
+fn example(unit: Unit) -> &'static str {
+    match unit {
+        Unit::Share => "99.9%",
+        Unit::Seconds => "250ms",
+        Unit::PerSecond => "100/s",
+        Unit::Count => "3",
+        Unit::Times => "1.5x",
+        Unit::Dollars => "$100",
     }
 }
 
@@ -131,9 +150,12 @@ pub fn check_type<'a>(
         return Ok(());
     }
     Err(format!(
-        "found requests of type \"{}\", allowed are the names in `requests`: {}",
-        shorten(kind),
-        listed(known)
+        "expected a request type defined in `requests` ({}), found \"{}\"",
+        Some(listed(known))
+            .filter(|known| !known.is_empty())
+            .as_deref()
+            .unwrap_or("there are none"),
+        shorten(kind)
     ))
 }
 

@@ -34,18 +34,20 @@ impl Notice {
     /// The notice of a fault that begins when the run is over.
     #[doc(hidden)]
     pub fn late(path: &Path, at: Span, duration: Span) -> Self {
-        let problem = format!("begins at {at}, when the run of {duration} is over");
-        Self::new(path, problem, "let it begin earlier, or the run be longer")
+        let problem = format!(
+            "the fault starts at {at}, but the run ends at {duration}, so it has no effect"
+        );
+        Self::new(path, problem, "start the fault earlier or raise `duration`")
     }
 
     /// The notice of a fault between two groups of processes that no link joins.
     #[doc(hidden)]
     pub fn between_nobody(path: &Path) -> Self {
-        let problem = "no link leads from one side to the other, so nothing happens";
+        let problem = "no link connects the two sides, so the fault has no effect";
         Self::new(
             path,
             problem.to_owned(),
-            "name processes that talk to each other, and not the same ones on both sides",
+            "put processes that exchange messages on opposite sides",
         )
     }
 
@@ -53,17 +55,23 @@ impl Notice {
     #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
-        let problem = format!("there is no {target} now, so this fault has no effect");
-        Self::new(path, problem, "name a process that is there, or the node")
+        let problem = format!(
+            "the fault targets {target}, but the node has no such instance, so the fault has no effect"
+        );
+        Self::new(
+            path,
+            problem,
+            "add replicas, or target an existing instance or the whole node",
+        )
     }
 
     /// The notice of a rolling update whose processes all have to serve.
     #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
-            "the target has {processes} processes that all have to serve, so none is replaced"
+            "`serve` is not below the number of instances ({processes}), so the rollout cannot replace any"
         );
-        Self::new(path, problem, "let fewer serve, or add a process")
+        Self::new(path, problem, "lower `serve` or add a replica")
     }
 
     /// The notice of an objective that every run of this length meets, or none.
@@ -86,19 +94,19 @@ impl Notice {
         let unit = catalogue.unit_of(id)?;
         let (low, high) = range(unit, duration);
         let (verb, side, end) = match comparison {
-            Comparison::AtLeast if *bound > high => ("meet", "above", high),
-            Comparison::AtLeast if *bound <= low => ("miss", "below", low),
-            Comparison::AtMost if *bound < low => ("meet", "below", low),
-            Comparison::AtMost if *bound >= high => ("miss", "above", high),
+            Comparison::AtLeast if *bound > high => ("fails", "above", high),
+            Comparison::AtLeast if *bound <= low => ("passes", "below", low),
+            Comparison::AtMost if *bound < low => ("fails", "below", low),
+            Comparison::AtMost if *bound >= high => ("passes", "above", high),
             Comparison::AtLeast | Comparison::AtMost => return None,
         };
         let want = shorten(want);
         let end = unit.print(end);
-        let problem = format!("no run can {verb} \"{want}\": {id} is never {side} {end}");
+        let problem = format!("the SLO \"{want}\" always {verb}: {id} is never {side} {end}");
         Some(Self::new(
             path,
             problem,
-            "choose a bound that some runs meet and others miss",
+            "choose a threshold within the range of the metric",
         ))
     }
 }

@@ -51,6 +51,8 @@ pub struct NodeSettings {
     pub accepts: Option<u32>,
     /// How its processes start, if they are asked whether they are ready.
     pub startup: Option<StartupSettings>,
+    /// Probability that a request fails, independently of faults.
+    pub error_rate: f64,
 }
 
 /// How a process starts.

@@ -18,9 +18,9 @@ words! {
         /// It is not ready yet.
         Begun = "starts",
         /// It serves.
-        Done = "is ready and serves",
+        Done = "is ready and serves traffic",
         /// It was never ready, and is restarted.
-        GivenUp = "was not ready in time and is restarted",
+        GivenUp = "fails its startup probe and restarts",
         /// It is gone, whether it served or not.
         Stopped = "stops",
     }

@@ -58,7 +58,7 @@ impl GroupMembers {
         }
     }
 
-    /// In words: `1 2 3`, while they change `1 2 3 and 1 2 4`, and `1 2 3, 4 learns`.
+    /// In words: `1 2 3`, while they change `1 2 3 and 1 2 4`, and `1 2 3, 4 is a learner`.
     pub fn says(self) -> String {
         let mut says = list(self.members);
         if self.outgoing != 0 {
@@ -67,9 +67,9 @@ impl GroupMembers {
         if self.learners != 0 {
             let learners = list(self.learners);
             let learn = if learners.contains(' ') {
-                "learn"
+                "are learners"
             } else {
-                "learns"
+                "is a learner"
             };
             says = format!("{says}, {learners} {learn}");
         }

@@ -10,7 +10,7 @@ words! {
         /// Keys that a store has in memory.
         Keys = "keys",
         /// Writes that the disk does not have yet.
-        Unsynced = "writes not on disk",
+        Unsynced = "unsynced writes",
         /// The role of a replica in its term: the number of its [`ReplicaRole`].
         Role = "role",
         /// The latest term that a replica has seen.
@@ -22,13 +22,13 @@ words! {
         /// The last entry that a replica knows to be committed.
         CommitIndex = "commit index",
         /// Operations that a coordinator waits for replicas for.
-        UnderWay = "operations under way",
+        UnderWay = "operations in flight",
         /// Sagas that an orchestrator has under way.
-        Sagas = "sagas under way",
+        Sagas = "sagas in progress",
         /// Total balance of all accounts of a participant, in dollars: the bits of a signed number.
-        Balance = "on all accounts",
+        Balance = "total balance",
         /// Transactions that a database or a coordinator has under way.
-        Transactions = "transactions under way",
+        Transactions = "open transactions",
         /// Requests that wait for a lock.
         Waiting = "waiting for locks",
         /// Locks that somebody has.
@@ -36,37 +36,37 @@ words! {
         /// Parts of transactions that a participant has promised and knows no decision on.
         InDoubt = "in doubt",
         /// Keys of a router that are not at the shard where they should be.
-        Misplaced = "keys to move",
+        Misplaced = "keys to migrate",
         /// Events that a broker has not brought to an end, each counted for every subscriber.
-        Backlog = "events waiting",
+        Backlog = "event backlog",
         /// Pieces that a ledger has taken for orders.
-        Taken = "taken",
+        Taken = "reserved",
         /// Events that an event store would have to replay after a restart.
         ToReplay = "events since the snapshot",
         /// Events that a projection has seen.
-        Seen = "events seen",
+        Seen = "events applied",
         /// Connections that others hold to a process.
         Connections = "connections",
         /// The highest ballot of the next decree that a process takes part in.
         Ballot = "ballot",
         /// Decrees whose value a process knows.
-        Decrees = "decrees",
+        Decrees = "decided entries",
         /// Requests that wait for a decree.
-        Proposals = "requests to propose",
+        Proposals = "pending proposals",
         /// Processes of a cluster that one of them thinks to be up, itself included.
-        Members = "thinks to be up",
+        Members = "members considered alive",
         /// The one that it takes for the leader, from 1.
-        Leader = "follows",
+        Leader = "known leader",
         /// Processes that a registry lists.
-        Listed = "listed",
+        Listed = "registered instances",
         /// Members of a group that change, as a replica knows them: [`GroupMembers`], packed.
         Group = "members",
         /// The last entry that a replica has a snapshot of in place of the log.
         Snapshot = "snapshot up to entry",
         /// Writes that a process keeps for others that are away.
-        Hints = "writes kept for others",
+        Hints = "hinted writes",
         /// Events that wait for one with a lower sequence number.
-        Buffered = "events behind a gap",
+        Buffered = "buffered out-of-order events",
     }
 }
 
@@ -75,13 +75,14 @@ impl ReportName {
     pub fn print(self, value: u64) -> String {
         match self {
             Self::Role => ReplicaRole::ALL[value.min(3) as usize].word().to_owned(),
-            Self::Vote if value == 0 => "nobody".to_owned(),
+            Self::Vote if value == 0 => "none".to_owned(),
             Self::Vote | Self::Leader => format!("replica {value}"),
+            Self::LogLength if value == 1 => "1 entry".to_owned(),
             Self::LogLength => format!("{value} entries"),
             Self::Ballot if value == 0 => "none".to_owned(),
             Self::Ballot => {
                 let ballot = BallotId(value as u32);
-                format!("{} of process {}", ballot.round(), ballot.proposer() + 1)
+                format!("{} (proposer {})", ballot.round(), ballot.proposer() + 1)
             }
             Self::Balance => Unit::Dollars.print(value.cast_signed() as f64),
             Self::Group => GroupMembers::unpacked(value).says(),

@@ -31,7 +31,7 @@ impl Verb {
                 Method::Put,
                 MessageKind::CompareAndSet,
             ),
-            Self::Event => ("tells of", true, Method::Post, MessageKind::Event),
+            Self::Event => ("publishes", true, Method::Post, MessageKind::Event),
         };
         VerbTraits {
             says,

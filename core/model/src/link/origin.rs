@@ -116,11 +116,11 @@ impl Link {
                 return;
             }
             Ok(engine) => format!(
-                "found engine {engine}, allowed is {ENGINE} or older: this link was made by a newer Netsplit, whose labs and \
+                "expected engine {ENGINE} or older, found engine {engine}: this link was made by a newer Netsplit, whose labs and \
                  results may differ; upgrade Netsplit, or remove e from the link to accept that"
             ),
             Err(_) => format!(
-                "found \"{}\", allowed is an engine version such as {ENGINE}",
+                "expected an engine version such as {ENGINE}, found \"{}\"",
                 shorten(value)
             ),
         };

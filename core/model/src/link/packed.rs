@@ -12,7 +12,7 @@ use crate::scenario::read_json;
 /// No scenario may unfold to more than this many bytes, however small its link.
 const LARGEST: usize = 1_000_000;
 
-const BROKEN: &str = "this part of the link is not whole: it was changed or cut short on the way";
+const BROKEN: &str = "this part of the link is damaged or truncated; copy the whole link again";
 
 /// JSON, deflated, in base64url.
 pub fn pack(value: &Value) -> String {
@@ -47,7 +47,7 @@ fn unfold(bytes: &[u8]) -> Result<Vec<u8>, String> {
             TINFLStatus::Done if read < bytes.len() => {
                 let more = bytes.len() - read;
                 return Err(format!(
-                    "found {more} bytes behind the end of what the link holds: it was added to on the way"
+                    "expected the link to end after its data, found extra bytes ({more}); copy the link again"
                 ));
             }
             TINFLStatus::Done => {
@@ -59,7 +59,7 @@ fn unfold(bytes: &[u8]) -> Result<Vec<u8>, String> {
             }
             TINFLStatus::HasMoreOutput => {
                 return Err(format!(
-                    "this link unfolds to more than {LARGEST} bytes, which is more than any scenario needs"
+                    "expected at most {LARGEST} bytes, found a link that decompresses to more"
                 ));
             }
             _ => return Err(BROKEN.to_owned()),
@@ -77,7 +77,7 @@ mod tests {
         let bomb = pack(&Value::from("a".repeat(50_000_000)));
         assert!(bomb.len() < 100_000);
         let said = unpack(&bomb).unwrap_err().to_string();
-        assert!(said.contains("unfolds to more"), "{said}");
+        assert!(said.contains("decompresses to more"), "{said}");
     }
 
     #[test]
@@ -92,7 +92,7 @@ mod tests {
             let mut bytes = BASE64.decode(&packed).unwrap();
             bytes.extend(b"more");
             let said = unpack(&BASE64.encode(&bytes)).unwrap_err().to_string();
-            assert!(said.contains("found 4 bytes behind the end"), "{said}");
+            assert!(said.contains("found extra bytes (4)"), "{said}");
         }
     }
 

@@ -5,7 +5,8 @@ use netsplit_base::time::Span;
 
 use super::Link;
 use crate::node_kinds;
-use crate::scenario::{Tab, apply};
+use crate::planner::story::unknown_figure;
+use crate::scenario::{StandardSlider, Tab, apply};
 
 /// Length in characters of the name of a run that is compared, at most.
 pub const LONGEST_NAME: usize = 40;
@@ -43,7 +44,7 @@ impl Link {
             let is_fine = allowed.is_none();
             self.problems.extend(allowed.map(|allowed| Issue {
                 path: name.clone(),
-                problem: format!("found \"{}\", allowed is {allowed}", shorten(value)),
+                problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
             }));
             is_fine
         });
@@ -90,16 +91,17 @@ impl Link {
             }
             "stretch" => stretch(value)
                 .is_none()
-                .then(|| "two moments, such as 3.1s-3.4s".to_owned()),
+                .then(|| "a time range such as 3.1s-3.4s".to_owned()),
             "baseline" => {
                 let issues = self.other(value).err()?;
-                Some(format!("other settings of this scenario; {issues}"))
+                Some(format!("valid settings for the baseline ({issues})"))
             }
             "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
                 .then(|| format!("a name of at most {LONGEST_NAME} characters")),
             "step" => self.unknown_try(value),
             "controls" => self.unknown_control(value),
             "select" => self.unknown_part(value),
+            "figure" => unknown_figure(value, &crate::runner::plan(&self.document).ok()?),
             _ => None,
         }
     }
@@ -109,11 +111,16 @@ impl Link {
         let known: Vec<_> = scenario
             .controls
             .iter()
-            .map(|control| control.name.as_str())
+            .map(|control| control.name.clone())
+            .chain(
+                StandardSlider::WORDS
+                    .iter()
+                    .map(|word| format!("global.{word}")),
+            )
             .collect();
         let mut wanted = names.split(',').filter(|name| !name.is_empty());
-        let are_known = wanted.all(|name| known.contains(&name));
-        (!are_known).then(|| format!("a list of {}, or nothing", known.join(", ")))
+        let are_known = wanted.all(|name| known.iter().any(|one| one == name));
+        (!are_known).then(|| format!("a list of {}, or an empty value", known.join(", ")))
     }
 
     /// Tries of the story are numbered from 1, as the page shows them.
@@ -122,7 +129,7 @@ impl Link {
         let is_known = number
             .parse()
             .is_ok_and(|number| (1..=tries).contains(&number));
-        (!is_known).then(|| format!("a number from 1 to {tries}: one of the things to try"))
+        (!is_known).then(|| format!("the number of one of the things to try, from 1 to {tries}"))
     }
 
     fn unknown_part(&self, name: &str) -> Option<String> {
@@ -144,7 +151,7 @@ impl Link {
         };
         (!is_known).then(|| {
             let nodes = netsplit_base::params::listed(scenario.nodes.keys().map(String::as_str));
-            format!("a node ({nodes}), one of its processes, or a call")
+            format!("a node ({nodes}), one of its instances, or a call")
         })
     }
 
@@ -153,7 +160,7 @@ impl Link {
         if let (Some(from), Some(to)) = (self.moment("from"), self.moment("to"))
             && from >= to
         {
-            let problem = format!("found {to}, allowed is a time after from, {from}");
+            let problem = format!("expected a time after `from` ({from}), found {to}");
             self.view.retain(|(name, _)| name != "to");
             self.problems.push(Issue {
                 path: "to".to_owned(),
@@ -182,14 +189,14 @@ mod tests {
             ("theme=blue", "one of auto, light, dark"),
             ("tab=chart", "one of charts, latencies"),
             ("select=moon", "a node (app, db, lb, users)"),
-            ("select=app/9", "one of its processes"),
+            ("select=app/9", "one of its instances"),
             ("select=app->moon", "or a call"),
             ("controls=rate,colour", "a list of rate"),
             ("from=soon", "a time such as"),
             ("to=-1s", "a time such as"),
-            ("from=5s&to=5s", "a time after from, 5s"),
-            ("stretch=5s", "two moments, such as 3.1s-3.4s"),
-            ("stretch=5s-4s", "two moments"),
+            ("from=5s&to=5s", "a time after `from` (5s)"),
+            ("stretch=5s", "a time range such as 3.1s-3.4s"),
+            ("stretch=5s-4s", "a time range"),
             ("step=9", "one of the things to try"),
             (
                 &format!("name-a={}", "a".repeat(41)),

@@ -98,12 +98,11 @@ impl<'a> Site<'a> {
         let topics = self.topics_of(broker);
         if topics.is_empty() {
             let found = shorten(broker);
-            let problem =
-                format!("found an event for \"{found}\", allowed is a broker with its topic");
+            let problem = format!("expected a broker that has the topic, found \"{found}\"");
             issues.add(&path.child("to"), problem);
         } else if !topics.contains(&topic) {
             let (found, known) = (shorten(topic), listed(topics));
-            let problem = format!("found the topic \"{found}\", allowed is one of {known}");
+            let problem = format!("expected a topic of the broker ({known}), found \"{found}\"");
             issues.add(&path.child("publish"), problem);
         }
     }
@@ -138,7 +137,9 @@ impl<'a> Site<'a> {
     /// Reports policies of the node's calls to a callee that are no calls, so that these would be said and never followed.
     pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
         let route = format!("{}->{callee}", self.name);
-        let says = format!("{why}; allowed are request_size and response_size");
+        let says = |found: &str| {
+            format!("expected only request_size and response_size, found {found}; {why}")
+        };
         let path = Path::root().child("calls").child(&route);
         if let Some(call) = self.scenario.calls.get(&route) {
             let sizes_only = Call {
@@ -147,7 +148,7 @@ impl<'a> Site<'a> {
                 ..Call::default()
             };
             if *call != sizes_only {
-                issues.add(&path, format!("found policies of calls, but {says}"));
+                issues.add(&path, says("call policies"));
             }
         }
         let prefix = format!("calls.{route}.");
@@ -160,10 +161,7 @@ impl<'a> Site<'a> {
                 .strip_prefix(&prefix)
                 .filter(|field| !["request_size", "response_size"].contains(field));
             if let Some(policy) = policy {
-                issues.add(
-                    &fault.path(index),
-                    format!("found {}, but {says}", shorten(policy)),
-                );
+                issues.add(&fault.path(index), says(&shorten(policy)));
             }
         }
     }
@@ -174,14 +172,17 @@ impl<'a> Site<'a> {
         let Some(node) = nodes.get(callee) else {
             let known = listed(nodes.keys().map(String::as_str));
             return Some(format!(
-                "found a call to \"{found}\", allowed is one of {known}"
+                "expected a node ({known}), found a call to \"{found}\""
             ));
         };
         if let Some(why) = (self.of)(node).traits().refuses_calls {
             let kind = node.kind.word();
-            return Some(format!("found a call to the {kind} {found}; {why}"));
+            return Some(format!(
+                "expected a node that accepts calls, found the {kind} {found}; {why}"
+            ));
         }
-        (self.name == callee).then(|| format!("{found} calls itself"))
+        (self.name == callee)
+            .then(|| format!("expected a call to another node, found that {found} calls itself"))
     }
 }
 
@@ -387,9 +388,9 @@ pub trait NodeKind {
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues>;
 }
 
-/// A number of slots in words, for the detail of a node: `1 slot`, `8 slots`.
+/// A number of slots in words, for the detail of a node: `1 thread`, `8 threads`.
 pub fn slots(count: u32) -> String {
-    format!("{count} slot{}", if count == 1 { "" } else { "s" })
+    format!("{count} thread{}", if count == 1 { "" } else { "s" })
 }
 
 /// Kinds of messages between a caller and a callee.
@@ -439,7 +440,9 @@ impl Tables {
         }
         let all = keys + self.0.keys().map(|(keys, _)| keys).sum::<u32>();
         if all > KEYS {
-            return Err(format!("found {all} keys in all, allowed are {KEYS}"));
+            return Err(format!(
+                "expected at most {KEYS} keys in total, found {all}"
+            ));
         }
         let keys = Zipf::new(keys, skew)?;
         self.0.insert(name, keys.clone());

@@ -28,7 +28,9 @@ pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
     let mut all = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
         all.push((index, fault.clone()));
-        if let FaultKind::Chaos(chaos) = &fault.kind {
+        if let FaultKind::Chaos(chaos) = &fault.kind
+            && fault.is_enabled()
+        {
             let until = scenario.duration;
             let end = chaos
                 .lasts
@@ -80,6 +82,7 @@ fn of_process(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape, process: u
             occasion: Occasion {
                 name: None,
                 at: now,
+                enabled: true,
             },
             kind: mischief(kind, name.clone(), lasts),
         });

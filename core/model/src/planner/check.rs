@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Field, Issues, Path, is_name, listed};
+use netsplit_base::params::{Field, Issues, Path, is_name, listed, shorten};
 use serde_json::Value;
 
 use super::calls;
@@ -37,7 +37,7 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
         issues.add(
             &nodes,
             format!(
-                "found {} nodes, allowed are 1 to {NODES}",
+                "expected 1 to {NODES} nodes, found {}",
                 scenario.nodes.len()
             ),
         );
@@ -49,14 +49,14 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
     if processes > PROCESSES {
         issues.add(
             &nodes,
-            format!("found {processes} processes in all, allowed are {PROCESSES}"),
+            format!("expected at most {PROCESSES} instances in total, found {processes}"),
         );
     }
     if scenario.faults.len() > FAULTS {
         let found = scenario.faults.len();
         issues.add(
             &Path::root().child("faults"),
-            format!("found {found}, allowed are {FAULTS}"),
+            format!("expected at most {FAULTS} faults, found {found}"),
         );
     }
 }
@@ -65,7 +65,7 @@ fn check_window(scenario: &Scenario, issues: &mut Issues) {
     let unmeasured = scenario.warm_up + scenario.cool_down;
     if unmeasured >= scenario.duration {
         let problem = format!(
-            "found a run of {} of which {unmeasured} are warm-up and cool-down, allowed is a longer run",
+            "expected a duration longer than warm-up and cool-down together ({unmeasured}), found {}",
             scenario.duration
         );
         issues.add(&Path::root().child("duration"), problem);
@@ -85,15 +85,15 @@ fn check_nodes(scenario: &Scenario, issues: &mut Issues) {
 fn check_zones(zones: &[String], path: &Path, issues: &mut Issues) {
     for zone in zones {
         if zone.split('/').filter(|part| !part.is_empty()).count() != 2 {
-            let zone = netsplit_base::params::shorten(zone);
+            let zone = shorten(zone);
             issues.add(
                 path,
-                format!("found \"{zone}\", allowed is region/zone, such as eu/a"),
+                format!("expected region/zone, such as eu/a, found \"{zone}\""),
             );
         }
     }
     if zones.is_empty() {
-        issues.add(path, "found no zone, allowed is at least one, such as eu/a");
+        issues.add(path, "expected at least one zone, such as eu/a, found none");
     }
 }
 
@@ -101,7 +101,10 @@ fn check_name(name: &str, path: &Path, issues: &mut Issues) {
     if !is_name(name) {
         issues.add(
             path,
-            "this is not a name; allowed are 1 to 40 of a-z, 0-9, - and _",
+            format!(
+                "expected a name of 1 to 40 characters from a-z, 0-9, - and _, found \"{}\"",
+                shorten(name)
+            ),
         );
     }
 }
@@ -113,7 +116,10 @@ fn check_workload(scenario: &Scenario, issues: &mut Issues) {
         if !node.is_some_and(|node| node_kinds::of(node).traits().sends) {
             issues.add(
                 &root.child(name),
-                "there is no client of that name in nodes",
+                format!(
+                    "expected the name of a client node, found \"{}\"",
+                    shorten(name)
+                ),
             );
         }
     }
@@ -155,7 +161,10 @@ fn check_pairs(scenario: &Scenario, issues: &mut Issues) {
             let path = Path::root().child("network").child("regions").child(pair);
             issues.add(
                 &path,
-                "this is not a pair of regions; allowed is such as eu~us",
+                format!(
+                    "expected a pair of regions such as eu~us, found \"{}\"",
+                    shorten(pair)
+                ),
             );
         }
     }
@@ -171,8 +180,9 @@ fn check_known<'a>(
         issues.add(
             &path.child(key),
             format!(
-                "nobody makes this call; allowed are {}",
-                listed(known.iter().map(String::as_str))
+                "expected a call that a node makes ({}), found \"{}\"",
+                listed(known.iter().map(String::as_str)),
+                shorten(key)
             ),
         );
     }
@@ -195,7 +205,7 @@ fn check_circles(scenario: &Scenario, issues: &mut Issues) {
         if let Some(circle) = find_circle(name, &callees, &mut way, &mut done) {
             issues.add(
                 &Path::root().child("nodes").child(name),
-                format!("calls go in a circle: {circle}"),
+                format!("expected calls without a cycle, found {circle}"),
             );
             return;
         }
@@ -232,7 +242,10 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
         if is_reserved(&control.name) || names.contains(&control.name.as_str()) {
             issues.add(
                 &path.child("name"),
-                format!("the name {} is taken", control.name),
+                format!(
+                    "expected a name that no other control or link parameter has, found {}",
+                    shorten(&control.name)
+                ),
             );
         }
         names.push(&control.name);
@@ -258,7 +271,12 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
                 .as_str()
                 .map_or_else(|| given.to_string(), str::to_owned);
             let refused = kind.parse(&text).err();
-            let refused = refused.unwrap_or_else(|| "this is no value of the parameter".to_owned());
+            let refused = refused.unwrap_or_else(|| {
+                format!(
+                    "expected a value of the parameter, found {}",
+                    shorten(&text)
+                )
+            });
             issues.add(&path.child(name), refused);
         }
     }
@@ -267,14 +285,17 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
         && from > to
     {
         let allowed = format!(
-            "found {}, allowed is at least {}",
-            kind.print(to),
-            kind.print(from)
+            "expected at least {} (the value of `from`), found {}",
+            kind.print(from),
+            kind.print(to)
         );
         issues.add(&path.child("to"), allowed);
     }
     if step.is_some_and(|step| step <= 0.0) {
-        issues.add(&path.child("step"), "allowed is more than nothing");
+        issues.add(
+            &path.child("step"),
+            "expected a step above 0, found 0 or less",
+        );
     }
 }
 
@@ -285,12 +306,20 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
             .is_some()
     };
     if control.path.is_none() == control.options.is_empty() {
-        issues.add(path, "a control has either a path or options");
+        let found = if control.path.is_some() {
+            "both"
+        } else {
+            "neither"
+        };
+        issues.add(
+            path,
+            format!("expected either `path` or `options`, found {found}"),
+        );
     }
     if control.template.is_some() && control.default.is_none() {
         issues.add(
             &path.child("default"),
-            "a control with a template needs a default",
+            "expected a default for the template, found nothing; add `default`",
         );
     }
     let own = control.path.iter().chain(&control.also);
@@ -299,10 +328,10 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
         .filter(|target| !leads(target))
         .chain(patched.filter(|target| !may_set(scenario, target)));
     for target in lost {
-        let target = netsplit_base::params::shorten(target);
+        let target = shorten(target);
         issues.add(
             &path.child("path"),
-            format!("there is no parameter at {target}"),
+            format!("expected the path of a parameter, found {target}"),
         );
     }
     check_range(scenario, control, path, issues);
@@ -314,10 +343,7 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
     {
         issues.add(
             &path.child("at_most"),
-            format!(
-                "there is no control {}",
-                netsplit_base::params::shorten(other)
-            ),
+            format!("expected the name of a control, found {}", shorten(other)),
         );
     }
 }

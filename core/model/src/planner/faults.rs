@@ -55,6 +55,7 @@ pub(super) fn resolve(
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
         let to = fault.lasts().map_or(Instant::NEVER, |lasts| from + lasts);
+        let known_notices = resolved.notices.len();
         let mut finder = Finder {
             shape,
             until: to,
@@ -64,11 +65,19 @@ pub(super) fn resolve(
             leaders: Vec::new(),
         };
         let hit = finder.resolve(&fault.kind);
+        if !fault.is_enabled() {
+            resolved.notices.truncate(known_notices);
+            check_disabled(scenario, fault, &path, &mut issues);
+            resolved
+                .faults
+                .push(disabled(*index, path, label(fault, shape)));
+            continue;
+        }
         hits += hit.most(shape);
         if hits > HITS {
             issues.add(
                 &path,
-                format!("found faults that hit more than {HITS} processes and links in all; allowed are fewer faults or replicas"),
+                format!("expected faults that affect at most {HITS} instances and links in total, found more; use fewer faults or replicas"),
             );
             break;
         }
@@ -108,6 +117,31 @@ pub(super) fn resolve(
     issues.or(resolved)
 }
 
+/// A disabled `set` is not applied, but it must name a parameter that it could change.
+fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut Issues) {
+    if let FaultKind::Set(set) = &fault.kind
+        && let Err(issue) = check_path(scenario, &set.path)
+    {
+        issues.add(&path.child("set"), issue.to_string());
+    }
+}
+
+/// A fault that never starts. It keeps its place, so that the others keep theirs.
+fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
+    PlannedFault {
+        origin: index as u32,
+        path,
+        label,
+        from: Instant::NEVER,
+        to: Instant::NEVER,
+        effect: None,
+        processes: Vec::new(),
+        links: Vec::new(),
+        dynamic_target: None,
+        turns: None,
+    }
+}
+
 /// Each name is one, and stands once.
 fn check_names(scenario: &Scenario, issues: &mut Issues) {
     let mut names = BTreeSet::new();
@@ -118,11 +152,18 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
         };
         match fault.name() {
             Some(name) if !is_item_name(name) => {
-                let allowed = "allowed are 1 to 40 of a-z, 0-9, - and _, not all of them digits";
-                issues.add(&path(), format!("this is not a name; {allowed}"));
+                let expected =
+                    "a name of 1 to 40 characters from a-z, 0-9, - and _, not all digits";
+                issues.add(
+                    &path(),
+                    format!("expected {expected}, found \"{}\"", shorten(name)),
+                );
             }
             Some(name) if !names.insert(name) => {
-                issues.add(&path(), format!("the name {name} is taken"));
+                issues.add(
+                    &path(),
+                    format!("expected a unique fault name, found {name} twice"),
+                );
             }
             _ => {}
         }
@@ -133,7 +174,7 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
 fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
     let all = scenario.faults.iter().enumerate();
     let sets = all.filter_map(|(index, fault)| match &fault.kind {
-        FaultKind::Set(set) => Some((index, fault, set)),
+        FaultKind::Set(set) if fault.is_enabled() => Some((index, fault, set)),
         _ => None,
     });
     let mut sets: Vec<_> = sets.collect();
@@ -209,7 +250,7 @@ impl Base {
         }
         let allowed = READ_ANEW / each;
         Err(format!(
-            "found {sets} that set a parameter, allowed are {allowed} in a scenario as large as this"
+            "expected at most {allowed} `set` faults in a scenario of this size, found {sets}"
         ))
     }
 
@@ -230,7 +271,14 @@ impl Base {
         issues.or(())?;
         // A handler that calls somebody else would need other links.
         if super::calls::all(&next) != super::calls::all(&now) {
-            let problem = "who calls whom cannot change in the middle of a run";
+            let problem = "calls between nodes cannot be added or removed during a run";
+            return Err(refused(&set.path, problem).into());
+        }
+        let mut workloads = now.workload.values();
+        if next.global.load != now.global.load
+            && workloads.any(|one| matches!(one, scenario::Workload::Closed(_)))
+        {
+            let problem = "the user count of a closed loop cannot change during a run; set its think time instead";
             return Err(refused(&set.path, problem).into());
         }
         let settings = super::settings::resolve(&next, shape, tables)?;
@@ -244,11 +292,15 @@ fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     let param = scenario.find(&path.split('.').collect::<Vec<_>>());
     let part = path.split('.').next().unwrap_or_default();
     match param {
-        None => Err(refused(path, "there is no parameter at this path")),
+        None => Err(refused(
+            path,
+            "expected the path of a parameter, found no parameter there",
+        )),
         Some(param)
-            if !param.live || !["nodes", "calls", "network", "workload"].contains(&part) =>
+            if !param.live
+                || !["nodes", "calls", "network", "workload", "global"].contains(&part) =>
         {
-            let problem = "this parameter cannot change in the middle of a run";
+            let problem = "this parameter cannot change during a run";
             Err(refused(path, problem))
         }
         Some(_) => Ok(()),
@@ -353,7 +405,7 @@ impl Finder<'_> {
                     self.processes(target, "targets", false);
                 }
                 if !std::mem::take(&mut self.leaders).is_empty() {
-                    let problem = "found a leader, allowed is a node, a process, a zone or a region: who leads is not known before the run";
+                    let problem = "expected a node, an instance, a zone or a region, found a leader; chaos picks its targets before the run, when no leader is known";
                     self.issues.add(&self.path.child("targets"), problem);
                 }
                 Hit::default()
@@ -370,7 +422,7 @@ impl Finder<'_> {
             .partition(|process| target::is_client(self.shape, *process));
         if !clients.is_empty() && servers.is_empty() {
             let problem = format!(
-                "found the client {}, allowed is what serves requests",
+                "expected a node that serves requests, found the client {}",
                 shorten(target)
             );
             self.issues.add(&self.path.child("target"), problem);
@@ -397,7 +449,7 @@ impl Finder<'_> {
             shape.traits[node as usize].is_cache
         };
         if !hit.processes.iter().all(keeps) {
-            let problem = format!("found {}, allowed is a cache", shorten(target));
+            let problem = format!("expected a cache, found {}", shorten(target));
             self.issues.add(&self.path.child("target"), problem);
         }
         hit
@@ -460,9 +512,9 @@ impl Finder<'_> {
             Found::Vanished => self.notices.push(Notice::vanished(self.path, target)),
             Found::Unknown => {
                 let problem = format!(
-                    "found \"{}\", allowed is {}",
-                    shorten(target),
-                    target::allowed(self.shape)
+                    "expected {}, found \"{}\"",
+                    target::allowed(self.shape),
+                    shorten(target)
                 );
                 self.issues.add(&self.path.child(field), problem);
             }
@@ -518,27 +570,27 @@ fn label(fault: &Fault, shape: &Shape) -> String {
             Scope::Host => format!("host of {} down", spoken(&fault.target)),
         },
         FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
-        FaultKind::Rollout(fault) => format!("{} replaced", spoken(&fault.target)),
+        FaultKind::Rollout(fault) => format!("rolling update of {}", spoken(&fault.target)),
         FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
         FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
         FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),
         FaultKind::Pause(fault) => format!("{} paused", spoken(&fault.target)),
-        FaultKind::Slow(fault) => format!("{} slow x{}", spoken(&fault.target), fault.factor),
+        FaultKind::Slow(fault) => format!("{} slowed {}x", spoken(&fault.target), fault.factor),
         FaultKind::Cut(fault) => match &fault.to {
-            Some(to) => format!("{} cut from {}", all(&fault.from), all(to)),
-            None => format!("{} cut off", all(&fault.from)),
+            Some(to) => format!("{} partitioned from {}", all(&fault.from), all(to)),
+            None => format!("{} partitioned", all(&fault.from)),
         },
         FaultKind::Latency(fault) => format!("latency +{}", fault.add),
-        FaultKind::Loss(fault) => format!("loss {}", fault.share),
-        FaultKind::Errors(fault) => format!("{} errors {}", spoken(&fault.target), fault.share),
+        FaultKind::Loss(fault) => format!("packet loss {}", fault.share),
+        FaultKind::Errors(fault) => format!("{} error rate {}", spoken(&fault.target), fault.share),
         FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
-            format!("clock of {} right after all", spoken(&fault.target))
+            format!("no clock skew on {}", spoken(&fault.target))
         }
-        FaultKind::Clock(fault) => format!("clock of {} wrong", spoken(&fault.target)),
+        FaultKind::Clock(fault) => format!("clock skew on {}", spoken(&fault.target)),
         // Whoever gives it a name says what it is.
         FaultKind::Set(set) => fault
             .name()
-            .map_or_else(|| format!("{} set", set.path), str::to_owned),
+            .map_or_else(|| format!("{} changed", set.path), str::to_owned),
     }
 }
 

@@ -31,7 +31,15 @@ pub(crate) fn resolve(
     for (index, claim) in scenario.claims.iter().enumerate() {
         let path = Path::root().child("claims").child(&index.to_string());
         if claim.holds.is_some() == claim.violates.is_some() {
-            issues.add(&path, "a claim says either what holds or what it violates");
+            let found = if claim.holds.is_some() {
+                "both"
+            } else {
+                "neither"
+            };
+            issues.add(
+                &path,
+                format!("expected either `holds` or `violates`, found {found}"),
+            );
         }
         for want in claim.holds.iter().chain(&claim.violates) {
             if let Err(problem) = of_scenario(want, scenario, catalogue) {
@@ -43,7 +51,11 @@ pub(crate) fn resolve(
 }
 
 /// Reads an objective, whose type of requests must be there if it names one.
-fn of_scenario(want: &str, scenario: &Scenario, catalogue: &Catalogue) -> Result<Goal, String> {
+pub(crate) fn of_scenario(
+    want: &str,
+    scenario: &Scenario,
+    catalogue: &Catalogue,
+) -> Result<Goal, String> {
     let goal = Goal::parse(want, catalogue)?;
     if let Goal::Metric { id, .. } = &goal {
         check_type(id, scenario.requests.keys().map(String::as_str))?;
@@ -83,7 +95,7 @@ mod tests {
             "amplification <= nanx",
             "",
         ] {
-            assert!(parse(text).unwrap_err().contains("allowed"), "{text}");
+            assert!(parse(text).unwrap_err().contains("expected"), "{text}");
         }
     }
 
@@ -96,15 +108,15 @@ mod tests {
             Notice::settled(&path, want, &goal, &catalogue, Span::from_millis(30_000))
         };
         for (want, words) in [
-            ("availability >= 101%", "no run can meet"),
-            ("availability <= -1%", "no run can meet"),
-            ("availability >= 0%", "no run can miss"),
-            ("availability <= 100%", "no run can miss"),
+            ("availability >= 101%", "always fails"),
+            ("availability <= -1%", "always fails"),
+            ("availability >= 0%", "always passes"),
+            ("availability <= 100%", "always passes"),
             ("p99 <= -1ms", "never below 0 ms"),
-            ("p99 >= 31s", "no run can meet"),
+            ("p99 >= 31s", "always fails"),
             ("p99 <= 30s", "never above 30.0 s"),
-            ("goodput >= 0/s", "no run can miss"),
-            ("terms <= -1", "no run can meet"),
+            ("goodput >= 0/s", "always passes"),
+            ("terms <= -1", "always fails"),
         ] {
             let said = notice(want).unwrap_or_else(|| panic!("{want}")).to_string();
             assert!(said.contains(words), "{want}: {said}");

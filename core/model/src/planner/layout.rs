@@ -117,8 +117,9 @@ fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16,
     let (callers, callees) = (shape.replicas(from), shape.replicas(to));
     let total = shape.link_profiles.len() + (callers * callees * 2) as usize;
     if total > LINKS {
-        let problem =
-            format!("found more than {LINKS} links between processes; allowed are fewer replicas");
+        let problem = format!(
+            "expected at most {LINKS} links between instances, found {total}; use fewer replicas"
+        );
         return Err(Issue {
             path: format!("calls.{name}"),
             problem,

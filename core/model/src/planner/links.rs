@@ -19,8 +19,11 @@ pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     let sides = pairs.flat_map(|pair| pair.split('~').map(move |side| (pair, side)));
     let empty = sides.filter(|(_, side)| !known.contains(side));
     let notice = |(pair, side): (&String, &str)| {
-        let problem = format!("no process is in {}", shorten(side));
-        let advice = format!("name two of {}", listed(known.iter().copied()));
+        let problem = format!(
+            "no node runs in the region {}, so this latency has no effect",
+            shorten(side)
+        );
+        let advice = format!("use two of the regions {}", listed(known.iter().copied()));
         Notice::new(&path.child(pair), problem, advice)
     };
     empty.map(notice).collect()
@@ -31,24 +34,26 @@ pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
     let of = |(route, distance): &(u16, Distance)| {
         let name = &shape.topology.routes[*route as usize].name;
         let between_peers = shape.is_between_peers(*route);
-        profile(&scenario.network, name, distance, between_peers)
+        profile(scenario, name, distance, between_peers)
     };
     shape.distances.iter().map(of).collect()
 }
 
 fn profile(
-    network: &Network,
+    scenario: &Scenario,
     route: &str,
     distance: &Distance,
     between_peers: bool,
 ) -> LinkProfile {
+    let (network, global) = (&scenario.network, &scenario.global);
     let link = network.links.get(route);
     let latency = link
         .and_then(|link| link.latency.as_ref())
         .unwrap_or_else(|| latency(network, distance));
     LinkProfile {
-        latency: latency.sampler(),
+        latency: super::global::delayed(latency, global).sampler(),
         loss: link.and_then(|link| link.loss).unwrap_or(network.loss).0,
+        added_loss: global.loss.0,
         duplicate: network.duplicate.0,
         reorder: network.reorder.0,
         reorder_by: network.reorder_by,

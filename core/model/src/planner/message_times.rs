@@ -1,6 +1,6 @@
 //! Messages between two nodes, and the time that each kind takes beyond the latency of its link.
 
-use netsplit_base::params::{Issues, Path, listed};
+use netsplit_base::params::{Issues, Path, listed, shorten};
 use netsplit_engine::plan::MessageTimes;
 use netsplit_engine::vocabulary::MessageKind;
 
@@ -29,8 +29,9 @@ pub(super) fn check(scenario: &Scenario, known: &[String], issues: &mut Issues) 
             .filter(|word| words().all(|known| known != *word))
         {
             let problem = format!(
-                "no message of that kind travels here; allowed are {}",
-                listed(words())
+                "expected a message type of this link ({}), found \"{}\"",
+                listed(words()),
+                shorten(word)
             );
             issues.add(&path.child("kinds").child(word), problem);
         }

@@ -8,6 +8,7 @@ mod calls;
 mod chaos;
 mod check;
 mod faults;
+mod global;
 pub(crate) mod goals;
 mod layout;
 mod links;
@@ -15,8 +16,11 @@ mod message_times;
 mod nodes;
 mod policies;
 mod settings;
+pub(crate) mod story;
 mod target;
 mod zone_outages;
+
+pub use story::check_story;
 
 use std::sync::Arc;
 
@@ -54,6 +58,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         notices.extend(node_kinds::of(node).notices(calls::site(scenario, name), &path));
     }
     notices.extend(links::empty_regions(scenario, &shape));
+    notices.extend(global::notices(scenario));
     let goals = goals::resolve(scenario, catalogue, &mut notices)?;
     let end = Instant::ZERO + scenario.duration;
     let expected = settings[0].expected(&shape, end);

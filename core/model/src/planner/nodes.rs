@@ -4,7 +4,7 @@ use netsplit_base::params::Issues;
 use netsplit_engine::plan::{NodeSettings, Op, Program, Shape};
 use netsplit_engine::vocabulary::RequestKind;
 
-use super::calls;
+use super::{calls, global};
 use crate::node_kinds;
 use crate::node_kinds::contract::{Resolver, Tables};
 use crate::scenario::{Accepts, Scenario};
@@ -32,6 +32,9 @@ pub(super) fn resolve(
             })?;
             if let Some(accepts) = kind.accepts() {
                 accept(accepts, &mut settings);
+            }
+            if global::has_errors(node) {
+                settings.error_rate = scenario.global.errors.0;
             }
             Ok(settings)
         })

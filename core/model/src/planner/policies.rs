@@ -55,7 +55,7 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
         if call.fallback != Fallback::None && writes_to_store(scenario, caller, callee) {
             issues.add(
                 &path.child("fallback"),
-                "found a fallback for writes that the callee keeps, allowed is none: it would confirm what nobody has kept",
+                "a fallback is not supported on calls that write to a store: it would acknowledge writes that were never stored; remove `fallback`",
             );
         }
         check_discovery(scenario, name, &path, issues);
@@ -78,14 +78,14 @@ fn check_connections(
     if node.is_some_and(|node| node.traits().is_store && node.hosting().processes() > 1) {
         issues.add(
             path,
-            "found a pool of connections to a store of several replicas, which sends callers on to whoever leads; allowed is a callee whose processes are alike",
+            "connection pools to replicated stores are not supported; remove `connections`",
         );
     }
     let link = scenario.network.links.get(name);
     if link.is_some_and(|link| link.transport == Transport::Datagram) {
         issues.add(
             path,
-            "found a pool of connections on a link of datagrams, allowed is a stream",
+            "expected a stream link for a connection pool, found a datagram link",
         );
     }
 }
@@ -123,14 +123,15 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
         || !site.traits_of(&own.registry).is_some_and(is_registry)
     {
         let problem =
-            format!("found \"{registry}\", allowed is the registry that {callee} registers at");
+            format!("expected the registry that {callee} registers with, found \"{registry}\"");
         issues.add(&path, problem);
     }
     let processes = node_kinds::of(node).hosting().processes();
     if processes > Listing::MOST {
         let most = Listing::MOST;
-        let problem =
-            format!("found {processes} processes of {callee}, allowed on a list are {most}");
+        let problem = format!(
+            "expected at most {most} instances of {callee} with service discovery, found {processes}"
+        );
         issues.add(&path, problem);
     }
 }

@@ -3,7 +3,7 @@
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::{Settings, Shape};
 
-use super::{links, message_times, nodes, policies};
+use super::{global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
 use crate::scenario::Scenario;
 
@@ -22,7 +22,7 @@ pub(super) fn resolve(
     let topics = shape.topics.iter().map(|_| 0);
     Ok(Settings {
         priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
-        nodes: nodes::resolve(scenario, shape, tables)?,
+        nodes: nodes::resolve(&*global::loaded(scenario)?, shape, tables)?,
         routes: names()
             .map(|name| policies::resolve(scenario, shape, name))
             .collect(),

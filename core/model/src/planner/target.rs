@@ -125,7 +125,7 @@ pub(super) fn allowed(shape: &Shape) -> String {
     let nodes = &shape.topology.nodes;
     let names = netsplit_base::params::listed(nodes.iter().map(|node| node.name.as_str()));
     format!(
-        "a node ({names}), one of its processes such as {}/1, zone:region/zone, region:name, or leader:store and leader:store+1 for who leads then",
+        "a node ({names}), an instance such as {}/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1",
         nodes[0].name
     )
 }

@@ -11,7 +11,9 @@ use crate::scenario::{FaultKind, Scenario};
 /// Adds each multi-zone monitor to the crashes that begin while a majority of its zones is down. It returns when that crash ends.
 pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [PlannedFault]) {
     let area = |fault: &PlannedFault| match &scenario.faults[fault.origin as usize].kind {
-        FaultKind::Crash(crash) if target::is_area(&crash.target) => Some(crash.target.as_str()),
+        FaultKind::Crash(crash) if fault.effect.is_some() && target::is_area(&crash.target) => {
+            Some(crash.target.as_str())
+        }
         _ => None,
     };
     let all = faults.iter().enumerate();

@@ -8,20 +8,17 @@ use super::Listed;
 
 /// Questions that people come with, each with the lab that answers it.
 pub const QUESTIONS: [(&str, &str); 12] = [
-    ("Three retries, or a budget?", "metastable-retry"),
+    ("Three retries, or a retry budget?", "metastable-retry"),
     ("What does one slow server do to my p99?", "hedged-requests"),
-    ("Do quorums make it strongly consistent?", "quorum"),
+    ("Do quorums give strong consistency?", "quorum"),
     ("What do I lose in a failover?", "leader-follower"),
-    ("Can two leaders answer at once?", "raft-partition"),
+    ("Can a partition cause split brain?", "raft-partition"),
     ("What if a cached key expires?", "cache-stampede"),
-    (
-        "Call other services, or tell them by events?",
-        "sync-or-events",
-    ),
+    ("Synchronous calls or events?", "sync-or-events"),
     ("A saga, or two-phase commit?", "two-phase-commit"),
-    ("Can somebody be charged twice?", "idempotency-keys"),
+    ("Can a customer be charged twice?", "idempotency-keys"),
     ("How many nines do I get?", "nines"),
-    ("How do I divide my data?", "partitioning"),
+    ("How do I partition my data?", "partitioning"),
     ("Do I need more than one machine yet?", "start-simple"),
 ];
 
@@ -43,7 +40,7 @@ const ALIKE: [&str; 16] = [
     "overload backpressure shed spike traffic",
     "cache redis ttl",
     "shard partition resharding",
-    "duplicate twice idempotent exactly-once",
+    "duplicate twice idempotent",
     "cost money dollar price",
     "deploy release version rollout",
     "timeout deadline wait",
@@ -57,12 +54,13 @@ const SLIP: u32 = 3;
 
 /// Labs that have most of the words that are wanted, the best first; and whether they have them only spelled otherwise.
 pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
-    let wanted = words(wanted);
-    let found = best(all, &wanted, meant);
+    let (lowercase, phrase) = (wanted.to_lowercase(), phrase(wanted));
+    let wanted = words(&lowercase);
+    let found = best(all, &wanted, &phrase, meant);
     if !found.is_empty() {
         return (found, false);
     }
-    let found = best(all, &wanted, nearly);
+    let found = best(all, &wanted, &phrase, nearly);
     let is_near = !found.is_empty();
     (found, is_near)
 }
@@ -76,15 +74,24 @@ fn words(text: &str) -> Vec<&str> {
 }
 
 fn pieces(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|letter: char| !letter.is_alphanumeric() && letter != '-')
+    text.split(|letter: char| !letter.is_alphanumeric())
 }
 
 /// Labs in which the greatest number of words is found, by how well they are.
-fn best<'a>(all: &'a [Listed], wanted: &[&str], worth: fn(&str, &str) -> u32) -> Vec<&'a Listed> {
+fn best<'a>(
+    all: &'a [Listed],
+    wanted: &[&str],
+    phrase: &str,
+    worth: fn(&str, &str) -> u32,
+) -> Vec<&'a Listed> {
     let scored = all.iter().map(|lab| {
         let worths = wanted.iter().map(|word| in_lab(lab, word, worth));
         let found: Vec<u32> = worths.filter(|worth| *worth > 0).collect();
-        (found.len(), found.iter().sum::<u32>(), lab)
+        (
+            found.len(),
+            found.iter().sum::<u32>() + of_phrase(lab, phrase),
+            lab,
+        )
     });
     let mut scored: Vec<_> = scored.collect();
     let most = scored.iter().map(|one| one.0).max().unwrap_or(0);
@@ -93,12 +100,39 @@ fn best<'a>(all: &'a [Listed], wanted: &[&str], worth: fn(&str, &str) -> u32) ->
     scored.into_iter().map(|one| one.2).collect()
 }
 
+/// The stems of a text's words, each between spaces, so that one phrase can be found in another.
+fn phrase(text: &str) -> String {
+    let text = text.to_lowercase();
+    let stems = pieces(&text).filter(|word| !word.is_empty()).map(stem);
+    stems.fold(" ".to_owned(), |phrase, stem| phrase + stem + " ")
+}
+
+/// Worth of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
+fn of_phrase(lab: &Listed, wanted: &str) -> u32 {
+    let keywords: Vec<_> = lab.keywords.iter().map(|keyword| phrase(keyword)).collect();
+    let title = phrase(&lab.title);
+    let matches = [
+        (2000, phrase(&lab.id) == wanted),
+        (1000, keywords.iter().any(|keyword| keyword == wanted)),
+        (400, title.starts_with(wanted)),
+        (400, title.contains(wanted)),
+        (300, keywords.iter().any(|keyword| keyword.contains(wanted))),
+        (100, phrase(&lab.claim).contains(wanted)),
+    ];
+    matches
+        .iter()
+        .map(|(worth, is_found)| worth * u32::from(*is_found))
+        .sum()
+}
+
 /// Worth of a word in a lab: its title says more about it than what it measures.
 fn in_lab(lab: &Listed, wanted: &str, worth: fn(&str, &str) -> u32) -> u32 {
-    let [controls, metrics] = [&lab.controls, &lab.metrics].map(|words| words.join(" "));
+    let [keywords, controls, metrics] =
+        [&lab.keywords, &lab.controls, &lab.metrics].map(|words| words.join(" "));
     let name = format!("{} {}", lab.title, lab.id.replace('-', " "));
     let fields = [
         (12, &name),
+        (12, &keywords),
         (5, &lab.claim),
         (4, &lab.family),
         (4, &controls),
@@ -168,6 +202,7 @@ mod tests {
                 title: scenario.title.clone(),
                 claim: scenario.story.claim.clone(),
                 controls: controls.map(|control| control.label.clone()).collect(),
+                keywords: scenario.story.keywords.clone(),
                 metrics: vec!["Latency p99".to_owned()],
             }
         };

@@ -45,15 +45,15 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
 
 fn truncation(budget: Budget, plan: &Plan, recording: &Recording) -> String {
     let why = match budget {
-        Budget::Events => format!("it may have {} events", recording.events),
+        Budget::Events => format!("it reached the limit of {} events", recording.events),
         Budget::Memory => format!(
-            "it may take {} MB of memory",
+            "it reached the limit of {} MB of memory",
             plan.limits.memory.0 as f64 / 1e6
         ),
         Budget::Time => "simulating the rest would take too long".to_owned(),
     };
     format!(
-        "The run was cut short at {:.3} s, because {why}: all that is shown is about the time before.",
+        "The run was truncated at {:.3} s because {why}. Results cover only the time up to then.",
         recording.end.as_secs()
     )
 }
@@ -66,7 +66,7 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let before = plan.notices.iter().map(ToString::to_string);
     let sampled = (recording.sampled > 0).then(|| {
         format!(
-            "One request in {} was kept. Metrics of requests are measured of those; verdicts, which need all, are not given.",
+            "One request in {} was sampled. Request metrics use that sample; verdicts need every request and are omitted.",
             recording.sampled
         )
     });
@@ -121,7 +121,7 @@ pub fn objective_of(
         let end = recording.end.as_secs();
         format!("The run was truncated at {end:.3} s. Up to then:")
     } else if result.holds == Holds::Yes && metrics.iter().any(is_zero) && is_idle() {
-        "No request succeeded, so this shows nothing:".to_owned()
+        "No request succeeded, so the result is inconclusive:".to_owned()
     } else {
         return result;
     };
@@ -144,7 +144,7 @@ pub fn objective(
             Some(verdict) => (verdict.holds, verdict.says.clone()),
             None => (
                 Holds::Undecided,
-                "This run has nothing to check that on.".to_owned(),
+                "This check does not apply to this scenario.".to_owned(),
             ),
         },
         Goal::Metric {
@@ -160,7 +160,10 @@ pub fn objective(
                     let says = value_says + &note.unwrap_or_default();
                     (comparison.holds(value, *bound), says)
                 }
-                None => (Holds::Undecided, "There was nothing to measure.".to_owned()),
+                None => (
+                    Holds::Undecided,
+                    "This metric has no value in this run.".to_owned(),
+                ),
             }
         }
     };

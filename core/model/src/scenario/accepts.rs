@@ -5,11 +5,11 @@ use netsplit_base::params::declare;
 use netsplit_base::time::Span;
 
 declare! {
-    /// Limits the connections that callers with pools hold to one process, and says what opening one costs it.
+    /// The connection limit of an instance, and the cost of opening a connection. Applies to callers with connection pools.
     pub struct Accepts {
-        /// The most connections at once, used or not (`max_connections`). Others are refused.
+        /// Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused.
         most: u32 = 100, in 1.0..=1_000_000.0;
-        /// Time of work for each that is opened, in one of its slots.
+        /// Processing time to open one connection. It occupies a thread.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
     }
 }

@@ -9,36 +9,36 @@ use crate::policies::bulkhead::params::Bulkhead;
 use crate::policies::connections::params::Connections;
 
 declare! {
-    /// The policies of calls from one node to another; the map's key is written `caller->callee`.
+    /// The policies for calls from one node to another, keyed by `caller->callee`.
     pub struct Call {
-        /// Time that the caller waits for an answer before the attempt has failed; for ever if left out.
+        /// Timeout of one attempt. If omitted, the caller waits indefinitely.
         timeout: Option<Span> = None, in 0.000_01..=3600.0;
-        /// Time limit of the whole call with all its attempts; none if left out.
+        /// Deadline for the whole call, including retries. No deadline if omitted.
         deadline: Option<Span> = None, in 0.000_01..=3600.0;
-        /// Requests say how long the caller will wait, and the callee works no longer on one. Its own calls say it if they propagate too.
+        /// Deadline propagation: requests carry the caller's remaining time, and the callee stops work when it expires. Downstream calls
+        /// must enable it too.
         propagate: bool = false;
-        /// The callee is told when nobody waits for an attempt any more, and stops working on it. It tells those whom it has called if those calls
-        /// cancel too.
+        /// Cancellation: the callee stops work when the caller abandons an attempt. Downstream calls must enable it too.
         cancel: bool = false;
-        /// Further attempts after one that has failed.
+        /// The retry policy.
         retry: Retry = Retry::none();
-        /// Sends a second attempt while the first is still under way; none if left out.
+        /// Hedged requests: sends a second attempt while the first is still in flight. Off if omitted.
         hedge: Option<Hedge> = None, @fixed;
-        /// Limits which attempts are sent; no limit if left out.
+        /// A rate limit or adaptive concurrency limit at the caller. Off if omitted.
         limit: Option<Limit> = None, @fixed;
-        /// Limits the attempts that are under way at once; no limit if left out.
+        /// Bulkhead: limits the number of attempts in flight. Off if omitted.
         bulkhead: Option<Bulkhead> = None, @fixed;
-        /// Holds connections to the callee, which every attempt needs one of; if left out, connections cost nothing.
+        /// Connection pool: every attempt needs a connection. If omitted, connections are free and unlimited.
         connections: Option<Connections> = None, @fixed;
-        /// Stops calling what keeps failing; none if left out.
+        /// Circuit breaker: stops calling a callee that keeps failing. Off if omitted.
         breaker: Option<Breaker> = None, @fixed;
-        /// Leaves out processes of the callee that keep failing; none if left out.
+        /// Outlier detection: stops using instances of the callee that keep failing. Off if omitted.
         eject: Option<Eject> = None, @fixed;
-        /// Has the processes of the callee from a registry; knows all of them, up or not, if left out.
+        /// Service discovery: gets the callee's instances from a registry. If omitted, the caller knows all instances, up or down.
         discovery: Option<Discovery> = None, @fixed;
-        /// Answer that stands in when the call has failed or the breaker refuses it.
+        /// The response to use when the call fails or the circuit breaker rejects it.
         fallback: Fallback = Fallback::None, @fixed;
-        /// How the caller chooses among the processes of the callee.
+        /// Load-balancing algorithm that picks an instance of the callee.
         balance: Balance = Balance::RoundRobin;
         /// Size of a request on the wire.
         request_size: Bytes = Bytes(1000), in 0.0..=1e9;
@@ -48,135 +48,135 @@ declare! {
 }
 
 declare! {
-    /// Further attempts after one that has failed.
+    /// A retry policy.
     pub struct Retry {
-        /// Attempts in all, the first included; 1 means that nothing is retried.
+        /// Maximum number of attempts, including the first. 1 disables retries.
         attempts: u32 = 1, in 1.0..=100.0;
-        /// How the wait before the next attempt grows.
+        /// Backoff: how the delay between attempts grows.
         backoff: Growth = Growth::None;
-        /// The first wait.
+        /// Delay before the first retry.
         base: Span = Span::from_millis(100), in 0.000_1..=3600.0;
-        /// The longest wait.
+        /// Maximum delay between attempts.
         cap: Span = Span::from_millis(10_000), in 0.000_1..=3600.0;
-        /// Factor by which each wait is longer than the one before.
+        /// Backoff multiplier applied to the delay after each attempt.
         factor: f64 = 2.0, in 1.0..=100.0;
-        /// How waits are spread, so that those who failed together do not come back together.
+        /// Jitter: randomises delays so that callers that failed together do not retry together.
         jitter: Jitter = Jitter::None;
-        /// Failures that are worth another attempt; those that may go another way, if left out.
+        /// The failures to retry. The default is all transient failures.
         on: Vec<Failed> = Failed::usual();
-        /// Repeat only what may be done twice: reads, and writes of stores that know a repetition from a new
-        /// write. Other writes are repeated only if the failure shows that nothing was done.
+        /// Retries only idempotent requests: reads, and writes to stores that deduplicate. Other writes are retried only if the failure
+        /// proves that they had no effect.
         idempotent_only: bool = false;
-        /// Waits at least as long as a callee says that has had too many requests (Retry-After).
+        /// Honours Retry-After: waits at least as long as a rate-limiting callee requests.
         retry_after: bool = true;
-        /// The share of retries that a caller allows itself; no limit if left out.
+        /// Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted.
         budget: Option<Budget> = None;
-        /// Tokens that failures take away, as in gRPC; no limit if left out.
+        /// Retry throttling with tokens, as in gRPC. Off if omitted.
         tokens: Option<Tokens> = None;
-        /// The share of calls under way that may be retries, as in Envoy; no limit if left out.
+        /// Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted.
         active: Option<Active> = None;
     }
 }
 
 declare! {
-    /// Tokens that each failure takes away and successes give back. With half of them or fewer nothing is retried.
+    /// Retry throttling: each failure costs a token and successes earn tokens back. Retries stop at half of the maximum or below.
     pub struct Tokens {
-        /// Tokens at first, and the most there can be.
+        /// Initial and maximum number of tokens.
         most: u32 = 10, in 1.0..=1000.0;
-        /// Part of a token that a success gives back.
+        /// Number of tokens that one success earns.
         ratio: f64 = 0.1, in 0.001..=1000.0;
     }
 }
 
 declare! {
-    /// The share of calls under way that may be retries.
+    /// A limit on concurrent retries.
     pub struct Active {
-        /// Retries for each call under way.
+        /// Maximum retries in flight, as a percentage of the calls in flight.
         share: Share = Share(0.2), in 0.0..=1.0;
-        /// Retries that may be under way in any case.
+        /// Number of concurrent retries that is always allowed.
         minimum: u32 = 3, in 0.0..=100_000.0;
     }
 }
 
 declare! {
-    /// Leaves out single processes of the callee that keep failing, and lets them come back (outlier detection).
+    /// Outlier detection: temporarily ejects instances of the callee that keep failing.
     pub struct Eject {
-        /// Failures in a row after which a process is left out.
+        /// Number of consecutive failures that ejects an instance.
         failures: u32 = 5, in 1.0..=1000.0;
-        /// Time for which it is left out; twice as long the second time, and so on.
+        /// Base ejection time. The second ejection lasts twice as long, and so on.
         lasts: Span = Span::from_millis(30_000), in 0.001..=3600.0;
-        /// The longest such time.
+        /// Maximum ejection time.
         longest: Span = Span::from_millis(300_000), in 0.001..=86400.0;
-        /// Share of the processes that may be out at once; one may in any case, unless it is the only one.
+        /// Maximum percentage of instances ejected at once. One can always be ejected, unless it is the only instance.
         most: Share = Share(0.1), in 0.0..=1.0;
     }
 }
 
 declare! {
-    /// The caller keeps a list of the processes of the callee, and asks a registry for it again and again. Until the first answer, and whenever there is
-    /// none, it goes on with what it knows: at first all of them, after a crash the list that it had.
+    /// Service discovery: the caller polls a registry for the callee's instances. Without a response it keeps its last list, which
+    /// starts with all instances and survives a crash.
     pub struct Discovery {
-        /// Name of the registry at which the callee registers.
+        /// The registry that the callee registers with.
         registry: String, @fixed;
-        /// Time that the caller keeps a list before it asks again.
+        /// Interval at which the caller refreshes its list of instances.
         refresh: Span = Span::from_millis(10_000), in 0.001..=86400.0;
     }
 }
 
 declare! {
-    /// Sends a second attempt while the first is still under way, and takes the answer that comes first.
+    /// Hedged requests: sends a second attempt while the first is in flight, and uses the first response.
     pub struct Hedge {
-        /// Time after the first attempt.
+        /// Delay before the hedged attempt.
         after: Span = Span::from_millis(50), in 0.000_01..=3600.0;
-        /// As long after it as this share of the last 200 attempts took; `after` holds until 20 are known.
+        /// Uses this latency percentile of the last 200 attempts as the delay. `after` applies until 20 attempts have finished.
         quantile: Option<Share> = None, in 0.0..=1.0;
-        /// Second attempts for each call of the last ten seconds.
+        /// Maximum hedged attempts, as a percentage of the calls in the last ten seconds.
         budget: Share = Share(0.1), in 0.0..=1.0;
-        /// The callee says when it begins to work on an attempt, and the other one leaves its queue, or is not sent at all (tied requests).
+        /// Tied requests: when one attempt starts executing, the other is removed from its queue or never sent.
         tied: bool = false;
     }
 }
 
 declare! {
-    /// The share of retries that a calling process allows itself.
+    /// The retry budget of one calling instance.
     pub struct Budget {
-        /// Retries for each call that was made lately.
+        /// Maximum retries, as a percentage of recent calls.
         ratio: Share = Share(0.2), in 0.0..=1.0;
-        /// Retries a second that are allowed with few calls, or none.
+        /// Retries per second that are allowed regardless of the call rate.
         minimum: u32 = 10, in 0.0..=100_000.0;
-        /// Time for which a call and a retry are remembered.
+        /// Time window over which calls and retries are counted.
         window: Span = Span::from_millis(10_000), in 0.01..=3600.0, @fixed;
     }
 }
 
 choices! {
-    /// How an attempt can fail.
+    /// A way in which an attempt can fail.
     pub enum Failed {
-        /// The callee answered with an error.
+        /// The callee returned an error.
         Error = "error",
-        /// The queue of the callee was full.
+        /// The callee's queue was full.
         Rejected = "rejected",
-        /// The connection was refused or broken.
+        /// The connection was refused or reset.
         Refused = "refused",
-        /// There was no answer in time.
+        /// The attempt timed out.
         Timeout = "timeout",
-        /// The process did not lead, and knew nobody who does.
+        /// The replica was not the leader and knew of no leader.
         NotLeader = "not leader",
-        /// The leader was deposed on the way.
+        /// The leader lost its leadership while handling the request.
         Deposed = "deposed",
-        /// Too few replicas answered for a quorum.
+        /// Too few replicas responded to form a quorum.
         Unavailable = "unavailable",
-        /// The caller's own breaker refused it.
+        /// The caller's circuit breaker was open.
         BreakerOpen = "breaker open",
-        /// The caller's own bulkhead had no permit for it in time.
+        /// The caller's bulkhead had no free permit in time.
         BulkheadFull = "bulkhead full",
-        /// The caller's own pool had no connection for it in time.
+        /// The caller's connection pool had no free connection in time.
         NoConnection = "no connection",
-        /// A compare-and-set found another value than the one read before: after another read it may succeed. HTTP 409.
+        /// A compare-and-set found that the value had changed (HTTP 409). It may succeed after a new read.
         Conflict = "conflict",
-        /// A limit was reached: HTTP 429, gRPC `RESOURCE_EXHAUSTED`.
+        /// A rate limit was exceeded: HTTP 429, gRPC `RESOURCE_EXHAUSTED`.
         TooManyRequests = "too many requests",
-        /// HTTP 400, gRPC `INVALID_ARGUMENT`: the next attempt is as wrong.
+        /// HTTP 400, gRPC `INVALID_ARGUMENT`. A retry fails in the same way.
         BadRequest = "bad request",
         /// HTTP 401, gRPC `UNAUTHENTICATED`.
         Unauthorized = "unauthorized",
@@ -194,53 +194,53 @@ choices! {
 }
 
 choices! {
-    /// Answer that stands in when a call has failed.
+    /// The response to use when a call fails.
     pub enum Fallback {
-        /// Nothing: the failure is the caller's.
+        /// No fallback: the caller fails too.
         None = "none",
-        /// A fixed answer that needs nobody: the caller goes on with it, and what comes of that is counted apart.
+        /// The caller continues with a static response. Such requests are counted separately.
         Static = "static",
     }
 }
 
 choices! {
-    /// How the wait before the next attempt grows.
+    /// How the delay between attempts grows.
     pub enum Growth {
-        /// No wait: the next attempt follows at once.
+        /// No backoff: retries are immediate.
         None = "none",
-        /// By a factor each time, up to a cap.
+        /// Exponential backoff: the delay grows by a factor, up to a cap.
         Exponential = "exponential",
     }
 }
 
 choices! {
-    /// How waits are spread.
+    /// How retry delays are randomised.
     pub enum Jitter {
-        /// Not at all.
+        /// No jitter.
         None = "none",
-        /// Anything up to the wait.
+        /// Full jitter: between zero and the backoff delay.
         Full = "full",
-        /// At least half of the wait.
+        /// Equal jitter: between half of the backoff delay and all of it.
         Equal = "equal",
-        /// From the base to three times the last wait.
+        /// Decorrelated jitter: between the base delay and three times the previous delay.
         Decorrelated = "decorrelated",
-        /// The wait, and up to half of it more.
+        /// The backoff delay plus up to 50%.
         Additive = "additive",
     }
 }
 
 choices! {
-    /// How a caller chooses among the processes of a callee.
+    /// A load-balancing algorithm.
     pub enum Balance {
-        /// Any, with equal chance.
+        /// Picks an instance uniformly at random.
         Random = "random",
-        /// One after the other.
+        /// Picks the instances in turn.
         RoundRobin = "round-robin",
-        /// Of two at random, the one with fewer requests of this caller that are not answered yet.
+        /// Power of two choices: of two random instances, picks the one with fewer of this caller's requests in flight.
         TwoChoices = "two-choices",
-        /// The one with the fewest requests of this caller that are not answered yet.
+        /// Picks the instance with the fewest of this caller's requests in flight.
         LeastOutstanding = "least-outstanding",
-        /// One in the same zone; if there is none, one in the same region; else any. Among equals one after the other.
+        /// Prefers the caller's zone, then its region, then any instance. Ties are broken by round robin.
         Nearest = "nearest",
     }
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::document::get;
 use super::parameter::{self, find, read, write};
 use super::typed::{parse, print, within};
-use super::{Control, Document, Scenario, StandardSlider};
+use super::{Control, Document, Scenario, StandardSlider, labels};
 
 /// A control, or any parameter, as it stands now.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -101,31 +101,6 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     states.flatten().collect()
 }
 
-/// The standard sliders: added latency, packet loss, error rate and load. A lab's own control may take the place of one.
-pub fn standard_controls(document: &Document, original: &Document) -> Vec<ControlState> {
-    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
-        return Vec::new();
-    };
-    let (now_full, then_full) = (now.write(), then.write());
-    let all = [
-        (StandardSlider::Latency, "Added latency", "0s", "500ms"),
-        (StandardSlider::Loss, "Packet loss", "0%", "50%"),
-        (StandardSlider::Errors, "Error rate", "0%", "50%"),
-        (StandardSlider::Load, "Load", "0.1", "10"),
-    ];
-    let states = all.map(|(slot, label, from, to)| {
-        let path = format!("global.{}", slot.word());
-        let [from, to] = [from, to].map(|end| end.parse::<f64>().map_or(end.into(), Value::from));
-        let written = serde_json::json!({ "name": path, "label": label, "path": path, "from": from, "to": to, "replaces": slot.word() });
-        let global: Control = netsplit_base::params::read(&written).ok()?;
-        let own = now.controls.iter().find(|own| own.replaces == Some(slot));
-        let control = own.unwrap_or(&global);
-        let text = current(control, &now, &now_full);
-        state(control, &now, &now_full, text, current(control, &then, &then_full))
-    });
-    states.into_iter().flatten().collect()
-}
-
 /// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
 ///
 /// # Errors
@@ -149,6 +124,16 @@ fn apply_control(
         path: control.name.clone(),
         problem,
     };
+    let labels = labels_of(control, scenario);
+    let is_option = control
+        .options
+        .iter()
+        .any(|option| option.name == text.trim());
+    let text = if is_option {
+        text
+    } else {
+        labels::value_of(&labels, text)
+    };
     if !control.options.is_empty() {
         let names: Vec<_> = control
             .options
@@ -161,9 +146,9 @@ fn apply_control(
             .find(|option| option.name == text.trim())
             .ok_or_else(|| {
                 refuse(format!(
-                    "found \"{}\", allowed is one of {}",
-                    netsplit_base::params::shorten(text),
-                    names.join(", ")
+                    "expected one of {}, found \"{}\"",
+                    names.join(", "),
+                    netsplit_base::params::shorten(text)
                 ))
             })?;
         let full = scenario.write();
@@ -172,22 +157,67 @@ fn apply_control(
             .iter()
             .try_for_each(|(path, value)| write(document, &full, path, value.clone()));
     }
-    let path = control.path.as_deref().unwrap_or_default();
     let full = scenario.write();
-    let value = if let Some(template) = &control.template {
-        let kind = template_kind(control);
-        let magnitude = kind.parse(text).map_err(refuse)?;
-        within(kind, range(control, scenario, &full, None), magnitude, text).map_err(refuse)?;
-        Value::from(expand(template, kind, magnitude))
-    } else {
-        let param =
-            find(scenario, path).ok_or_else(|| refuse(format!("its path {path} leads nowhere")))?;
-        parse(&param, range(control, scenario, &full, Some(&param)), text).map_err(refuse)?
+    let expanded = match &control.template {
+        Some(template) => {
+            let kind = template_kind(control);
+            let magnitude = kind.parse(text).map_err(refuse)?;
+            let cap = cap(control, kind, scenario, &full);
+            if magnitude > cap {
+                within(kind, (0.0, cap), magnitude, text).map_err(refuse)?;
+            }
+            Some(expand(template, kind, magnitude))
+        }
+        None => None,
     };
-    let paths = std::iter::once(path).chain(control.also.iter().map(String::as_str));
-    paths
-        .into_iter()
-        .try_for_each(|path| write(document, &full, path, value.clone()))
+    // The limits are those of the parameters, not the ends of the slider. Nothing is written before all accept the value.
+    let paths = || control.path.iter().chain(&control.also);
+    let mut first = None;
+    for path in paths() {
+        let Some(param) = find(scenario, path) else {
+            return Err(refuse(format!(
+                "expected the path of a parameter, found {path}"
+            )));
+        };
+        let (max, text) = match &expanded {
+            Some(expanded) => (param.max, expanded.as_str()),
+            None => (
+                param.max.min(cap(control, param.kind, scenario, &full)),
+                text,
+            ),
+        };
+        first.get_or_insert(parse(&param, (param.min, max), text).map_err(refuse)?);
+    }
+    let value = expanded.map(Value::from).or(first);
+    let value = value
+        .ok_or_else(|| refuse("expected either `path` or `options`, found neither".to_owned()))?;
+    paths().try_for_each(|path| write(document, &full, path, value.clone()))
+}
+
+/// The labels of a control's values: its own, then the defaults of its parameter.
+fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
+    let kind = kind_of(control, scenario);
+    let mut all = Vec::new();
+    for (value, label) in &control.labels {
+        // `0ms` labels the value that is printed as `0s`.
+        let printed = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
+        all.push((printed.unwrap_or_else(|| value.clone()), label.clone()));
+    }
+    if let (Some(path), None) = (&control.path, &control.template)
+        && let Some(param) = find(scenario, path)
+    {
+        let defaults = labels::of(path, &param).into_iter();
+        all.extend(defaults.filter(|(value, _)| !control.labels.contains_key(value)));
+    }
+    all
+}
+
+/// The present value of the control that bounds this one; infinite if there is none.
+fn cap(control: &Control, kind: Kind, scenario: &Scenario, full: &Value) -> f64 {
+    let bounds = |other: &&Control| control.at_most.as_ref() == Some(&other.name);
+    let other = scenario.controls.iter().find(bounds);
+    let value = other.and_then(|other| kind.parse(&current(other, scenario, full)).ok());
+    value.unwrap_or(f64::INFINITY)
 }
 
 /// The range of a control: its own, within the parameter's, below the control that bounds it.
@@ -202,12 +232,7 @@ fn range(
     let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
     let min = bound(&control.from).map_or(low, |from| from.max(low));
     let max = bound(&control.to).map_or(high, |to| to.min(high));
-    let other = control
-        .at_most
-        .as_ref()
-        .and_then(|name| scenario.controls.iter().find(|other| other.name == *name));
-    let cap = other.and_then(|other| kind.parse(&current(other, scenario, full)).ok());
-    (min, cap.map_or(max, |cap| max.min(cap)).max(min))
+    (min, max.min(cap(control, kind, scenario, full)).max(min))
 }
 
 /// Kind of the values of a control, if they have one magnitude.
@@ -359,7 +384,11 @@ fn state(
     };
     let editor = if control.options.is_empty() {
         let param = param.as_ref().filter(|_| control.template.is_none());
-        let mut editor = editor(kind, range(control, scenario, full, param), &text);
+        let (min, max) = range(control, scenario, full, param);
+        // The slider reaches a value that was typed beyond its ends, as far as another control lets it.
+        let now = kind.parse(&text).unwrap_or(min);
+        let reach = now.min(cap(control, kind, scenario, full));
+        let mut editor = editor(kind, (min.min(now), max.max(reach)), &text);
         if let Editor::Slider { step, .. } = &mut editor {
             let given = control.step.as_ref();
             *step = given.and_then(|given| kind.magnitude(given));
@@ -388,7 +417,7 @@ fn state(
         optional: control.template.is_none() && param.as_ref().is_some_and(|param| param.optional),
         live: param.is_some_and(|param| param.live),
         standard: control.replaces,
-        labels: control.labels.clone().into_iter().collect(),
+        labels: labels_of(control, scenario),
     })
 }
 

@@ -43,7 +43,7 @@ impl Document {
     pub fn parse(text: &str) -> Result<Self, Issues> {
         if text.len() > LONGEST {
             let problem = format!(
-                "found a document of {} bytes, allowed are {LONGEST}",
+                "expected a scenario of at most {LONGEST} bytes, found {}",
                 text.len()
             );
             return Err(Issue::whole(problem).into());
@@ -65,17 +65,21 @@ impl Document {
         };
         if !value.is_object() {
             return Err(Issue::whole(
-                "found JSON that is not an object, allowed is a scenario { \"v\": 1, ... }",
+                "expected a scenario { \"v\": 1, ... }, found JSON that is not an object",
             )
             .into());
         }
         match value.get("v").map(Value::as_u64) {
             Some(Some(version)) if version == u64::from(VERSION) => Ok(Self::holding(value)),
             Some(Some(version)) if version > u64::from(VERSION) => refuse(format!(
-                "found version {version}, allowed is {VERSION}: this scenario was made by a newer Netsplit"
+                "expected version {VERSION}, found version {version}; this scenario needs a newer Netsplit"
             )),
-            Some(_) => refuse(format!("this is not a version; allowed is {VERSION}")),
-            None => refuse(format!("found no version, allowed is \"v\": {VERSION}")),
+            Some(_) => refuse(format!(
+                "expected version {VERSION}, found a value that is not a version number"
+            )),
+            None => refuse(format!(
+                "expected a format version, found no version; add \"v\": {VERSION}"
+            )),
         }
     }
 
@@ -145,11 +149,15 @@ impl Document {
         let mut here = self.change();
         for part in parent.split('.').filter(|part| !part.is_empty()) {
             here = match here {
-                Value::Array(items) => {
-                    item_of(items, part).ok_or_else(|| refuse("the list has no such place"))?
-                }
+                Value::Array(items) => item_of(items, part).ok_or_else(|| {
+                    refuse("expected the index or name of an item, found no such item in the list")
+                })?,
                 Value::Object(map) => map.entry(part).or_insert_with(|| Value::Object(Map::new())),
-                _ => return Err(refuse("this path leads through a plain value")),
+                _ => {
+                    return Err(refuse(
+                        "expected an object or a list along this path, found a plain value",
+                    ));
+                }
             };
         }
         match here {
@@ -157,9 +165,15 @@ impl Document {
             Value::Object(map) => drop(map.insert(name.to_owned(), value)),
             Value::Array(items) => {
                 let item = item_of(items, name);
-                *item.ok_or_else(|| refuse("the list has no such place"))? = value;
+                *item.ok_or_else(|| {
+                    refuse("expected the index or name of an item, found no such item in the list")
+                })? = value;
             }
-            _ => return Err(refuse("this path leads through a plain value")),
+            _ => {
+                return Err(refuse(
+                    "expected an object or a list along this path, found a plain value",
+                ));
+            }
         }
         Ok(())
     }
@@ -277,7 +291,7 @@ mod tests {
     #[test]
     fn what_is_no_scenario_is_refused_with_a_sentence() {
         for (text, part) in [
-            ("", "not JSON"),
+            ("", "invalid JSON"),
             ("[]", "not an object"),
             ("{}", "no version"),
             (r#"{"v":99}"#, "newer"),

@@ -26,97 +26,99 @@ pub struct Fault {
 }
 
 declare! {
-    /// Name and time of a fault.
+    /// The name, start time and switch of a fault.
     pub struct Occasion {
-        /// Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on.
+        /// Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0.
         name: Option<String> = None, @fixed;
-        /// Start time.
+        /// Start time of the fault.
         at: Span, in 0.0..=86400.0;
+        /// Set to false to switch the fault off without removing it.
+        enabled: bool = true, @fixed;
     }
 }
 
 tagged! {
-    /// Kind of a fault.
+    /// The type of fault.
     pub enum FaultKind by "fault" {
-        /// Processes or whole hosts stop and lose all that is not on disk.
+        /// Crashes processes or whole hosts. State that is not on disk is lost.
         Crash(Crash) = "crash",
-        /// Processes stop and come back after their boot time.
+        /// Stops instances and starts them again after their boot time.
         Restart(Restart) = "restart",
-        /// Processes are replaced one after the other, so that enough of them serve at any time.
+        /// Rolling update: replaces instances in turn while enough of them keep serving.
         Rollout(Rollout) = "rollout",
-        /// Caches forget all that they keep, as if by the hand of an operator.
+        /// Removes all entries from a cache.
         Flush(Flush) = "flush",
-        /// Processes fail at random moments and come back, each on its own.
+        /// Random outages: each instance fails and recovers independently.
         Outages(Outages) = "outages",
-        /// Something goes wrong now and then, as a seed draws it.
+        /// Chaos testing: injects random faults, chosen by a separate seed.
         Chaos(Chaos) = "chaos",
-        /// Processes stand still, keep everything, and answer late.
+        /// Pauses processes, as a garbage collection does. They keep their state and respond late.
         Pause(Pause) = "pause",
-        /// Work takes longer by a factor.
+        /// Multiplies the processing time of instances by a factor.
         Slow(Slow) = "slow",
-        /// Messages between two groups do not pass.
+        /// Network partition: blocks messages between two groups of nodes.
         Cut(Cut) = "cut",
-        /// Links take longer.
+        /// Adds network latency to links.
         Latency(Latency) = "latency",
-        /// Links lose more.
+        /// Raises the packet loss of links.
         Loss(Loss) = "loss",
-        /// Processes answer a share of the requests with an error.
+        /// Makes instances fail a percentage of requests with an error.
         Errors(Errors) = "errors",
-        /// The clocks of hosts are wrong.
+        /// Clock skew: gives the clocks of hosts an offset or a drift, which also affects timers.
         Clock(Clock) = "clock",
-        /// A parameter has another value from now on.
+        /// Changes a parameter during the run.
         Set(Set) = "set",
     }
 }
 
 choices! {
-    /// Part that crashes.
+    /// The extent of a crash.
     pub enum Scope {
-        /// The process: its host refuses connections.
+        /// Only the process crashes; its host refuses connections.
         Process = "process",
-        /// The host: silence.
+        /// The whole host fails; requests get no response.
         Host = "host",
     }
 }
 
 declare! {
-    /// Processes or whole hosts stop and lose all that is not on disk.
+    /// Crashes processes or whole hosts. State that is not on disk is lost.
     pub struct Crash {
-        /// Until it is back; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes that crash: a node, one of its processes such as `db/2`, `zone:eu/a`, `region:eu`, or
-        /// `leader:db`, the leader of that store at that moment.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The instances to crash: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db
+        /// when the fault starts.
         target: String;
-        /// The process (connections are refused) or its host (silence).
+        /// Whether only the process fails (connections are refused) or its whole host (requests get no response).
         scope: Scope = Scope::Process;
     }
 }
 
 declare! {
-    /// Processes stop and come back after their boot time.
+    /// Stops instances and starts them again after their boot time.
     pub struct Restart {
-        /// Processes to restart.
+        /// The instances to restart.
         target: String;
-        /// Time that it takes to come back.
+        /// Boot time: how long an instance is down.
         boot: Span = Span::from_millis(2000), in 0.000_001..=3600.0;
     }
 }
 
 declare! {
-    /// Processes are replaced one after the other, so that enough of them serve at any time (a rolling update). One stops as soon as more
-    /// serve than have to, and comes back as new. Those that do not serve when it begins are new already.
+    /// Rolling update: replaces instances in turn while enough of them keep serving. Instances that are down when the update starts
+    /// count as already replaced.
     pub struct Rollout {
-        /// Processes to replace.
+        /// The instances to replace.
         target: String;
-        /// Processes of the target that have to serve at any time.
+        /// Minimum number of instances that must keep serving during the update.
         serve: u32 = 1, in 0.0..=1000.0;
-        /// Time that one takes to come back.
+        /// Boot time of a replacement instance.
         boot: Span = Span::from_millis(2000), in 0.000_001..=3600.0;
     }
 }
 
 declare! {
-    /// Caches forget all that they keep, as if by the hand of an operator.
+    /// Removes all entries from a cache.
     pub struct Flush {
         /// The cache to flush.
         target: String;
@@ -124,160 +126,160 @@ declare! {
 }
 
 declare! {
-    /// Processes fail at random moments and come back, each on its own. A process is up for MTTF / (MTTF + MTTR) of the time.
+    /// Random outages: each instance fails and recovers independently. The availability of an instance is MTTF / (MTTF + MTTR).
     pub struct Outages {
-        /// Duration; for the rest of the run if left out. At the end all are back.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes that fail: a node, one of its processes such as `db/2`, `zone:eu/a`, `region:eu`, or
-        /// `leader:db`, the leader of that store at the beginning.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All instances recover when it ends.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The instances that fail: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db
+        /// when the fault starts.
         target: String;
-        /// Mean time to failure: how long a process stays up on average; exponential, so it does not age.
+        /// Mean time to failure (MTTF) of an instance, exponentially distributed.
         mttf: Span = Span::from_millis(99_000), in 0.000_1..=86400.0;
-        /// Mean time to repair: how long it stays down on average; exponential.
+        /// Mean time to repair (MTTR) of an instance, exponentially distributed.
         mttr: Span = Span::from_millis(1_000), in 0.000_1..=86400.0;
-        /// The process (connections are refused) or its host (silence).
+        /// Whether only the process fails (connections are refused) or its whole host (requests get no response).
         scope: Scope = Scope::Process;
     }
 }
 
 declare! {
-    /// Something goes wrong now and then, as a seed draws it: when, what and for how long, for each process on its own.
+    /// Chaos testing: injects random faults, chosen by a separate seed. Each instance gets its own sequence of faults.
     pub struct Chaos {
-        /// Duration; for the rest of the run if left out. At the end all is well.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes that it hits: nodes, single processes such as `db/2`, `zone:eu/a` or `region:eu`.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All injected faults end with it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The targets: nodes, instances such as `db/2`, `zone:eu/a` or `region:eu`.
         targets: Vec<String>;
-        /// Kinds of trouble.
+        /// The types of fault to choose from.
         kinds: Vec<Mischief> = vec![Mischief::Crash, Mischief::Pause, Mischief::Slow];
-        /// Mean time until something goes wrong with a process; exponential.
+        /// Mean time between faults on one instance, exponentially distributed.
         every: Span = Span::from_millis(10_000), in 0.01..=86400.0;
-        /// Mean time that it lasts; exponential.
+        /// Mean duration of one fault, exponentially distributed.
         each: Span = Span::from_millis(1_000), in 0.001..=86400.0;
-        /// Another seed draws other faults. It is not that of the run: the same faults hit every run.
+        /// Seed that chooses the faults. It is independent of the run's seed, so every run gets the same faults.
         seed: u32 = 1, in 0.0..=1_000_000.0;
     }
 }
 
 choices! {
-    /// Trouble with a process.
+    /// A type of fault that chaos testing can inject.
     pub enum Mischief {
-        /// It crashes: connections are refused.
+        /// The process crashes and connections are refused.
         Crash = "crash",
-        /// Its host is gone: silence.
+        /// The host fails and requests get no response.
         Host = "host",
-        /// It stands still, as a garbage collector makes it.
+        /// The process pauses, as in a garbage collection.
         Pause = "pause",
-        /// Its work takes ten times as long.
+        /// Processing takes ten times as long.
         Slow = "slow",
-        /// Half of the requests get an error.
+        /// Half of the requests fail with an error.
         Errors = "errors",
-        /// Its messages take 200 ms longer.
+        /// Messages to and from the instance take 200 ms longer.
         Latency = "latency",
-        /// It is cut off from everybody.
+        /// A network partition isolates the instance.
         Cut = "cut",
     }
 }
 
 declare! {
-    /// Processes stand still, keep everything, and answer late.
+    /// Pauses processes, as a garbage collection does. They keep their state and respond late.
     pub struct Pause {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes that pause.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The instances to pause.
         target: String;
     }
 }
 
 declare! {
-    /// Work takes longer by a factor.
+    /// Multiplies the processing time of instances by a factor.
     pub struct Slow {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes that are slow.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The instances to slow down.
         target: String;
-        /// Factor by which work that begins meanwhile takes longer.
+        /// Multiplier for the processing time of work that starts during the fault.
         factor: f64 = 10.0, in 0.01..=10_000.0;
     }
 }
 
 declare! {
-    /// Messages between two groups do not pass.
+    /// Network partition: blocks messages between two groups of nodes.
     pub struct Cut {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Targets on one side; `leader:db+1` is the leader of db at that moment, and the replica after it.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica.
         from: Vec<String>;
-        /// Targets on the other side; all the rest if left out.
+        /// Targets on the other side. If omitted, all other nodes.
         to: Option<Vec<String>> = None;
-        /// Only messages from `from` to `to` are stopped.
+        /// Makes the partition asymmetric: only messages from `from` to `to` are blocked.
         one_way: bool = false;
     }
 }
 
 declare! {
-    /// Links take longer.
+    /// Adds network latency to links.
     pub struct Latency {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Targets on one side; every link if left out.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// Targets on one side of the affected links. If omitted, any node.
         from: Option<Vec<String>> = None;
-        /// Targets on the other side; all the rest if left out.
+        /// Targets on the other side. If omitted, all other nodes.
         to: Option<Vec<String>> = None;
-        /// Added to the latency of each message, one way.
+        /// One-way latency added to each message.
         add: Span = Span::from_millis(100), in 0.0..=3600.0;
     }
 }
 
 declare! {
-    /// Links lose more.
+    /// Raises the packet loss of links.
     pub struct Loss {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Targets on one side; every link if left out.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// Targets on one side of the affected links. If omitted, any node.
         from: Option<Vec<String>> = None;
-        /// Targets on the other side; all the rest if left out.
+        /// Targets on the other side. If omitted, all other nodes.
         to: Option<Vec<String>> = None;
-        /// Only messages from `from` to `to` are lost.
+        /// Loses only messages from `from` to `to`.
         one_way: bool = false;
-        /// Share of transmissions lost, in place of the link's own where that is smaller.
+        /// Packet loss rate during the fault. A link with a higher loss rate keeps its own.
         share: Share = Share(0.1), in 0.0..=1.0;
     }
 }
 
 declare! {
-    /// Processes answer a share of the requests with an error.
+    /// Makes instances fail a percentage of requests with an error.
     pub struct Errors {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes that answer with errors.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The instances that return errors.
         target: String;
-        /// Share of the requests.
+        /// Error rate: the percentage of requests that fail.
         share: Share = Share(0.1), in 0.0..=1.0;
     }
 }
 
 declare! {
-    /// The clocks of hosts are wrong; timers run by them.
+    /// Clock skew: gives the clocks of hosts an offset or a drift, which also affects timers.
     pub struct Clock {
-        /// Duration; for the rest of the run if left out.
-        lasts: Option<Span> = None, in 0.000_001..=86400.0;
-        /// Processes whose hosts have a wrong clock.
+        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        lasts: Option<Span> = None, in 0.0..=86400.0;
+        /// The instances whose clocks are skewed.
         target: String;
-        /// How far ahead the clock is set; behind if `behind` is true.
+        /// Clock offset. The clock is ahead unless `behind` is true.
         offset: Span = Span::ZERO, in 0.0..=86400.0;
-        /// The offset is backwards.
+        /// Sets the clock behind by the offset instead of ahead.
         behind: bool = false;
-        /// How fast the clock runs: 1 is right, 1.1 gains six minutes an hour.
+        /// Clock drift as a speed factor: 1 is correct, and 1.1 gains six minutes per hour.
         rate: f64 = 1.0, in 0.1..=10.0;
     }
 }
 
 declare! {
-    /// A parameter has another value from now on.
+    /// Changes a parameter during the run.
     pub struct Set {
         /// Path of the parameter, such as `nodes.app.concurrency`.
         path: String;
-        /// Its value from then on.
+        /// The new value of the parameter.
         value: Value;
     }
 }
@@ -286,6 +288,15 @@ impl Fault {
     /// Start time.
     pub fn at(&self) -> Span {
         self.occasion.at
+    }
+
+    /// False if it is switched off or lasts for no time. Such a fault has no effect.
+    pub fn is_enabled(&self) -> bool {
+        let lasts = match &self.kind {
+            FaultKind::Chaos(chaos) => chaos.lasts,
+            _ => self.lasts(),
+        };
+        self.occasion.enabled && lasts != Some(Span::ZERO)
     }
 
     /// Duration; `None` for the rest of the run.

@@ -2,17 +2,30 @@
 
 use netsplit_base::time::Span;
 
-use super::{Fault, FaultKind, Scope};
+use super::{Chaos, Fault, FaultKind, Scope};
 
 impl Fault {
     /// The fault in a sentence without a full stop: `at 12 s db/1 crashes for 500 ms`.
     pub fn sentence(&self) -> String {
         let lasts = match (&self.kind, self.lasts()) {
-            (FaultKind::Flush(_), _) => String::new(),
-            (_, Some(lasts)) => format!(" for {}", spaced(lasts)),
-            (_, None) => " until the end".to_owned(),
+            (FaultKind::Flush(_) | FaultKind::Rollout(_) | FaultKind::Set(_), _) => String::new(),
+            (FaultKind::Chaos(Chaos { lasts: None, .. }), _) | (_, None) => {
+                " until the end of the run".to_owned()
+            }
+            (
+                &FaultKind::Chaos(Chaos {
+                    lasts: Some(lasts), ..
+                }),
+                _,
+            )
+            | (_, Some(lasts)) => format!(" for {}", spaced(lasts)),
         };
-        format!("at {} {}{lasts}", spaced(self.at()), self.kind.clause())
+        let state = if self.is_enabled() { "" } else { " (disabled)" };
+        format!(
+            "at {} {}{lasts}{state}",
+            spaced(self.at()),
+            self.kind.clause()
+        )
     }
 }
 
@@ -21,8 +34,8 @@ impl FaultKind {
         let between = |from: &Option<Vec<String>>, to: &Option<Vec<String>>| match (from, to) {
             (Some(from), Some(to)) if from == to => format!("within {}", from.join(", ")),
             (Some(from), Some(to)) => format!("between {} and {}", from.join(", "), to.join(", ")),
-            (Some(one), None) | (None, Some(one)) => format!("from and to {}", one.join(", ")),
-            (None, None) => "between all".to_owned(),
+            (Some(one), None) | (None, Some(one)) => format!("to and from {}", one.join(", ")),
+            (None, None) => "on all links".to_owned(),
         };
         match self {
             Self::Crash(crash) => match (crash.target.split_once(':'), crash.scope) {
@@ -30,30 +43,33 @@ impl FaultKind {
                     format!("every server in {kind} {name} is down and refuses connections")
                 }
                 (Some((kind @ ("zone" | "region"), name)), Scope::Host) => {
-                    format!("{kind} {name} is down and silent")
+                    format!("{kind} {name} is down and unreachable")
                 }
                 (_, Scope::Process) => format!("{} crashes and refuses connections", crash.target),
-                (_, Scope::Host) => format!("the host of {} is gone and silent", crash.target),
+                (_, Scope::Host) => format!("the host of {} is down and unreachable", crash.target),
             },
             Self::Restart(restart) => format!("{} restarts", restart.target),
-            Self::Rollout(rollout) => format!("{} is replaced", rollout.target),
-            Self::Flush(flush) => format!("{} forgets all that it keeps", flush.target),
-            Self::Outages(outages) => format!("{} fails now and then", outages.target),
+            Self::Rollout(rollout) => format!("a rolling update of {} starts", rollout.target),
+            Self::Flush(flush) => format!("the cache {} is flushed", flush.target),
+            Self::Outages(outages) => format!("{} fails and recovers at random", outages.target),
             Self::Chaos(chaos) => format!("random faults hit {}", chaos.targets.join(", ")),
-            Self::Pause(pause) => format!("{} stands still", pause.target),
+            Self::Pause(pause) => format!("{} is paused", pause.target),
             Self::Slow(slow) => format!(
-                "{} takes {} times as long for its work",
+                "work on {} takes {} times as long",
                 slow.target, slow.factor
             ),
             Self::Cut(cut) if cut.one_way => {
                 let to = cut
                     .to
                     .as_ref()
-                    .map_or("the rest".to_owned(), |to| to.join(", "));
-                format!("no message passes from {} to {to}", cut.from.join(", "))
+                    .map_or("all other nodes".to_owned(), |to| to.join(", "));
+                format!(
+                    "a one-way network partition blocks messages from {} to {to}",
+                    cut.from.join(", ")
+                )
             }
             Self::Cut(cut) => format!(
-                "no message passes {}",
+                "a network partition blocks messages {}",
                 between(&Some(cut.from.clone()), &cut.to)
             ),
             Self::Latency(latency) => {
@@ -65,10 +81,7 @@ impl FaultKind {
                 loss.share,
                 between(&loss.from, &loss.to)
             ),
-            Self::Errors(errors) => format!(
-                "{} answers {} of the requests with an error",
-                errors.target, errors.share
-            ),
+            Self::Errors(errors) => format!("{} fails {} of requests", errors.target, errors.share),
             Self::Clock(clock) => {
                 let direction = if clock.behind { "behind" } else { "ahead" };
                 let offset = (clock.offset != Span::ZERO)
@@ -76,9 +89,12 @@ impl FaultKind {
                 let rate =
                     (clock.rate != 1.0).then(|| format!("runs {} times as fast", clock.rate));
                 let wrong: Vec<_> = offset.into_iter().chain(rate).collect();
+                if wrong.is_empty() {
+                    return format!("the clock of {} is correct", clock.target);
+                }
                 format!("the clock of {} {}", clock.target, wrong.join(" and "))
             }
-            Self::Set(set) => format!("{} becomes {}", set.path, set.value),
+            Self::Set(set) => format!("{} is set to {}", set.path, set.value),
         }
     }
 }

@@ -9,11 +9,11 @@ declare! {
     pub struct Global {
         /// One-way latency added to every message on every link.
         latency: Span = Span::ZERO, in 0.0..=60.0;
-        /// Probability that a message is lost, on every link.
+        /// Probability that a message is lost, on every link. Stream links retransmit it after a delay.
         loss: Share = Share(0.0), in 0.0..=1.0;
-        /// Probability that a request fails, at every service and store.
+        /// Probability that a request fails with an error, at every service and store.
         errors: Share = Share(0.0), in 0.0..=1.0;
-        /// Factor on every open-loop request rate and closed-loop user count.
+        /// Multiplier for every open-loop request rate and closed-loop user count.
         load: f64 = 1.0, in 0.01..=1000.0;
     }
 }
@@ -29,6 +29,13 @@ choices! {
         Errors = "errors",
         /// Load.
         Load = "load",
+    }
+}
+
+impl StandardSlider {
+    /// The path of its setting, which is also its name in links: `global.latency`.
+    pub fn path(self) -> String {
+        format!("global.{}", self.word())
     }
 }
 

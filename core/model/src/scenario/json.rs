@@ -28,7 +28,7 @@ pub fn read(text: &[u8]) -> Result<Value, Issues> {
         Ok(value) => issues.or(value),
         Err(error) => {
             let mut issues = Issues::default();
-            issues.add(&Path::root(), format!("this is not JSON: {error}"));
+            issues.add(&Path::root(), format!("invalid JSON: {error}"));
             Err(issues)
         }
     }
@@ -119,7 +119,7 @@ impl<'de> Visitor<'de> for Reader<'_> {
         while let Some(key) = entries.next_key::<String>()? {
             let place = Place::Key(self.place, &key);
             if map.contains_key(&key) {
-                let problem = "this key stands twice, and only one of the two can be meant";
+                let problem = "expected each key once, found this key twice; remove one";
                 self.issues.add(&place.path(), problem);
             }
             let reader = Reader {
@@ -168,7 +168,7 @@ mod tests {
         );
         for text in ["", "{", "[1,]", "{} x", "\u{feff}{}"] {
             let said = read(text.as_bytes()).unwrap_err().to_string();
-            assert!(said.contains("not JSON"), "{text}: {said}");
+            assert!(said.contains("invalid JSON"), "{text}: {said}");
         }
     }
 }

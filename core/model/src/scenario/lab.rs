@@ -10,82 +10,80 @@ use serde_json::Value;
 use super::{Scenario, StandardSlider};
 
 declare! {
-    /// A control that a lab puts in front: one slider, switch or choice over one or more paths.
-    ///
-    /// Exactly one of three forms: `path` alone edits that parameter; `path` with `template` writes the
-    /// value into a text (`exp({})`, `{*3}` is three times the value); `options` offers named patches.
+    /// A slider, switch or choice that edits one or more parameters. With `path` it edits that parameter; with `path` and `template`
+    /// it inserts the value into a string; with `options` it offers named groups of settings.
     pub struct Control {
-        /// Name in links; never changes once published.
+        /// Name of the control in links and in `--set`. Keep it stable once published.
         name: String, @fixed;
-        /// Title above the slider.
+        /// The label that the page shows.
         label: String;
-        /// One sentence about its effect.
+        /// One sentence that explains the control's effect.
         help: String = String::new();
-        /// Path of the parameter that it edits.
+        /// Path of the parameter to edit.
         path: Option<String> = None;
-        /// Further paths that get the same value.
+        /// Paths of further parameters that get the same value.
         also: Vec<String> = Vec::new();
-        /// Text around the value, such as `exp({})`.
+        /// A string to insert the value into, such as `exp({})`. `{*3}` inserts three times the value.
         template: Option<String> = None;
-        /// Smallest value, within the range of the parameter.
+        /// Lower end of the slider. A typed value may go down to the parameter's limit.
         from: Option<Value> = None;
-        /// Largest value, within the range of the parameter.
+        /// Upper end of the slider. A typed value may go up to the parameter's limit.
         to: Option<Value> = None;
-        /// Distance between two positions of the slider; round numbers if it is left out.
+        /// Step size of the slider. If omitted, the slider uses round numbers.
         step: Option<Value> = None;
-        /// Name of a control whose value is an upper bound of this one.
+        /// Name of another control whose value is the upper bound of this control.
         at_most: Option<String> = None;
-        /// Value at the start, where a template hides it.
+        /// Initial value of a control with a template. It also determines the unit.
         default: Option<Value> = None;
-        /// The standard slider whose place it takes, so that the page shows one slider instead of two.
+        /// The standard slider that this control replaces, so that the page shows one slider instead of two.
         replaces: Option<StandardSlider> = None;
-        /// Labels to show instead of values, by value: option names, and `none` (for example `unbounded`).
+        /// Labels to show instead of values, keyed by value. They override the default labels, such as `unbounded` for `none`.
         labels: BTreeMap<String, String> = BTreeMap::new();
-        /// Named patches to choose from; the first is the start.
+        /// The options to choose from. The first is the default.
         options: Vec<Choice> = Vec::new();
     }
 }
 
 declare! {
-    /// One named patch of a control.
+    /// One option of a control.
     pub struct Choice {
-        /// Name in links and on the page.
+        /// Name of the option in links and on the page.
         name: String;
-        /// Values by path.
+        /// The values that the option sets, by path.
         set: BTreeMap<String, Value> = BTreeMap::new();
     }
 }
 
 declare! {
-    /// Something that the user wants to hold; it decides the exit code of the command line.
+    /// An SLO (service level objective). SLOs determine the exit code of the CLI.
     pub struct Objective {
-        /// A sentence such as `availability >= 99.9%`, `p99 <= 250ms`, or the name of a verdict.
+        /// The SLO, such as `availability >= 99.9%` or `p99 <= 250ms`, or the name of a verdict.
         want: String;
     }
 }
 
 declare! {
-    /// A lesson of the lab, tested over many seeds.
+    /// A statement about the lab that is tested over many seeds.
     pub struct Claim {
-        /// The claim in words.
+        /// The statement in words.
         says: String;
-        /// Values of controls or paths that differ from the lab's.
+        /// Settings to apply first, by control name or path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// An objective that holds in at least `share` of the seeds.
+        /// An SLO that must pass for at least `share` of the seeds.
         holds: Option<String> = None;
-        /// An objective that is violated in at least `share` of the seeds, and on the default seed.
+        /// An SLO that must fail for the default seed and for at least `share` of the seeds.
         violates: Option<String> = None;
-        /// Number of seeds that it is tested on.
+        /// Number of seeds to test.
         seeds: u32 = 100, in 1.0..=10_000.0;
-        /// Share of the seeds.
+        /// Percentage of seeds for which the claim must be true.
         share: Share = Share(1.0), in 0.0..=1.0;
     }
 }
 
 declare! {
-    /// Story that the page tells about the lab.
+    /// The explanation that the page shows with a lab.
     pub struct Story {
-        /// The lesson, in one or two sentences.
+        /// The lab's introduction: the pattern, what goes wrong and what to look at.
         claim: String = String::new();
         /// The figure that is shown first, such as `consensus` or `queue:app`; `diagram` is the architecture diagram.
         figure: String = crate::figures::DIAGRAM.to_owned();
@@ -97,17 +95,17 @@ declare! {
         embed_controls: Vec<String> = Vec::new();
         /// Search terms: synonyms, abbreviations and product names.
         keywords: Vec<String> = Vec::new();
-        /// Things to try, in their order.
+        /// Things to try, in order.
         tries: Tries = Tries::default();
-        /// A table of its source, beside what is measured.
+        /// A comparison table from the lab's source, shown beside measured values.
         table: Option<SourceTable> = None;
-        /// Things to watch.
+        /// What to watch during playback.
         watch: String = String::new();
-        /// Things that are not modelled.
+        /// Aspects of real systems that the lab does not model.
         not_modelled: Vec<String> = Vec::new();
-        /// Its source.
+        /// The source that the lab is based on.
         source: String = String::new();
-        /// Moments worth seeing.
+        /// Notable events, marked on the timeline.
         cues: Vec<Cue> = Vec::new();
     }
 }
@@ -125,65 +123,65 @@ impl Scenario {
 }
 
 declare! {
-    /// Several choices as a source sees them, and as the lab measures them. A test compares the figures with a run.
+    /// A comparison of designs that shows the source's statements beside the lab's measurements.
     pub struct SourceTable {
-        /// Properties that are compared.
+        /// The properties to compare.
         columns: Vec<SourceColumn>;
-        /// The choices.
+        /// The designs to compare.
         rows: Vec<SourceRow>;
     }
 }
 
 declare! {
-    /// A column of such a table.
+    /// One property in a comparison table.
     pub struct SourceColumn {
-        /// Its title, in the words of the source.
+        /// The column title, as in the source.
         name: String;
-        /// The metric that measures it.
+        /// Id of the metric that measures the property.
         metric: String;
     }
 }
 
 declare! {
-    /// A choice, as the source sees it and as it is.
+    /// One design in a comparison table.
     pub struct SourceRow {
-        /// Its name in the source.
+        /// The design's name in the source.
         name: String;
-        /// Values of controls or paths that differ from the lab's.
+        /// The settings that select this design, by control name or path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// Words of the source, by column.
+        /// The source's statement for each column.
         says: Vec<String>;
-        /// Measured values on the default seed, by column.
+        /// The measured value for each column, with the default seed.
         measured: Vec<String>;
     }
 }
 
 declare! {
-    /// A moment worth seeing.
+    /// A notable event, marked on the timeline.
     pub struct Cue {
-        /// Its moment.
+        /// Time of the event.
         at: Span, in 0.0..=86400.0;
         /// Duration of the event. Playback slows down so that it takes a few seconds.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// Event of that moment.
+        /// A short description of the event.
         says: String;
     }
 }
 
 declare! {
-    /// Something to try. The page does it at a click.
+    /// An experiment that the user can run with one click.
     pub struct Try {
-        /// The step to try and the effect to look at, in words.
+        /// What to try and what to look at.
         says: String;
         /// The answer to its question, revealed after trying.
         answer: String = String::new();
         /// The figure to switch to; the default keeps the current one.
         figure: Option<String> = None;
-        /// Values of controls or paths that differ from the lab's.
+        /// Settings to apply, by control name or path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// Moment that the cursor goes to; evidence that is opened has one of its own.
+        /// The time to move the cursor to. Opening a verdict's evidence overrides it.
         at: Option<Span> = None, in 0.0..=86400.0;
-        /// Parts of the page that are opened or pointed at. Each metric changes by what is set; each verdict changes or has evidence.
+        /// Parts of the page to open or highlight. Each listed metric must change, and each verdict must change or have evidence.
         shows: Vec<Shown> = Vec::new();
     }
 }
@@ -213,15 +211,15 @@ one_entry! {
 choices! {
     /// A tab below the diagram.
     pub enum Tab {
-        /// Lines over time.
+        /// Time series charts.
         Charts = "charts",
-        /// Number of requests by how long they took.
+        /// The latency histogram.
         Latencies = "latencies",
         /// Operations from invocation to completion.
         Operations = "operations",
-        /// Messages between processes.
+        /// A space-time diagram of the messages between instances.
         SpaceTime = "space-time",
-        /// Events around the cursor.
+        /// The event log around the cursor.
         Log = "log",
     }
 }

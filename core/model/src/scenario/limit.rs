@@ -4,53 +4,53 @@ use netsplit_base::params::{Rate, declare, tagged};
 use netsplit_base::time::Span;
 
 tagged! {
-    /// How it is decided which calls pass.
+    /// The algorithm that limits the request rate or concurrency.
     pub enum Limit by "by" {
-        /// At a rate, and a burst of them after a quiet time.
+        /// Token bucket: admits requests at a steady rate and allows a burst after an idle period.
         TokenBucket(TokenBucket) = "token-bucket",
-        /// Evenly, one after the other; what comes too early waits in a queue.
+        /// Leaky bucket: releases requests at even intervals and queues early ones.
         LeakyBucket(LeakyBucket) = "leaky-bucket",
-        /// So many in each window, counted from zero.
+        /// Fixed window: admits a set number of requests per window, then resets the count.
         FixedWindow(Window) = "fixed-window",
-        /// So many in any window, counted one by one.
+        /// Sliding log: admits a set number of requests in any window, counted exactly.
         SlidingLog(Window) = "sliding-log",
-        /// So many in any window, about: counted by this window and a part of the last.
+        /// Sliding window counter: estimates the count from the current window and part of the previous one.
         SlidingWindow(Window) = "sliding-window",
-        /// As many at once as are answered in time: one more for each that is, a tenth less for each that is not.
+        /// Adaptive concurrency limit (AIMD): rises by one after a timely response and falls by 10% otherwise.
         Aimd(Adaptive) = "aimd",
-        /// As many at once as take no longer than usual.
+        /// Adaptive concurrency limit that falls when latency rises above its usual level.
         Gradient(Adaptive) = "gradient",
-        /// Refused by chance while the callee refuses many.
+        /// Client-side adaptive throttling: rejects requests at random while the callee rejects many.
         Throttle(Throttle) = "throttle",
     }
 }
 
 declare! {
-    /// At a rate, and a burst of them after a quiet time.
+    /// A token bucket: a steady rate with bursts.
     pub struct TokenBucket {
-        /// Calls a second.
+        /// Refill rate, in requests per second.
         rate: Rate = Rate(100.0), in 0.001..=1e6;
-        /// Calls that may pass at once after a quiet time.
+        /// Bucket size: the largest burst after an idle period.
         burst: u32 = 10, in 1.0..=1_000_000.0;
-        /// Time that a call may wait for its turn; it is refused at once if that would take longer.
+        /// Maximum wait for a token. A request that would wait longer is rejected immediately.
         wait: Span = Span::ZERO, in 0.0..=3600.0;
     }
 }
 
 declare! {
-    /// Evenly, one after the other; what comes too early waits in a queue.
+    /// A leaky bucket: evenly spaced requests with a queue.
     pub struct LeakyBucket {
-        /// Calls a second.
+        /// Drain rate, in requests per second.
         rate: Rate = Rate(100.0), in 0.001..=1e6;
-        /// Calls that may wait; more are refused.
+        /// Maximum number of waiting requests. Further requests are rejected.
         queue: u32 = 100, in 0.0..=1_000_000.0;
     }
 }
 
 declare! {
-    /// So many in a window.
+    /// A request limit per time window.
     pub struct Window {
-        /// Calls in a window.
+        /// Maximum number of requests per window.
         limit: u32 = 100, in 1.0..=10_000_000.0;
         /// Length of the window.
         window: Span = Span::from_millis(1_000), in 0.001..=86400.0;
@@ -58,25 +58,25 @@ declare! {
 }
 
 declare! {
-    /// As many at once as the callee can take.
+    /// A concurrency limit that adapts to the callee's capacity.
     pub struct Adaptive {
-        /// Calls at once at first.
+        /// Initial concurrency limit.
         initial: u32 = 20, in 1.0..=100_000.0;
-        /// The least limit.
+        /// Minimum concurrency limit.
         min: u32 = 1, in 1.0..=100_000.0;
-        /// The greatest limit.
+        /// Maximum concurrency limit.
         max: u32 = 200, in 1.0..=100_000.0;
-        /// A call that takes longer is as bad as one that fails.
+        /// Latency threshold: a slower call counts as a failure.
         slow: Span = Span::from_millis(5_000), in 0.000_01..=3600.0;
     }
 }
 
 declare! {
-    /// Refused by chance while the callee refuses many.
+    /// Client-side adaptive throttling.
     pub struct Throttle {
-        /// Calls for each one that is accepted, before any is refused.
+        /// Number of requests allowed per accepted request before throttling starts.
         multiplier: f64 = 2.0, in 1.0..=100.0;
-        /// Time for which calls and their answers count.
+        /// Time window over which requests and responses are counted.
         window: Span = Span::from_millis(120_000), in 0.1..=3600.0;
     }
 }

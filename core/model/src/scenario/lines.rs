@@ -1,12 +1,26 @@
 //! Lines of a text where the parts of a document stand.
 
-use netsplit_base::params::item_name;
+use netsplit_base::params::{Issues, item_name};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 
 /// The line of JSON text where the part at a path stands, counted from 1. Where the path leads further than the text, it is the line of the
 /// last part that is there.
 pub fn line_of(text: &str, path: &str) -> usize {
+    position_of(text, path).0
+}
+
+/// The issues of a JSON text, each with its line and column. Syntax errors have no path and name their position already.
+pub fn located(text: &str, mut issues: Issues) -> Issues {
+    for issue in issues.0.iter_mut().filter(|issue| !issue.path.is_empty()) {
+        let (line, column) = position_of(text, &issue.path);
+        issue.problem = format!("{} (line {line}, column {column})", issue.problem);
+    }
+    issues
+}
+
+/// The line of [`line_of`], and the column in characters, both counted from 1.
+pub fn position_of(text: &str, path: &str) -> (usize, usize) {
     let (mut place, mut rest) = (0, text);
     for part in path.split('.') {
         let Some((entry, value)) = inside(rest, part) else {
@@ -15,7 +29,9 @@ pub fn line_of(text: &str, path: &str) -> usize {
         place = text.len() - rest.len() + entry;
         rest = &rest[value..];
     }
-    text[..place].matches('\n').count() + 1
+    let before = &text[..place];
+    let column = before.chars().rev().take_while(|c| *c != '\n').count();
+    (before.matches('\n').count() + 1, column + 1)
 }
 
 /// Where an entry of an object or an item of a list begins, and where its value does, in text that begins with the object or the list.

@@ -15,12 +15,14 @@ mod fault_sentence;
 mod global;
 mod json;
 mod lab;
+mod labels;
 mod limit;
 mod lines;
 mod network;
 mod node;
 mod parameter;
 mod queueing;
+mod standard;
 mod step;
 mod store;
 mod typed;
@@ -35,7 +37,7 @@ pub use call::{
     Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry, Tokens,
 };
 pub use change::{change, changed};
-pub use control::{ControlState, Editor, apply, controls, standard_controls};
+pub use control::{ControlState, Editor, apply, controls};
 pub(crate) use control::{kind_of, may_set};
 pub use document::{Document, LONGEST};
 pub use fault::{
@@ -48,13 +50,15 @@ pub use lab::{
     Choice, Claim, Control, Cue, Objective, Shown, SourceColumn, SourceRow, SourceTable, Story,
     Tab, Tries, Try,
 };
+pub use labels::none_label;
 pub use limit::{Adaptive, LeakyBucket, Limit, Throttle, TokenBucket, Window};
-pub use lines::line_of;
+pub use lines::{line_of, located, position_of};
 pub use netsplit_engine::plan::RunLimits;
 pub use network::{Link, Network, Transport};
 pub use node::{Common, Kind, Node, Place};
 pub use parameter::{differences, parameters};
 pub use queueing::{CoDel, Order, Queueing};
+pub use standard::{global_controls, standard_among, standard_controls};
 pub use step::{Cached, FanOut, Locked, OnWrite, Publish, Step, Steps, Transaction, TryElse};
 pub use store::Replication;
 pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, Workload};
@@ -69,43 +73,43 @@ pub use crate::deprecated::scenario::*;
 pub const VERSION: u32 = 1;
 
 declare! {
-    /// A whole scenario.
+    /// A system with its workload, faults and SLOs.
     pub struct Scenario {
-        /// Version of the format.
+        /// Version of the scenario format.
         v: u32, in 1.0..=1.0, @fixed;
-        /// Name of the preset, where it is one.
+        /// Id of the lab, if the scenario is one.
         id: Option<String> = None, @fixed;
-        /// Family of the preset in the gallery.
+        /// The family of labs that the gallery lists it under.
         family: String = "own".to_owned(), @fixed;
-        /// Title.
+        /// Title of the scenario.
         title: String = "Untitled".to_owned();
-        /// Length of the run.
+        /// Simulated duration of the run.
         duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
-        /// Requests that come in this first part are not measured.
+        /// Warm-up period: requests that arrive in this first part of the run are not measured.
         warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
-        /// Requests that come in this last part are not measured: they may have had no time to end.
+        /// Cool-down period: requests that arrive in this last part of the run are not measured, because they may not finish.
         cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
-        /// Nodes of the diagram, by name.
+        /// The nodes of the system, by name.
         nodes: BTreeMap<String, Node>;
-        /// Policies of calls, by `caller->callee`; a call without an entry has the defaults.
+        /// Call policies, keyed by `caller->callee`. A call without an entry uses the defaults.
         calls: BTreeMap<String, Call> = BTreeMap::new();
-        /// The network.
+        /// Network latency, packet loss and bandwidth.
         network: Network = Network::default();
-        /// Types of requests that clients may send and services may tell apart, by name.
+        /// Request types that clients can send and services can handle separately, by name.
         requests: BTreeMap<String, RequestType> = BTreeMap::new();
-        /// Load of each client, by its name.
+        /// The workload of each client, by client name.
         workload: BTreeMap<String, Workload>;
         /// Latency, packet loss, errors and load that apply to the whole system.
         global: Global = defaults();
-        /// Things that go wrong.
+        /// The faults to inject.
         faults: Vec<Fault> = Vec::new();
-        /// Controls that the lab puts in front.
+        /// The sliders, switches and choices that the page shows first.
         controls: Vec<Control> = Vec::new();
-        /// Objectives that should hold.
+        /// SLOs (service level objectives) that the run must meet.
         objectives: Vec<Objective> = Vec::new();
-        /// Claims that the lab makes.
+        /// Statements about the lab that are tested over many seeds.
         claims: Vec<Claim> = Vec::new();
-        /// Story that the page tells about it.
+        /// The explanation that the page shows with the lab.
         story: Story = defaults();
     }
 }

@@ -7,56 +7,55 @@ use netsplit_base::params::{Bytes, Share, choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// The network. Latencies are one way.
+    /// The network. All latencies are one-way.
     pub struct Network {
-        /// Latency between hosts of the same zone.
+        /// One-way latency between hosts in the same zone.
         latency: Distribution = Distribution::Constant(Span(500_000));
-        /// Latency between zones of the same region.
+        /// One-way latency between zones in the same region.
         zones: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Latency between regions, by pair, written `eu~us`.
+        /// One-way latency between pairs of regions, keyed like `eu~us`.
         regions: BTreeMap<String, Distribution> = BTreeMap::new();
-        /// Latency between two regions that `regions` does not name.
+        /// One-way latency between regions that `regions` does not list.
         wide: Distribution = Distribution::Constant(Span::from_millis(40));
-        /// Share of transmissions that are lost. A stream sends them again; a datagram is gone.
+        /// Packet loss rate. A stream retransmits a lost message; a lost datagram never arrives.
         loss: Share = Share(0.0), in 0.0..=1.0;
-        /// Share of datagrams that arrive twice.
+        /// Percentage of datagrams that are delivered twice.
         duplicate: Share = Share(0.0), in 0.0..=1.0;
-        /// Share of datagrams that are held back and overtaken.
+        /// Percentage of datagrams that are delayed, so that later ones arrive first.
         reorder: Share = Share(0.0), in 0.0..=1.0;
-        /// Time that a datagram is held back.
+        /// Extra delay of a reordered datagram.
         reorder_by: Span = Span::from_millis(10), in 0.0..=3600.0;
-        /// Bytes a second that one link carries in one direction; without limit if left out.
+        /// Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted.
         bandwidth: Option<Bytes> = None, in 1.0..=1e12;
-        /// First wait of a stream before it sends again what was lost; it doubles each time.
+        /// Initial retransmission timeout of a stream. It doubles after each loss.
         retransmit: Span = Span::from_millis(200), in 0.001..=60.0;
-        /// Differences between two nodes, by pair, written `caller->callee`; both directions.
+        /// Overrides for the links between two nodes, keyed by `caller->callee`. They apply in both directions.
         links: BTreeMap<String, Link> = BTreeMap::new();
     }
 }
 
 declare! {
-    /// Differences from the rest of the network between two nodes.
+    /// Network settings for the links between two nodes.
     pub struct Link {
-        /// Latency, one way, instead of what the distance says.
+        /// One-way latency. If omitted, the network's latency for the zones of the two nodes applies.
         latency: Option<Distribution> = None;
-        /// Time of messages of a kind on top of the latency, one way, by the word that the log has for them, such as
-        /// `write` or `vote`: to be worked on, or to be made durable by their sender.
+        /// Extra one-way delay by message type, named as in the log (`write`, `vote`). It models processing or disk time at the sender.
         kinds: BTreeMap<String, Distribution> = BTreeMap::new();
-        /// Share of transmissions that are lost.
+        /// Packet loss rate. If omitted, the network's rate applies.
         loss: Option<Share> = None, in 0.0..=1.0;
-        /// Bytes a second in one direction.
+        /// Bandwidth in one direction, in bytes per second. If omitted, the network's bandwidth applies.
         bandwidth: Option<Bytes> = None, in 1.0..=1e12;
-        /// Transport of messages: a stream or datagrams.
+        /// Whether messages use a stream (like TCP) or datagrams (like UDP).
         transport: Transport = Transport::Stream, @fixed;
     }
 }
 
 choices! {
-    /// How messages travel.
+    /// The transport protocol of a link.
     pub enum Transport {
-        /// Nothing is lost for good and order holds: a loss becomes a delay.
+        /// Like TCP: messages arrive in order, and a lost message is retransmitted after a delay.
         Stream = "stream",
-        /// Loss, duplication and reordering reach the receiver.
+        /// Like UDP: messages can be lost, duplicated or reordered.
         Datagram = "datagram",
     }
 }

@@ -23,59 +23,59 @@ use crate::node_kinds::store::params::Store;
 use crate::node_kinds::table::params::Table;
 
 tagged! {
-    /// Kind of a node.
+    /// The kind of node.
     pub enum Kind by "kind" {
-        /// Sends requests.
+        /// A client that generates requests.
         Client(Client) = "client",
-        /// Passes each request on to one process behind it.
+        /// A load balancer that forwards each request to one instance behind it.
         Balancer(Balancer) = "balancer",
-        /// Works on requests and may call others.
+        /// A service that handles requests and may call other nodes.
         Service(Service) = "service",
-        /// Keeps keys and values.
+        /// A key-value store, optionally replicated.
         Store(Store) = "store",
-        /// Divides keys among stores, and passes each request on to the one that has its key.
+        /// A shard router that partitions keys across stores and forwards each request to the right shard.
         Router(Router) = "router",
-        /// Keeps values that were asked for lately, for a while.
+        /// A cache that holds recently used values for a limited time.
         Cache(Cache) = "cache",
-        /// Takes events and delivers them to those who subscribe.
+        /// A message broker that delivers events to subscribers.
         Broker(Broker) = "broker",
-        /// Keeps rows in transactions, and events beside them.
+        /// A database table with an optional transactional outbox.
         Table(Table) = "table",
-        /// Takes something for each order that events tell of, and gives it back.
+        /// An event consumer that reserves stock or funds and releases them on failure.
         Ledger(Ledger) = "ledger",
-        /// Tells its callers whether a request may go on.
+        /// A shared rate limiter that admits or rejects requests for its callers.
         Limiter(Limiter) = "limiter",
-        /// Carries out sagas: transactions of several steps, each with a compensation.
+        /// A saga orchestrator or two-phase commit (2PC) coordinator.
         Orchestrator(Orchestrator) = "orchestrator",
-        /// Keeps accounts and carries out the steps of sagas.
+        /// A saga or 2PC participant that holds account balances.
         Participant(Participant) = "participant",
-        /// Keeps rows of whole numbers and carries out transactions on them.
+        /// A transactional database with rows of integers and a choice of isolation levels.
         Database(Database) = "database",
-        /// Grants locks to the handlers of services.
+        /// A distributed lock service.
         Locks(Locks) = "locks",
-        /// Keeps all that happened to its entities as events, and their state.
+        /// An event store that records every change to its entities as an event (event sourcing).
         EventStore(EventStore) = "event-store",
-        /// Follows the events of an event store, and answers reads.
+        /// A read model that is built from the events of an event store (CQRS).
         Projection(Projection) = "projection",
-        /// Processes that watch each other, so that one of them leads.
+        /// A group of instances with failure detection and leader election.
         Cluster(Cluster) = "cluster",
-        /// Lists the processes of services, for their callers.
+        /// A service registry that lists instances for service discovery.
         Registry(Registry) = "registry",
     }
 }
 
 declare! {
-    /// Label and place of a node.
+    /// The label and position of a node.
     pub struct Common {
-        /// The name shown in the diagram; the name of the node if left out.
+        /// The label in the architecture diagram. Defaults to the node's name.
         label: Option<String> = None;
-        /// Place of the node in the diagram; chosen automatically if left out.
+        /// Position of the node in the architecture diagram. Automatic if omitted.
         place: Option<Place> = None, @fixed;
     }
 }
 
 declare! {
-    /// A place in the diagram, in cells of a grid.
+    /// A position in the architecture diagram, in grid cells.
     pub struct Place {
         /// Column, from the left.
         x: f64, in 0.0..=100.0;

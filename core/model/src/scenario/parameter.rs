@@ -2,13 +2,17 @@
 
 use std::sync::Arc;
 
-use netsplit_base::params::{Field, Issue, Issues, Kind, Param, capital, listed, shorten};
+use netsplit_base::params::{
+    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, capital, is_same_term, listed, shorten,
+    unknown_key,
+};
 use serde_json::{Map, Value};
 
 use super::control::editor;
 use super::document::get;
 use super::typed::{NONE, parse, print};
-use super::{ControlState, Document, Scenario};
+use super::{ControlState, Document, Scenario, labels};
+use crate::{planner, runner};
 
 /// The parameters at and below a path, such as `nodes.app` or `calls.lb->app`; groups stand before what they hold, and those
 /// that may be added are listed too.
@@ -69,7 +73,7 @@ fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState 
         optional: param.optional,
         live: param.live,
         standard: None,
-        labels: Vec::new(),
+        labels: labels::of(path, param),
     }
 }
 
@@ -88,7 +92,21 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
     let mut changed = document.clone();
     let scenario = grow(&mut changed, &path)?;
     let param = find(&scenario, &path).ok_or_else(|| refuse(unknown(&scenario, &path)))?;
+    let labels = labels::of(&path, &param);
+    let text = labels::value_of(&labels, text);
     let value = parse(&param, (param.min, param.max), text).map_err(refuse)?;
+    if path.starts_with("objectives.") {
+        planner::goals::of_scenario(text, &scenario, &runner::catalogue()).map_err(refuse)?;
+    }
+    let is_switch = path.starts_with("faults.") && param.name == "enabled";
+    if is_switch || path.starts_with("global.") {
+        let value = if value == param.default {
+            Value::Null
+        } else {
+            value
+        };
+        return write_sparsely(document, &path, value);
+    }
     let is_structured = value.is_object() || value.is_array();
     write(&mut changed, &scenario.write(), &path, value)?;
     if param.tag {
@@ -98,6 +116,16 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         read(&changed)?;
     }
     *document = changed;
+    Ok(())
+}
+
+/// Sets a value without writing out the defaults beside it, so that links stay short and a reset leaves no trace.
+fn write_sparsely(document: &mut Document, path: &str, value: Value) -> Result<(), Issue> {
+    document.set(path, value)?;
+    let global = document.get("global").and_then(Value::as_object);
+    if global.is_some_and(Map::is_empty) {
+        document.set("global", Value::Null)?;
+    }
     Ok(())
 }
 
@@ -193,27 +221,62 @@ fn missing(scenario: &Scenario, part: &str) -> Option<Value> {
 fn unknown(scenario: &Scenario, path: &str) -> String {
     let mut all = Vec::new();
     scenario.list("", &mut all);
-    let names = |group: &str| {
-        let inside = all.iter().filter_map(|(path, _)| {
-            let rest = path.strip_prefix(group)?.strip_prefix('.')?;
-            rest.split('.').next()
-        });
-        let mut names: Vec<_> = inside.collect();
-        names.dedup();
-        (!names.is_empty()).then(|| format!("{} has {}", shorten(group), listed(names)))
+    let keys = |start: &str| {
+        let inside = all
+            .iter()
+            .filter_map(|(path, _)| path.strip_prefix(start)?.split('.').next());
+        let mut keys: Vec<_> = inside.collect();
+        keys.dedup();
+        keys
     };
-    if let Some(parts) = names(path) {
-        return format!("found a value for a group; {parts}");
+    let inside = keys(&format!("{path}."));
+    if !inside.is_empty() {
+        return format!(
+            "expected a parameter, found a group; {} has {}",
+            shorten(path),
+            listed(inside)
+        );
     }
-    let below = |group| Some(format!("there is no such parameter; {}", names(group)?));
-    let mut groups = path.match_indices('.').rev().map(|(end, _)| &path[..end]);
-    groups.find_map(below).unwrap_or_else(|| {
-        let controls = scenario.controls.iter().map(|control| &*control.name);
-        let known = controls.collect::<Vec<_>>().join(", ");
-        let known = Some(known).filter(|known| !known.is_empty());
-        let known = known.unwrap_or_else(|| "a path of the scenario".to_owned());
-        format!("there is no such control; allowed are {known}")
-    })
+    for (dot, _) in path.rmatch_indices('.') {
+        let (group, rest) = path.split_at(dot + 1);
+        let (known, key) = (keys(group), rest.split('.').next().unwrap_or_default());
+        if known.contains(&key) {
+            return format!("expected the path of a parameter, found no parameter below `{key}`");
+        }
+        if !known.is_empty() {
+            return unknown_key(key, &known);
+        }
+    }
+    let controls: Vec<_> = scenario
+        .controls
+        .iter()
+        .map(|control| &*control.name)
+        .collect();
+    let terms = STANDARD_TERMS
+        .iter()
+        .filter(|(_, term)| is_same_term(term, path));
+    let mut meant = terms.filter_map(|(key, _)| {
+        let ends_so = |path: &String| path.rsplit('.').next() == Some(key);
+        let control = scenario
+            .controls
+            .iter()
+            .find(|one| one.path.as_ref().is_some_and(ends_so));
+        let path = || all.iter().map(|(path, _)| path).find(|path| ends_so(path));
+        control.map(|control| &control.name).or_else(path)
+    });
+    let fix = meant
+        .next()
+        .map_or_else(String::new, |name| format!("; did you mean `{name}`?"));
+    let known = listed(controls.into_iter().chain([
+        "global.latency",
+        "global.loss",
+        "global.errors",
+        "global.load",
+    ]));
+    format!(
+        "expected a control ({known}) or the path of a parameter, found \"{}\"{fix}",
+        shorten(path)
+    )
 }
 
 /// After a tag has changed, drops the fields beside it that the new variant does not have.

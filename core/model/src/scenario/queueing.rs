@@ -4,37 +4,38 @@ use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// Order of the queue for a slot, and whom it drops.
+    /// The queue discipline for requests that wait for a thread.
     pub struct Queueing {
-        /// Order in which requests get a slot.
+        /// The order in which waiting requests get a thread.
         order: Order = Order::Fifo;
-        /// Sends away requests that have waited too long while the queue stands; none if left out.
+        /// Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted.
         codel: Option<CoDel> = None;
     }
 }
 
 declare! {
-    /// Sends requests away while the least wait within an interval stays above a target (`CoDel`, RFC 8289).
+    /// Controlled delay (`CoDel`, RFC 8289): rejects requests while the minimum queueing delay in an interval exceeds a target.
     pub struct CoDel {
-        /// Acceptable wait.
+        /// Target queueing delay.
         target: Span = Span::from_millis(5), in 0.000_01..=60.0;
-        /// Time that waits may stay above it.
+        /// How long the delay may exceed the target before requests are rejected.
         interval: Span = Span::from_millis(100), in 0.000_1..=600.0;
     }
 }
 
 choices! {
-    /// Order in which requests get a slot.
+    /// The order in which waiting requests get a thread.
     pub enum Order {
-        /// First come, first served.
+        /// First in, first out.
         Fifo = "fifo",
-        /// Last come, first served.
+        /// Last in, first out.
         Lifo = "lifo",
-        /// First come, first served, but last come while the queue has not been empty for 100 ms.
+        /// FIFO, switching to LIFO once the queue has been non-empty for 100 ms.
         AdaptiveLifo = "adaptive-lifo",
-        /// The type of requests with the greatest priority; where the queue is full, one with a lesser priority makes room.
+        /// The request type with the highest priority goes first. A full queue drops a request of lower priority.
         Priority = "priority",
-        /// Each type of requests in proportion to its priority, and at least as if that were 1; where the queue is full, the type that waits most for its share makes room.
+        /// Weighted fair queueing, with each request type's priority (at least 1) as its weight. A full queue drops a request of the
+        /// type with the most waiting requests for its weight.
         Shares = "shares",
     }
 }

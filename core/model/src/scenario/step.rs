@@ -40,86 +40,87 @@ pub enum Step {
 }
 
 declare! {
-    /// Tells of what has happened: an event with the key of the request, for the subscribers to its topic.
+    /// Publishes an event with the request's key to a topic.
     pub struct Publish {
-        /// The topic.
+        /// The topic to publish to.
         publish: String, @fixed;
-        /// The broker that has the topic.
+        /// The broker that hosts the topic.
         to: String, @fixed;
-        /// The handler goes on when the broker has the event, and fails if the broker does not say so.
+        /// Waits for the broker's acknowledgement, and fails the handler without it.
         confirmed: bool = true;
-        /// The event goes with the acknowledgement of the one that is handled: the broker takes both or neither, and nobody sees it before (a
-        /// transaction from read to write). Only for an answer to what the same broker has delivered.
+        /// Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must
+        /// come from the same broker.
         transactional: bool = false;
     }
 }
 
 declare! {
-    /// Many calls to one node at once, such as a search in all parts of an index.
+    /// Scatter-gather: many parallel calls to one node, such as a search over all shards of an index.
     pub struct FanOut {
-        /// The node.
+        /// The node to call.
         fan_out: String, @fixed;
-        /// Calls at once.
+        /// Number of parallel calls.
         calls: u32 = 10, in 1.0..=1000.0;
-        /// Answers that are enough to go on; all if left out, or if more than there are calls. What is missing then makes the answer a partial one, which counts as a fallback.
+        /// Number of responses required to continue; all of them if omitted or larger than `calls`. A partial result counts as a
+        /// fallback.
         need: Option<u32> = None, in 0.0..=1000.0;
-        /// Time to wait for all answers before fewer are enough; none if left out.
+        /// How long to wait for all responses before `need` of them suffice. If omitted, the handler continues as soon as it has enough.
         within: Option<Span> = None, in 0.000_01..=3600.0;
     }
 }
 
 declare! {
-    /// A transaction that a database carries out; the handler fails if it is declined or aborted.
+    /// Runs a database transaction. The handler fails if the transaction is declined or aborted.
     pub struct Transaction {
         /// Name of the transaction, as the database declares it.
         transaction: String, @fixed;
-        /// The database.
+        /// The database that runs the transaction.
         at: String, @fixed;
     }
 }
 
 declare! {
-    /// Steps that are done while the lock of the request's key is held. Transactions among them carry its token.
+    /// Runs steps while holding the lock for the request's key. Transactions among them carry the lock's fencing token.
     pub struct Locked {
         /// The lock service.
         locked: String, @fixed;
-        /// The steps. After them the lock is given back, whether they succeed or not. A crash gives nothing back, nor does a deadline that ends the handler.
+        /// The steps to run. The lock is released afterwards, even if they fail, but not after a crash or an expired deadline.
         r#do: Steps, @fixed;
     }
 }
 
 declare! {
-    /// Steps that are spared where a cache has what a read asks for (cache-aside).
+    /// Cache-aside: a read that hits the cache skips the `load` steps.
     pub struct Cached {
-        /// The cache.
+        /// The cache to use.
         cached: String, @fixed;
-        /// The steps that find the value, or write it. What a read finds is put into the cache.
+        /// The steps that run on a cache miss or a write. The result of a read is stored in the cache.
         load: Steps, @fixed;
-        /// Fate of the cached value after a write.
+        /// What a write does to the cached value.
         on_write: OnWrite = OnWrite::Invalidate;
     }
 }
 
 choices! {
-    /// Fate of a cached value after a write.
+    /// What a write does to the cached value.
     pub enum OnWrite {
-        /// It is dropped, and the writer waits for that.
+        /// The writer invalidates the entry and waits for the cache.
         Invalidate = "invalidate",
-        /// It is dropped by a message that nobody waits for, which may come late or be lost.
+        /// The writer invalidates the entry asynchronously; the message may be late or lost.
         Event = "event",
-        /// It is replaced by what was written, and the writer waits for that.
+        /// The writer stores the new value in the cache and waits for the cache.
         Update = "update",
-        /// Nothing: it stays until it is too old.
+        /// The entry stays in the cache until it expires.
         Nothing = "nothing",
     }
 }
 
 declare! {
-    /// Steps, and what is done instead of the rest of them where one fails.
+    /// Runs steps, with fallback steps for a failure.
     pub struct TryElse {
-        /// The steps that are tried.
+        /// The steps to try.
         r#try: Steps, @fixed;
-        /// The steps that follow where one of those fails. Without any the handler goes on as if nothing had failed.
+        /// The steps that run if a tried step fails. If empty, the failure is ignored.
         r#else: Steps = Steps(Vec::new()), @fixed;
     }
 }
@@ -216,7 +217,7 @@ impl Step {
         Param {
             name: "share",
             kind: Kind::Share,
-            help: "Share of the requests that fail with this status.".to_owned(),
+            help: "Percentage of requests that fail with this HTTP status.".to_owned(),
             min: 0.0,
             max: 1.0,
             ..Self::work_param()
@@ -227,7 +228,7 @@ impl Step {
         Param {
             name: "work",
             kind: Kind::Distribution,
-            help: "Time of work of this step of the handler.".to_owned(),
+            help: "Processing time of this handler step.".to_owned(),
             min: f64::NEG_INFINITY,
             max: f64::INFINITY,
             default: Value::Null,

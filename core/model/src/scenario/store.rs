@@ -11,21 +11,21 @@ use crate::stores::raft::params::Raft;
 use crate::stores::single::params::Single;
 
 tagged! {
-    /// How a store keeps its data.
+    /// The replication mode of a store.
     pub enum Replication by "mode" {
-        /// One process, no copy.
+        /// A single instance without replication.
         Single(Single) = "single",
-        /// A log that a majority agrees on.
+        /// A replicated log with Raft consensus.
         Raft(Raft) = "raft",
-        /// Replicas without a leader: a write needs W of them, a read R.
+        /// Leaderless replication: a write needs W replicas and a read needs R.
         Quorum(Quorum) = "quorum",
-        /// One replica takes all writes and sends its log to the others.
+        /// One leader accepts all writes and replicates its log to followers.
         LeaderFollower(LeaderFollower) = "leader-follower",
-        /// Every replica takes writes and sends them to the others later.
+        /// Every replica accepts writes and replicates them asynchronously.
         MultiLeader(MultiLeader) = "multi-leader",
-        /// A log that a majority agrees on, entry by entry and without a leader.
+        /// A replicated log with one Paxos instance per entry and no leader.
         Paxos(Paxos) = "paxos",
-        /// A log that a quorum agrees on: a leader, and quorums that only have to meet.
+        /// A replicated log with Multi-Paxos: a stable leader and flexible quorums.
         MultiPaxos(MultiPaxos) = "multi-paxos",
     }
 }

@@ -21,7 +21,7 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
         Kind::Flag => text
             .parse::<bool>()
             .map(Value::from)
-            .map_err(|_| format!("found \"{}\", allowed is true or false", shorten(text))),
+            .map_err(|_| format!("expected true or false, found \"{}\"", shorten(text))),
         Kind::Distribution => text
             .parse::<Distribution>()
             .map(|time| Value::from(time.to_string())),
@@ -53,7 +53,7 @@ fn chosen(words: &[&str], text: &str) -> Result<Value, String> {
         return Ok(Value::from(text));
     }
     let (found, words) = (shorten(text), words.join(", "));
-    Err(format!("found \"{found}\", allowed is one of {words}"))
+    Err(format!("expected one of {words}, found \"{found}\""))
 }
 
 /// Names with commas between them.
@@ -78,7 +78,7 @@ fn part(param: &Param, text: &str) -> Result<Value, String> {
     };
     let found = shorten(text);
     Err(format!(
-        "found \"{found}\" for a group of parameters, allowed is {allowed} or JSON"
+        "expected {allowed} or JSON for a group of parameters, found \"{found}\""
     ))
 }
 
@@ -99,10 +99,10 @@ pub(super) fn within(
         return Ok(());
     }
     Err(format!(
-        "found {}, allowed is {} to {}",
-        shorten(text),
+        "expected {} to {}, found {}",
         kind.print(min),
-        kind.print(max)
+        kind.print(max),
+        shorten(text)
     ))
 }
 

@@ -9,61 +9,61 @@ use netsplit_base::time::Span;
 use super::defaults;
 
 tagged! {
-    /// Open or closed loop: requests come by themselves, or only after the last one was answered.
+    /// Open loop (requests arrive at a given rate) or closed loop (each user waits for a response).
     pub enum Workload by "loop" {
-        /// Requests come at a rate, whatever happens to them.
+        /// Open loop: requests arrive at a given rate, regardless of responses.
         Open(Open) = "open",
-        /// Each of a number of users sends, waits for the answer, thinks, and sends again.
+        /// Closed loop: each user sends a request, waits for the response, pauses and repeats.
         Closed(Closed) = "closed",
     }
 }
 
 declare! {
-    /// Requests come at a rate, whatever happens to them.
+    /// An open-loop workload: requests arrive at a given rate, regardless of responses.
     pub struct Open {
-        /// Node that the requests go to.
+        /// The node that receives the requests.
         to: String, @fixed;
-        /// Requests a second.
+        /// Request rate.
         rate: Rate = Rate(100.0), in 0.001..=1e6;
-        /// How requests are spaced.
+        /// The arrival process: evenly spaced or Poisson.
         arrivals: Arrivals = Arrivals::Poisson;
-        /// A rate that changes steadily to another.
+        /// Changes the request rate linearly to a new value.
         ramp: Option<Ramp> = None;
-        /// A burst at another rate.
+        /// A traffic spike: a different request rate for a limited time.
         spike: Option<Spike> = None;
-        /// Number of users whom the requests come from, each from one of them by chance. Without it each comes from somebody new, who
-        /// has seen and written nothing before.
+        /// Number of returning users; each request comes from a random one. If omitted, each request comes from a new user with no
+        /// session history.
         users: Option<u32> = None, in 1.0..=100_000.0, @fixed;
-        /// Operations and keys.
+        /// The read/write mix and the key distribution.
         mix: Mix = defaults();
     }
 }
 
 declare! {
-    /// Each of a number of users sends, waits for the answer, thinks, and sends again.
+    /// A closed-loop workload: each user sends a request, waits for the response, pauses and repeats.
     pub struct Closed {
-        /// Node that the requests go to.
+        /// The node that receives the requests.
         to: String, @fixed;
-        /// Number of users.
+        /// Number of concurrent users.
         users: u32 = 10, in 1.0..=100_000.0, @fixed;
-        /// Time a user thinks between an answer and the next request.
+        /// Think time: the pause between a response and the user's next request.
         think: Distribution = Distribution::Constant(Span::from_millis(100));
-        /// Number of requests that each user sends; without end if left out.
+        /// Number of requests that each user sends. Unlimited if omitted.
         requests: Option<u32> = None, in 1.0..=1e9, @fixed;
-        /// Operations of each user, in this order and again from the start; if empty, reads and writes by chance as the mix says.
+        /// A sequence of operations that each user repeats. If empty, operations are drawn from `mix`.
         journey: Vec<Deed> = Vec::new(), @fixed;
-        /// True if each read names the last write of its user that was confirmed. A projection answers once it shows that one; others
-        /// take no notice.
+        /// Read-your-writes tokens: each read carries the user's last acknowledged write, and a projection waits until it has applied
+        /// that write. Other nodes ignore the token.
         tokens: bool = false;
-        /// Operations and keys.
+        /// The read/write mix and the key distribution.
         mix: Mix = defaults();
     }
 }
 
 declare! {
-    /// A rate that changes steadily to another.
+    /// A linear change of the request rate.
     pub struct Ramp {
-        /// Rate at the end of the ramp, kept from then on.
+        /// Request rate at the end of the ramp and afterwards.
         to: Rate = Rate(300.0), in 0.001..=1e6;
         /// Start of the ramp.
         at: Span = Span::ZERO, in 0.0..=86400.0;
@@ -73,7 +73,7 @@ declare! {
 }
 
 declare! {
-    /// A burst at another rate.
+    /// A traffic spike.
     pub struct Spike {
         /// Rate during the spike.
         rate: Rate = Rate(500.0), in 0.001..=1e6;
@@ -85,35 +85,35 @@ declare! {
 }
 
 declare! {
-    /// A type of requests, such as a page of a site.
+    /// A request type, such as one page of a site.
     pub struct RequestType {
-        /// Operation of such a request.
+        /// Whether the request reads or writes.
         does: Deed = Deed::Read;
-        /// Weight among the types of requests that a client sends.
+        /// Relative weight of this type among a client's requests.
         share: f64 = 1.0, in 0.0..=1e6;
-        /// Number of keys.
+        /// Number of distinct keys.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// Skew of the keys, the exponent of Zipf's law: 0 is uniform, 1 is typical of the web.
+        /// Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;
-        /// Priority in a queue that is ordered by it: greater ones go first.
+        /// Priority in a priority queue. Higher values are served first.
         priority: u32 = 0, in 0.0..=9.0;
-        /// Cost of a stale answer to such a read, such as the refund to somebody who was charged the old price.
+        /// Cost of one stale read, such as a refund to a customer who was charged an old price.
         stale_cost: Money = Money(0.0), in 0.0..=1e6, @fixed;
     }
 }
 
 declare! {
-    /// Operations and keys.
+    /// The read/write mix and the key distribution.
     pub struct Mix {
-        /// Names of the types of requests that the client sends, by their shares; if empty, plain reads and writes.
+        /// The request types that the client sends, in proportion to their weights. If empty, it sends plain reads and writes.
         requests: Vec<String> = Vec::new(), @fixed;
-        /// Share of requests that are reads; the rest are writes.
+        /// Percentage of requests that are reads. The rest are writes.
         reads: Share = Share(0.8), in 0.0..=1.0;
-        /// Number of keys.
+        /// Number of distinct keys.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// The first of the keys that the client asks for, also by types of requests: clients may have ranges of their own.
+        /// The first key of this client's key range, for all request types. Use it to give clients separate ranges.
         first: u32 = 0, in 0.0..=1_000_000.0;
-        /// Skew of the keys, the exponent of Zipf's law: 0 is uniform, 1 is typical of the web.
+        /// Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;
     }
 }
@@ -129,11 +129,11 @@ choices! {
 }
 
 choices! {
-    /// How requests are spaced.
+    /// The arrival process of requests.
     pub enum Arrivals {
-        /// Evenly.
+        /// Requests are evenly spaced.
         Constant = "constant",
-        /// Independently of each other (exponential gaps).
+        /// Requests arrive independently, with exponentially distributed gaps.
         Poisson = "poisson",
     }
 }

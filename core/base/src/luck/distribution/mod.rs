@@ -99,7 +99,7 @@ impl Distribution {
         let parts = self.parts();
         if parts > MOST_PARTS {
             return Err(format!(
-                "found {parts} parts, allowed are at most {MOST_PARTS}"
+                "expected at most {MOST_PARTS} components or quantiles, found {parts}"
             ));
         }
         Ok(())
@@ -152,12 +152,12 @@ impl Distribution {
             Self::Constant(value) => (*value <= LONGEST, "a time of at most 1h"),
             Self::Uniform { low, high } => (
                 low <= high && *high <= LONGEST,
-                "a low end up to the high end, both at most 1h",
+                "a minimum no greater than the maximum, both at most 1h",
             ),
             Self::Exponential { mean } => (positive(*mean), "a mean above zero and at most 1h"),
             Self::Normal { mean, sd } => (
                 positive(*mean) && positive(*sd),
-                "a mean and a deviation above zero and at most 1h",
+                "a mean and a standard deviation above zero and at most 1h",
             ),
             Self::Lognormal { p50, p99 } => (
                 positive(*p50) && p50 < p99 && *p99 <= LONGEST,
@@ -167,10 +167,10 @@ impl Distribution {
                 positive(*minimum) && (0.1..=100.0).contains(alpha),
                 "a minimum above zero and at most 1h, and an exponent from 0.1 to 100",
             ),
-            Self::Mixture(parts) => (shares_add_up(parts), "shares above 0% that add up to 100%"),
+            Self::Mixture(parts) => (shares_add_up(parts), "weights above 0% that add up to 100%"),
             Self::Shifted { offset, rest } => (
                 *offset <= LONGEST && !matches!(**rest, Self::Constant(_) | Self::Shifted { .. }),
-                "one time of at most 1h plus a function such as exp(5ms)",
+                "a time of at most 1h plus a distribution such as exp(5ms)",
             ),
             Self::Quantiles(points) => (
                 rising(points),

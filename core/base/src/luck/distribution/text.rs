@@ -122,7 +122,7 @@ fn read_pairs<T>(
     let pair = |pair: &&str| {
         let (share, rest) = pair
             .split_once(':')
-            .ok_or_else(|| refuse(pair, "a percentage, a colon and what it is for"))?;
+            .ok_or_else(|| refuse(pair, "a percentage and a value, such as 95%: 5ms"))?;
         Ok((read_percentage(share)?, read(rest)?))
     };
     pairs.iter().map(pair).collect()
@@ -220,14 +220,14 @@ fn write_pairs(
 
 /// Sentence of refusal; a long input is shortened.
 pub(super) fn refuse(found: &str, allowed: &str) -> String {
-    format!("found \"{}\", allowed is {allowed}", shorten(found.trim()))
+    format!("expected {allowed}, found \"{}\"", shorten(found.trim()))
 }
 
 /// The next deeper level, unless it is too deep.
 pub(super) fn deeper(level: u32) -> Result<u32, String> {
     if level == DEEPEST {
         return Err(format!(
-            "found mixtures nested more than {DEEPEST} deep, allowed are {DEEPEST} levels"
+            "expected mixtures nested at most {DEEPEST} deep, found more levels"
         ));
     }
     Ok(level + 1)

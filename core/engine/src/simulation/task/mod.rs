@@ -22,7 +22,7 @@ use super::state::call::Caller;
 use super::state::task::{Awaited, Stand, Task};
 use crate::driver::{Deed, TaskId};
 use crate::packet::Request;
-use crate::plan::{Alternative, Failures, Op, Program, Put};
+use crate::plan::{Alternative, Failures, Op, ProcessPlan, Program, Put};
 use crate::recording::Stepped;
 use crate::vocabulary::{EventId, Outcome};
 
@@ -48,10 +48,12 @@ impl Simulation {
         self.tasks.push_ready(id);
     }
 
-    /// True if a fault makes the process fail at what has this key.
+    /// True if a fault or the error rate of its node makes the process fail at what has this key.
     pub(super) fn errs(&self, process: u32, key: DrawKey) -> bool {
-        let share = self.faults.process(process).errors;
-        let entity = self.shape.processes[process as usize].entity;
+        let ProcessPlan { node, entity, .. } = self.shape.processes[process as usize];
+        let usual = self.settings.nodes[node as usize].error_rate;
+        let injected = self.faults.process(process).errors;
+        let share = injected + usual - injected * usual;
         share > 0.0 && self.luck.draw(entity, Purpose::Error, key).chance(share)
     }
 

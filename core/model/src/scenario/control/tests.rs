@@ -67,12 +67,12 @@ fn options_and_none_are_values_like_others() {
 #[test]
 fn what_is_not_allowed_is_refused_and_changes_nothing() {
     for (name, text, part) in [
-        ("rate", "500/s", "allowed is 1/s to 200/s"),
-        ("rate", "5", "allowed is a rate"),
-        ("latency", "1h", "allowed is 1ms to 50ms"),
-        ("queue", "33", "allowed is 0 to 32"),
-        ("disk", "slow", "allowed is one of safe, fast"),
-        ("colour", "red", "there is no such control"),
+        ("rate", "2000000/s", "expected 0.001/s to 1000000/s"),
+        ("rate", "5", "expected a rate"),
+        ("latency", "1h", "at most 1h"),
+        ("queue", "33", "expected 0 to 32"),
+        ("disk", "slow", "expected one of safe, fast"),
+        ("colour", "red", "expected a control"),
     ] {
         let mut changed = document();
         let problem = apply(&mut changed, name, text).unwrap_err().to_string();

@@ -108,33 +108,25 @@ fn groups_are_added_with_their_defaults_or_as_json() {
 #[test]
 fn what_is_refused_says_what_is_allowed_and_changes_nothing() {
     for (name, text, part) in [
-        ("nodes.s.concurrency", "0", "allowed is 1 to 100000"),
-        ("nodes.s.kind", "robot", "allowed is one of client"),
-        (
-            "nodes.s.replication",
-            "single",
-            "allowed is default or JSON",
-        ),
-        (
-            "calls.a->s.breaker",
-            "on",
-            "allowed is default, none or JSON",
-        ),
-        ("calls.a->s.breaker", "{", "not JSON"),
+        ("nodes.s.concurrency", "0", "expected 1 to 100000"),
+        ("nodes.s.kind", "robot", "expected one of client"),
+        ("nodes.s.replication", "single", "expected default or JSON"),
+        ("calls.a->s.breaker", "on", "expected default, none or JSON"),
+        ("calls.a->s.breaker", "{", "invalid JSON"),
         (
             "calls.a->s.breaker",
             r#"{ "failures": "x" }"#,
-            "breaker.failures: found",
+            "breaker.failures: expected",
         ),
-        ("calls.a->s.retry.on", "sadness", "allowed is one of error"),
+        ("calls.a->s.retry.on", "sadness", "expected one of error"),
         (
             "calls.a->s.retry.bugdet.ratio",
             "2%",
-            "calls.a->s.retry has attempts, backoff",
+            "expected one of attempts, backoff",
         ),
-        ("calls.a->x.timeout", "2s", "there is no such control"),
-        ("nodes.x.queue", "2", "nodes has a, s"),
-        ("nodes.s.place.x", "2", "nodes.s has"),
+        ("calls.a->x.timeout", "2s", "expected a control"),
+        ("nodes.x.queue", "2", "expected one of a, s"),
+        ("nodes.s.place.x", "2", "expected the path of a parameter"),
     ] {
         let problem = set(name, text).unwrap_err();
         assert!(problem.contains(part), "{name}={text}: {problem}");

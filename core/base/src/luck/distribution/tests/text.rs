@@ -45,7 +45,7 @@ fn what_has_no_meaning_is_refused_in_a_sentence() {
         ("exp()", "time such as"),
         ("exp(5ms", "exp(5ms)"),
         ("exp(5ms))", "time such as"),
-        ("exp(5ms, 6ms)", "allowed is exp(5ms)"),
+        ("exp(5ms, 6ms)", "expected exp(5ms)"),
         ("exp(0s)", "mean above zero"),
         ("exp(2h)", "at most 1h"),
         ("exp(2000h)", "at most 1h"),
@@ -75,7 +75,7 @@ fn what_has_no_meaning_is_refused_in_a_sentence() {
     ] {
         let sentence = text.parse::<Distribution>().unwrap_err();
         assert!(
-            sentence.starts_with("found ") && sentence.contains(", allowed "),
+            sentence.starts_with("expected ") && sentence.contains(", found "),
             "{text}: {sentence}"
         );
         assert!(sentence.contains(part), "{text}: {sentence}");

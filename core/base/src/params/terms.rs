@@ -1,0 +1,119 @@
+//! Standard terms for scenario keys and option values that are spelled differently.
+
+/// Keys, each with a standard term for it: `(key, term)`. A key may have several terms; its first is the usual one.
+///
+/// The same key can mean different things in different places, so a term applies only where its help agrees.
+pub const STANDARD_TERMS: &[(&str, &str)] = &[
+    ("objectives", "SLOs"),
+    ("objectives", "SLO"),
+    ("concurrency", "threads"),
+    ("concurrency", "workers"),
+    ("concurrency", "concurrency limit"),
+    ("concurrency", "thread pool"),
+    ("replicas", "instances"),
+    ("copies", "replicas"),
+    ("queue", "queue size"),
+    ("retry", "retries"),
+    ("attempts", "max attempts"),
+    ("attempts", "retries"),
+    ("budget", "retry budget"),
+    ("breaker", "circuit breaker"),
+    ("eject", "outlier detection"),
+    ("hedge", "hedging"),
+    ("limit", "rate limit"),
+    ("balance", "load balancing"),
+    ("connections", "connection pool"),
+    ("discovery", "service discovery"),
+    ("propagate", "deadline propagation"),
+    ("lasts", "duration"),
+    ("at", "start"),
+    ("most", "max"),
+    ("most", "max connections"),
+    ("least", "min"),
+    ("longest", "max duration"),
+    ("share", "ratio"),
+    ("share", "percentage"),
+    ("share", "weight"),
+    ("patience", "timeout"),
+    ("think", "think time"),
+    ("loss", "packet loss"),
+    ("errors", "error rate"),
+    ("points", "virtual nodes"),
+    ("points", "vnodes"),
+    ("everywhere", "scatter-gather"),
+    ("neighbours", "range scan"),
+    ("pairs", "cross-shard transactions"),
+    ("borders", "split points"),
+    ("pace", "migration rate"),
+    ("parallel", "partitions"),
+    ("group", "consumer group"),
+    ("minimum", "min in-sync replicas"),
+    ("minimum", "min ISR"),
+    ("deliveries", "max deliveries"),
+    ("strain", "contention"),
+    ("exchange", "anti-entropy"),
+    ("handoff", "hinted handoff"),
+    ("rules", "invariants"),
+    ("capture", "change data capture"),
+    ("capture", "CDC"),
+    ("coalesce", "request coalescing"),
+    ("eagerness", "early refresh"),
+];
+
+/// Option values, each with its standard term: `(key, value, term)`.
+pub const OPTION_TERMS: &[(&str, &str, &str)] = &[
+    ("by", "modulo", "modulo hashing"),
+    ("by", "ring", "consistent hashing"),
+    ("by", "range", "range partitioning"),
+    ("by", "region", "geo-partitioning"),
+    ("rebalance", "all", "eager"),
+    ("rebalance", "moved", "cooperative"),
+    ("acknowledge", "before", "at-most-once"),
+    ("acknowledge", "after", "at-least-once"),
+    ("sends", "at once", "push"),
+    ("sends", "when asked", "pull"),
+    ("protocol", "two-phase", "2PC"),
+    ("protocol", "three-phase", "3PC"),
+    ("protocol", "cooperative", "cooperative 2PC"),
+    ("write", "through", "write-through"),
+    ("write", "behind", "write-behind"),
+    ("write", "around", "write-around"),
+    ("balance", "two-choices", "power of two choices"),
+    ("reads", "own-writes", "read-your-writes"),
+    ("reads", "bounded", "bounded staleness"),
+    ("order", "shares", "weighted fair queueing"),
+    ("transition", "joint", "joint consensus"),
+    ("transition", "one-by-one", "single-server changes"),
+    ("fault", "cut", "network partition"),
+    ("kinds", "cut", "network partition"),
+];
+
+/// True if two spellings differ only in case and punctuation: `virtual_nodes` and `Virtual nodes`.
+pub fn is_same_term(one: &str, other: &str) -> bool {
+    let letters = |text: &str| {
+        let mut text = text.to_ascii_lowercase();
+        text.retain(|letter| !matches!(letter, ' ' | '-' | '_'));
+        text
+    };
+    letters(one) == letters(other)
+}
+
+/// The error for a key that is not one of the `known`, with the right key if it is a standard term for one.
+pub fn unknown_key(found: &str, known: &[&str]) -> String {
+    let by_term = STANDARD_TERMS
+        .iter()
+        .filter(|(_, term)| is_same_term(term, found))
+        .map(|(key, _)| key);
+    let respelled = known.iter().filter(|key| is_same_term(key, found));
+    let meant = respelled.chain(by_term).find(|key| known.contains(key));
+    let fix = meant.map_or_else(String::new, |key| format!("; did you mean `{key}`?"));
+    let (found, known) = (super::shorten(found), known.join(", "));
+    format!("expected one of {known}, found the unknown key \"{found}\"{fix}")
+}
+
+/// The value among `words` of the option `key` that a standard term stands for.
+pub fn option_of(key: &str, term: &str, words: &[&str]) -> Option<&'static str> {
+    let mut all = OPTION_TERMS.iter();
+    all.find(|one| one.0 == key && words.contains(&one.1) && is_same_term(one.2, term))
+        .map(|one| one.1)
+}

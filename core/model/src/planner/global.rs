@@ -1,0 +1,125 @@
+//! Applies the `global` settings: to every link, to every service and store, and to every workload.
+
+use std::borrow::Cow;
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::{Issue, Issues, Path};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Notice;
+
+use crate::scenario::{Global, Kind, Node, Scenario, Workload};
+
+/// The limit of a workload's rate, per second.
+const MAX_RATE: f64 = 1e6;
+/// The limit of a closed loop's users.
+const MAX_USERS: u32 = 100_000;
+
+/// The latency of a link, with the added latency.
+pub(super) fn delayed<'a>(latency: &'a Distribution, global: &Global) -> Cow<'a, Distribution> {
+    if global.latency == Span::ZERO {
+        return Cow::Borrowed(latency);
+    }
+    Cow::Owned(Distribution::Shifted {
+        offset: global.latency,
+        rest: Box::new(latency.clone()),
+    })
+}
+
+/// True for services and stores. The error rate spares clients and the infrastructure between them.
+pub(super) fn has_errors(node: &Node) -> bool {
+    match node.kind {
+        Kind::Service(_)
+        | Kind::Cluster(_)
+        | Kind::Orchestrator(_)
+        | Kind::Participant(_)
+        | Kind::Ledger(_)
+        | Kind::Store(_)
+        | Kind::Database(_)
+        | Kind::Table(_)
+        | Kind::EventStore(_)
+        | Kind::Projection(_) => true,
+        Kind::Client(_)
+        | Kind::Balancer(_)
+        | Kind::Router(_)
+        | Kind::Cache(_)
+        | Kind::Broker(_)
+        | Kind::Limiter(_)
+        | Kind::Locks(_)
+        | Kind::Registry(_) => false,
+    }
+}
+
+/// The scenario with its workloads multiplied by the load factor.
+///
+/// # Errors
+/// If a product exceeds the limit of a workload.
+pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
+    let load = scenario.global.load;
+    if load == 1.0 {
+        return Ok(Cow::Borrowed(scenario));
+    }
+    let mut loaded = scenario.clone();
+    for (name, workload) in &mut loaded.workload {
+        let exceeded = match workload {
+            Workload::Open(open) => {
+                let ramp = open.ramp.as_mut().map(|ramp| &mut ramp.to);
+                let spike = open.spike.as_mut().map(|spike| &mut spike.rate);
+                let mut peak = 0.0_f64;
+                for rate in [Some(&mut open.rate), ramp, spike].into_iter().flatten() {
+                    rate.0 *= load;
+                    peak = peak.max(rate.0);
+                }
+                (peak > MAX_RATE).then(|| format!("{MAX_RATE}/s, found {peak:.0}/s"))
+            }
+            Workload::Closed(closed) => {
+                closed.users = users(closed.users, load);
+                let found = closed.users;
+                (found > MAX_USERS).then(|| format!("{MAX_USERS} users, found {found}"))
+            }
+        };
+        if let Some(limit) = exceeded {
+            return Err(Issue {
+                path: "global.load".to_owned(),
+                problem: format!(
+                    "expected at most {limit} for the workload of {name}; lower the load factor"
+                ),
+            }
+            .into());
+        }
+    }
+    Ok(Cow::Owned(loaded))
+}
+
+/// The nearest whole number of users, and at least one.
+fn users(count: u32, load: f64) -> u32 {
+    (libm::round(f64::from(count) * load) as u32).max(1)
+}
+
+/// Reports settings that cannot have an effect in this scenario.
+pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
+    let (global, path) = (&scenario.global, Path::root().child("global"));
+    let mut notices = Vec::new();
+    if global.errors.0 > 0.0 && !scenario.nodes.values().any(has_errors) {
+        let problem = "the scenario has no service or store, so the error rate has no effect";
+        let advice = "use an `errors` fault for other nodes";
+        notices.push(Notice::new(
+            &path.child("errors"),
+            problem.to_owned(),
+            advice,
+        ));
+    }
+    for (name, workload) in &scenario.workload {
+        if let Workload::Closed(closed) = workload
+            && global.load != 1.0
+            && users(closed.users, global.load) == closed.users
+        {
+            let problem = format!(
+                "the user count of {name} is rounded and stays at {}, so its load is unchanged",
+                closed.users
+            );
+            let advice = "choose a factor further from 1, or change the think time";
+            notices.push(Notice::new(&path.child("load"), problem, advice));
+        }
+    }
+    notices
+}

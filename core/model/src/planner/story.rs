@@ -1,0 +1,121 @@
+//! Checks what a story and the controls name: figures, tiles, embed controls, labels and standard sliders.
+//!
+//! These checks are apart from planning, because an edit that removes a figure must not stop a run.
+
+use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_engine::plan::{Plan, check_type};
+
+use crate::scenario::{
+    Control, ControlState, Document, Editor, changed, controls, global_controls,
+};
+use crate::{figures, runner};
+
+/// An embed has room for this many controls.
+const EMBED_CONTROLS: usize = 3;
+
+/// The figures that a plan offers, in words, if `id` is none of them.
+pub(crate) fn unknown_figure(id: &str, plan: &Plan) -> Option<String> {
+    let names = figures::names(plan);
+    let is_known = id == figures::DIAGRAM || names.iter().any(|name| name.matches(id));
+    let ids = names.iter().map(|name| name.id.as_str());
+    let ids = [figures::DIAGRAM].into_iter().chain(ids);
+    (!is_known).then(|| format!("a figure of this scenario ({})", listed(ids)))
+}
+
+/// Reports each name in the story or in a control that refers to nothing. Reports nothing for a scenario that cannot run.
+pub fn check_story(document: &Document, issues: &mut Issues) {
+    let (Ok(scenario), Ok(plan)) = (document.scenario(), runner::plan(document)) else {
+        return;
+    };
+    let (story, path) = (&scenario.story, Path::root().child("story"));
+    if let Some(expected) = unknown_figure(&story.figure, &plan) {
+        issues.add(&path.child("figure"), mismatch(&expected, &story.figure));
+    }
+    for (index, one) in story.tries.0.iter().enumerate() {
+        if let Some(id) = &one.figure
+            && let Ok(plan) = changed(document, &one.set).and_then(|tried| runner::plan(&tried))
+            && let Some(expected) = unknown_figure(id, &plan)
+        {
+            let path = path.child("tries").child(&index.to_string());
+            issues.add(&path.child("figure"), mismatch(&expected, id));
+        }
+    }
+    let catalogue = runner::catalogue();
+    for id in &story.tiles {
+        if let Err(problem) = check_type(id, scenario.requests.keys().map(String::as_str)) {
+            issues.add(&path.child("tiles"), problem);
+        } else if catalogue.unit_of(id).is_none() {
+            let metrics = listed(catalogue.metrics.iter().map(|(id, _)| *id));
+            issues.add(
+                &path.child("tiles"),
+                mismatch(&format!("a metric ({metrics})"), id),
+            );
+        }
+    }
+    let states = [
+        controls(document, document),
+        global_controls(document, document),
+    ]
+    .concat();
+    check_embed(
+        &story.embed_controls,
+        &states,
+        &path.child("embed_controls"),
+        issues,
+    );
+    for (index, control) in scenario.controls.iter().enumerate() {
+        let path = Path::root().child("controls").child(&index.to_string());
+        let mut before = scenario.controls[..index].iter();
+        if let Some(slot) = control.replaces
+            && let Some(other) = before.find(|other| other.replaces == Some(slot))
+        {
+            let (slot, first, second) = (slot.word(), &other.name, &control.name);
+            let problem =
+                format!("expected one control that replaces {slot}, found {first} and {second}");
+            issues.add(&path.child("replaces"), problem);
+        }
+        if let Some(state) = states.iter().find(|state| state.name == control.name) {
+            check_labels(control, state, &path.child("labels"), issues);
+        }
+    }
+}
+
+fn mismatch(expected: &str, found: &str) -> String {
+    format!("expected {expected}, found \"{}\"", shorten(found))
+}
+
+fn check_embed(names: &[String], states: &[ControlState], path: &Path, issues: &mut Issues) {
+    if names.len() > EMBED_CONTROLS {
+        let found = names.len();
+        issues.add(
+            path,
+            format!("expected at most {EMBED_CONTROLS} controls, found {found}"),
+        );
+    }
+    let known = || states.iter().map(|state| state.name.as_str());
+    for name in names
+        .iter()
+        .filter(|name| known().all(|known| known != *name))
+    {
+        issues.add(
+            path,
+            mismatch(&format!("a control ({})", listed(known())), name),
+        );
+    }
+}
+
+fn check_labels(control: &Control, state: &ControlState, path: &Path, issues: &mut Issues) {
+    for value in control.labels.keys() {
+        let is_value = match &state.editor {
+            Editor::Choice { options } | Editor::Several { options } => options.contains(value),
+            Editor::Slider { kind, .. } => kind.parse(value).is_ok(),
+            Editor::Flag => value.parse::<bool>().is_ok(),
+            Editor::Text => value != "none",
+            Editor::Part => value == "default",
+        };
+        if !(is_value || state.optional && value == "none") {
+            let expected = format!("a value of the control {}", control.name);
+            issues.add(&path.child(value), mismatch(&expected, value));
+        }
+    }
+}

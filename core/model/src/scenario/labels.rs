@@ -1,0 +1,95 @@
+//! Labels of values: what `none` means for each optional parameter, and standard terms for option values.
+
+use netsplit_base::params::{Kind, OPTION_TERMS, Param, is_same_term};
+
+use super::typed::NONE;
+
+/// `(start of the path, keys, label)`. The first match counts; `*` is any key.
+const NONE_LABELS: &[(&str, &str, &str)] = &[
+    ("faults.", "lasts", "never ends"),
+    ("faults.", "from", "any node"),
+    ("faults.", "to", "all other nodes"),
+    ("faults.", "name", "unnamed"),
+    (
+        "network.links.",
+        "latency loss bandwidth",
+        "network default",
+    ),
+    ("network.", "bandwidth", "unlimited"),
+    ("workload.", "ramp spike", "off"),
+    ("workload.", "users", "new user per request"),
+    ("workload.", "requests", "unlimited"),
+    ("calls.", "timeout", "no timeout"),
+    ("calls.", "deadline", "no deadline"),
+    ("calls.", "connections", "no pool"),
+    ("calls.", "budget active", "unlimited"),
+    ("calls.", "quantile", "fixed delay"),
+    ("calls.", "calls", "time window"),
+    (
+        "calls.",
+        "hedge limit bulkhead breaker eject discovery tokens rate slow",
+        "off",
+    ),
+    ("nodes.", "queue versions bound", "unbounded"),
+    (
+        "nodes.",
+        "connections compensations deliveries retention bandwidth",
+        "unlimited",
+    ),
+    ("nodes.", "limit", "no time limit"),
+    ("nodes.", "ttl", "never expires"),
+    ("nodes.", "snapshots snapshot_after checkpoint", "never"),
+    ("nodes.", "label place active", "automatic"),
+    ("nodes.", "need", "all responses"),
+    ("nodes.", "within", "no wait"),
+    ("nodes.", "commit_quorum", "majority"),
+    ("nodes.", "election_quorum", "smallest safe quorum"),
+    ("nodes.", "distance", "half of the keys"),
+    ("nodes.", "call", "no call"),
+    ("nodes.", "store", "no backing store"),
+    ("nodes.", "taken refused returned tells", "no event"),
+    ("nodes.", "takes confirms", "no topic"),
+    ("nodes.", "replicated", "single instance"),
+    ("nodes.", "capture", "polling"),
+    (
+        "nodes.",
+        "codel handoff anti_entropy idempotency group strain warm_up startup registers outbox",
+        "off",
+    ),
+    ("controls.", "*", "not set"),
+    ("claims.", "*", "not set"),
+    ("story.", "*", "not set"),
+    ("id", "id", "not set"),
+];
+
+/// What `none` means for the optional parameter at a path: `unbounded` for `nodes.app.queue`.
+pub fn none_label(path: &str) -> Option<&'static str> {
+    let key = path.rsplit('.').next()?;
+    let has_key = |keys: &str| keys == "*" || keys.split(' ').any(|one| one == key);
+    let mut all = NONE_LABELS.iter();
+    all.find(|(start, keys, _)| path.starts_with(start) && has_key(keys))
+        .map(|(.., label)| *label)
+}
+
+/// The default labels of a parameter's values: `(value, label)`.
+pub(super) fn of(path: &str, param: &Param) -> Vec<(String, String)> {
+    let words = match param.kind {
+        Kind::Choice(words) | Kind::Several(words) => words,
+        _ => &[],
+    };
+    let terms = OPTION_TERMS
+        .iter()
+        .filter(|(key, value, _)| *key == param.name && words.contains(value));
+    let none = none_label(path).filter(|_| param.optional);
+    let all = terms
+        .map(|(_, value, term)| (*value, *term))
+        .chain(none.map(|label| (NONE, label)));
+    all.map(|(value, label)| (value.to_owned(), label.to_owned()))
+        .collect()
+}
+
+/// The value that typed text stands for: that of a label, or the text itself.
+pub(super) fn value_of<'a>(labels: &'a [(String, String)], text: &'a str) -> &'a str {
+    let found = labels.iter().find(|(_, label)| is_same_term(label, text));
+    found.map_or(text, |(value, _)| value)
+}

@@ -1,0 +1,249 @@
+//! The `global` settings reach every link, every service and store, and every workload.
+
+use netsplit_core::experiment;
+use netsplit_core::link::Link;
+use netsplit_core::presets;
+use netsplit_core::scenario::{Document, apply, standard_controls};
+use netsplit_core::summary::Summary;
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+/// 100 evenly spaced reads a second cross two links of 1 ms each way, and take no other time.
+fn chain(changes: &[(&str, Value)]) -> Document {
+    let mut document = labs::document(json!({
+        "v": 1,
+        "duration": "21s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "call": "db" }] } },
+            "db": { "kind": "store", "read": "0s", "write": "0s", "fsync": "0s" }
+        },
+        "network": { "latency": "1ms" },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant", "mix": { "reads": "100%" } } }
+    }));
+    for (path, value) in changes {
+        document
+            .set(path, value.clone())
+            .expect("the path is there");
+    }
+    document
+}
+
+fn with(mut document: Document, path: &str, text: &str) -> Document {
+    apply(&mut document, path, text).unwrap_or_else(|issue| panic!("{issue}"));
+    document
+}
+
+fn summary(document: &Document) -> Summary {
+    labs::run(document, 1).summary
+}
+
+#[track_caller]
+fn assert_metric(document: &Document, id: &str, expected: f64, tolerance: f64) {
+    let value = summary(document).metric(id).and_then(|metric| metric.value);
+    let value = value.expect("it is measured");
+    assert!(
+        (value - expected).abs() <= tolerance,
+        "{id}: {value}, expected {expected}"
+    );
+}
+
+fn requests(document: &Document) -> usize {
+    labs::run(document, 1).recording.operations.len()
+}
+
+#[test]
+fn latency_is_added_once_to_each_message() {
+    let set = |path: &str, value: &str| json!([{ "fault": "set", "at": "0s", "path": path, "value": value }]);
+    let slower = json!([{ "fault": "latency", "at": "0s", "add": "10ms" }]);
+    // Four messages of 1 + 50 ms each, and what the change adds.
+    for (path, value, expected) in [
+        ("title", json!("plain"), 0.204),
+        ("network.links.app->db.latency", json!("6ms"), 0.214),
+        ("network.links.app->db.kinds.read", json!("7ms"), 0.211),
+        ("faults", slower, 0.244),
+        ("faults", set("network.latency", "3ms"), 0.212),
+        ("faults", set("global.latency", "5ms"), 0.024),
+    ] {
+        let document = with(chain(&[(path, value)]), "global.latency", "50ms");
+        assert_metric(&document, "p50", expected, 1e-6);
+    }
+}
+
+#[test]
+fn latency_reaches_links_between_replicas() {
+    let replication = json!({ "mode": "leader-follower", "acknowledge": "sync", "lag": "0s" });
+    let document = chain(&[
+        ("nodes.db.replication", replication),
+        ("workload.users.mix.reads", json!("0%")),
+        ("workload.users.rate", json!("2/s")),
+    ]);
+    // A synchronous write adds a round trip to the followers: six messages of 1 + 20 ms.
+    assert_metric(
+        &with(document, "global.latency", "20ms"),
+        "p50",
+        0.126,
+        1e-6,
+    );
+}
+
+#[test]
+fn loss_is_independent_of_other_losses() {
+    let datagrams = json!({ "users->app": { "transport": "datagram" }, "app->db": { "transport": "datagram" } });
+    let lossy = json!([{ "fault": "loss", "at": "0s", "share": "20%" }]);
+    // All four messages must arrive: 0.9^4, and (0.9 * 0.8)^4.
+    for (path, value, expected) in [
+        ("title", json!("plain"), 0.6561),
+        ("network.loss", json!("20%"), 0.2687),
+        ("faults", lossy, 0.2687),
+    ] {
+        let calls =
+            json!({ "users->app": { "timeout": "100ms" }, "app->db": { "timeout": "50ms" } });
+        let document = chain(&[
+            ("network.links", datagrams.clone()),
+            ("calls", calls),
+            (path, value),
+        ]);
+        assert_metric(
+            &with(document, "global.loss", "10%"),
+            "availability",
+            expected,
+            0.035,
+        );
+    }
+}
+
+#[test]
+fn errors_occur_at_each_service_and_store() {
+    let failing = json!([{ "fault": "errors", "at": "0s", "target": "db", "share": "50%" }]);
+    // 0.8^2, and half of that.
+    for (faults, expected) in [(json!([]), 0.64), (failing, 0.32)] {
+        let document = with(chain(&[("faults", faults)]), "global.errors", "20%");
+        assert_metric(&document, "availability", expected, 0.035);
+    }
+}
+
+#[test]
+fn load_multiplies_every_form_of_workload() {
+    let spike = json!({ "rate": "200/s", "at": "5s", "lasts": "2s" });
+    let ramp = json!({ "to": "50/s", "at": "0s", "over": "20s" });
+    let closed = json!({ "loop": "closed", "to": "app", "users": 10, "requests": 7 });
+    // Twice the area under the rate: 2100, 2100 + 200, 1500 + 50; and twice 10 users with 7 requests.
+    for (path, value, expected) in [
+        ("title", json!("plain"), 4200),
+        ("workload.users.spike", spike, 4600),
+        ("workload.users.ramp", ramp, 3100),
+        ("workload.users", closed, 140),
+    ] {
+        let found = requests(&with(chain(&[(path, value)]), "global.load", "2"));
+        assert!(found.abs_diff(expected) <= 1, "{path}: {found}");
+    }
+}
+
+#[test]
+fn load_that_cannot_apply_is_refused_or_reported() {
+    let closed = |users: u32| {
+        (
+            "workload.users",
+            json!({ "loop": "closed", "to": "app", "users": users }),
+        )
+    };
+    let later = (
+        "faults",
+        json!([{ "fault": "set", "at": "1s", "path": "global.load", "value": 2 }]),
+    );
+    let refusal = |document| {
+        experiment::plan(&document)
+            .expect_err("it is refused")
+            .to_string()
+    };
+    assert!(refusal(chain(&[closed(10), later])).contains("cannot change during a run"));
+    assert!(refusal(with(chain(&[closed(1000)]), "global.load", "101")).contains("found 101000"));
+    let plan = experiment::plan(&with(chain(&[closed(1)]), "global.load", "1.2")).expect("it runs");
+    assert_eq!(plan.notices[0].path, "global.load");
+}
+
+#[test]
+fn links_name_only_settings_that_are_not_neutral() {
+    let mut link =
+        Link::follow("?lab=quorum&global.load=2&embed=1&controls=global.load").expect("it opens");
+    assert!(
+        link.address().starts_with("?lab=quorum&global.load=2&e"),
+        "{}",
+        link.address()
+    );
+    assert_eq!(link.document.get("global"), Some(&json!({ "load": 2.0 })));
+    apply(&mut link.document, "global.load", "1").expect("it is allowed");
+    assert_eq!(link.document, link.original);
+}
+
+#[test]
+fn a_replaced_slider_appears_while_it_is_not_neutral() {
+    let own = json!([{ "name": "rate", "label": "Rate", "path": "workload.users.rate", "replaces": "load" }]);
+    let original = chain(&[("controls", own)]);
+    let names = |document: &Document| {
+        let all = standard_controls(document, &original).into_iter();
+        all.map(|state| state.name).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        names(&original),
+        ["global.latency", "global.loss", "global.errors", "rate"]
+    );
+    assert_eq!(
+        names(&with(original.clone(), "global.load", "2"))[3..],
+        ["rate", "global.load"]
+    );
+}
+
+#[test]
+fn each_setting_changes_every_lab() {
+    for preset in presets::all() {
+        let mut document = preset.document();
+        // The first seconds suffice, and keep the test short.
+        for (path, time) in [("duration", "3s"), ("warm_up", "0s"), ("cool_down", "0s")] {
+            document.set(path, json!(time)).expect("the path is there");
+        }
+        let figures = |document: &Document| labs::figures(&summary(document));
+        let before = figures(&document);
+        for (path, text) in [
+            ("global.latency", "20ms"),
+            ("global.loss", "30%"),
+            ("global.errors", "50%"),
+            ("global.load", "2"),
+        ] {
+            let after = figures(&with(document.clone(), path, text));
+            assert!(after != before, "{}: {path} changes nothing", preset.id);
+        }
+    }
+}
+
+#[test]
+fn a_disabled_fault_is_as_good_as_none() {
+    let plain = summary(&chain(&[]));
+    for mut fault in [
+        json!({ "fault": "crash", "target": "db", "enabled": false }),
+        json!({ "fault": "crash", "target": "db/5", "enabled": false }),
+        json!({ "fault": "crash", "target": "db", "lasts": "0s" }),
+        json!({ "fault": "chaos", "targets": ["db"], "every": "1s", "enabled": false }),
+        json!({ "fault": "chaos", "targets": ["db"], "every": "1s", "lasts": "0s" }),
+        json!({ "fault": "set", "path": "network.latency", "value": "9ms", "enabled": false }),
+    ] {
+        fault["at"] = json!("1s");
+        let run = summary(&chain(&[("faults", json!([fault]))]));
+        assert_eq!(labs::figures(&run), labs::figures(&plain), "{fault}");
+        assert!(run.notices.is_empty(), "{fault}");
+        assert!(
+            run.faults.len() == 1 && !run.faults[0].is_ever_active(),
+            "{fault}"
+        );
+    }
+    let link = Link::follow("?lab=start&faults.crash.enabled=false").expect("it opens");
+    assert!(
+        link.address()
+            .starts_with("?lab=start&faults.crash.enabled=false&e")
+    );
+    assert_eq!(
+        with(link.document, "faults.0.enabled", "true"),
+        link.original
+    );
+}

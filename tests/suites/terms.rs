@@ -1,0 +1,255 @@
+//! Standard terms and labels: users type the words that they know, and are shown what a value means.
+
+use netsplit_core::experiment::validate_tries;
+use netsplit_core::link::Link;
+use netsplit_core::params::{OPTION_TERMS, STANDARD_TERMS};
+use netsplit_core::presets::{self, Listed};
+use netsplit_core::scenario::{
+    self, Document, Editor, apply, controls, located, none_label, parameters,
+};
+use serde_json::{Value, json};
+
+/// Every key below a schema, with its path and its schema. `*` stands for a name or an index.
+fn keys<'a>(schema: &'a Value, path: &str, into: &mut Vec<(String, &'a Value)>) {
+    for (key, own) in schema["properties"].as_object().into_iter().flatten() {
+        into.push((format!("{path}{key}"), own));
+        keys(own, &format!("{path}{key}."), into);
+    }
+    for own in ["anyOf", "oneOf"]
+        .iter()
+        .filter_map(|any| schema[any].as_array())
+        .flatten()
+    {
+        keys(own, path, into);
+    }
+    for own in ["items", "additionalProperties"]
+        .iter()
+        .filter_map(|each| schema.get(each))
+    {
+        keys(own, &format!("{path}*."), into);
+    }
+}
+
+fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
+    let mut all = Vec::new();
+    keys(schema, "", &mut all);
+    keys(&schema["$defs"]["step"], "nodes.*.handlers.*.*.", &mut all);
+    all
+}
+
+#[test]
+fn every_optional_parameter_says_what_none_means() {
+    let schema = scenario::schema();
+    let mut optional = all_keys(&schema);
+    optional.retain(|(_, own)| own["anyOf"][1]["type"] == "null");
+    assert!(optional.len() > 100, "{}", optional.len());
+    let paths = optional.iter().map(|(path, _)| path);
+    let unlabelled: Vec<_> = paths.filter(|path| none_label(path).is_none()).collect();
+    assert!(unlabelled.is_empty(), "{unlabelled:?}");
+}
+
+#[test]
+fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
+    let schema = scenario::schema();
+    let all = all_keys(&schema);
+    let named = |key: &'static str| {
+        all.iter()
+            .filter(move |(path, _)| path.rsplit('.').next() == Some(key))
+    };
+    for (key, term) in STANDARD_TERMS {
+        assert!(named(key).next().is_some(), "{term}: {key}");
+    }
+    for (key, value, term) in OPTION_TERMS {
+        let value = format!("\"const\":\"{value}\"");
+        assert!(
+            named(key).any(|(_, own)| own.to_string().contains(&value)),
+            "{term}"
+        );
+    }
+}
+
+fn lab(id: &str) -> Document {
+    presets::find(id).expect("it is a lab").document()
+}
+
+#[test]
+fn a_standard_term_gets_a_suggestion_of_the_key() {
+    for (path, key) in [
+        ("slos", "objectives"),
+        ("nodes.app.threads", "concurrency"),
+        ("calls.users->lb.retries", "retry"),
+        ("calls.users->lb.circuit_breaker", "breaker"),
+        ("calls.users->lb.outlier_detection", "eject"),
+    ] {
+        let fix = format!("did you mean `{key}`?");
+        let mut document = lab("start");
+        if path.contains('.') {
+            let refused = apply(&mut document, path, "1").expect_err("it is no key");
+            assert!(refused.problem.ends_with(&fix), "{refused}");
+        }
+        document.set(path, json!(1)).expect("the path is there");
+        let refused = document.scenario().expect_err("it is no key").to_string();
+        assert!(refused.ends_with(&fix), "{refused}");
+    }
+}
+
+#[test]
+fn an_error_in_a_file_has_its_line_and_column() {
+    let text = "{ \"v\": 1, \"workload\": {},\n  \"nodes\": { \"r\": { \"kind\": \"router\", \"shards\": [], \"virtual_nodes\": 8 } } }";
+    let issues = Document::parse(text).and_then(|document| document.scenario());
+    let said = located(text, issues.expect_err("it is no key")).to_string();
+    assert!(
+        said.ends_with("did you mean `points`? (line 2, column 53)"),
+        "{said}"
+    );
+}
+
+#[test]
+fn a_label_is_accepted_as_its_value() {
+    let mut document = lab("start");
+    apply(&mut document, "nodes.app.queue", "5").expect("it is allowed");
+    apply(&mut document, "nodes.app.queue", "Unbounded").expect("it is the label");
+    let listed = parameters(&document, &document, "nodes.app");
+    let queue = listed.iter().find(|state| state.name == "nodes.app.queue");
+    assert_eq!(
+        queue.map(|state| state.label_of(&state.text)),
+        Some("unbounded")
+    );
+    let own = json!({ "name": "q", "label": "Queue", "path": "nodes.app.queue", "labels": { "none": "endless" } });
+    document
+        .set("controls", json!([own]))
+        .expect("the path is there");
+    apply(&mut document, "q", "5").expect("it is allowed");
+    apply(&mut document, "q", "endless").expect("it is the label");
+    assert_eq!(
+        controls(&document, &document)[0].label_of("none"),
+        "endless"
+    );
+    assert_eq!(document.get("nodes.app.queue"), None);
+}
+
+#[test]
+fn a_typed_value_widens_its_slider() {
+    for (name, text, end) in [("rate", "2000/s", 2000.0), ("latency", "3s", 3.0)] {
+        let link = Link::follow(&format!("?lab=start&{name}={text}")).expect("it opens");
+        let mut all = controls(&link.document, &link.original).into_iter();
+        let editor = all
+            .find(|state| state.name == name)
+            .map(|state| state.editor);
+        assert!(
+            matches!(editor, Some(Editor::Slider { max, .. }) if max == end),
+            "{editor:?}"
+        );
+    }
+    assert!(
+        Link::follow("?lab=quorum&w=9").is_err(),
+        "the replicas bound it"
+    );
+}
+
+#[test]
+fn an_slo_is_set_by_its_path_and_checked() {
+    let mut document = lab("start");
+    apply(&mut document, "objectives.0.want", "p99 <= 80ms").expect("it is an SLO");
+    for (want, words) in [
+        ("p99 < 80ms", "a comparison with <= or >="),
+        (
+            "p99 <= soon",
+            "a threshold for p99 such as 250ms, found \"soon\"",
+        ),
+        ("speed >= 3", "found \"speed\""),
+    ] {
+        let refused = apply(&mut document, "objectives.0.want", want).expect_err("it is no SLO");
+        assert!(refused.problem.contains(words), "{refused}");
+    }
+    assert_eq!(
+        document.get("objectives.0.want"),
+        Some(&json!("p99 <= 80ms"))
+    );
+}
+
+#[test]
+fn a_story_names_only_what_exists() {
+    let replacing = |name: &str| json!({ "name": name, "label": name, "path": "network.loss", "replaces": "loss" });
+    for (path, value, place) in [
+        ("story.figure", json!("consensus"), "story.figure"),
+        (
+            "story.tries",
+            json!([{ "says": "Try.", "figure": "ring" }]),
+            "story.tries.0.figure",
+        ),
+        ("story.tiles", json!(["p99", "joy"]), "story.tiles"),
+        (
+            "story.embed_controls",
+            json!(["global.load", "joy"]),
+            "story.embed_controls",
+        ),
+        (
+            "controls.0.labels",
+            json!({ "none": "off" }),
+            "controls.0.labels.none",
+        ),
+        (
+            "controls",
+            json!([replacing("a"), replacing("b")]),
+            "controls.1.replaces",
+        ),
+    ] {
+        let mut document = lab("start");
+        document.set("story", json!({})).expect("the path is there");
+        document.set(path, value).expect("the path is there");
+        let issues = validate_tries(&document).expect_err("it names nothing");
+        let places: Vec<_> = issues.0.iter().map(|issue| issue.path.as_str()).collect();
+        assert_eq!(places, [place]);
+    }
+    assert!(Link::follow("?lab=start&figure=diagram").is_ok());
+    assert!(Link::follow("?lab=start&figure=consensus").is_err());
+}
+
+/// Search terms, each with the labs of which one must be among the first three.
+const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit; saga=saga-orchestration; \
+    choreography=saga-choreography; consistent hashing=sharding partitioning; virtual nodes=sharding partitioning; \
+    split brain=raft-partition leader-follower; network partition=raft-partition cap; leader election=raft-election; \
+    etcd=raft-election raft-replication raft-partition; log replication=raft-replication; joint consensus=raft-membership; \
+    Paxos=paxos; Multi-Paxos=multi-paxos; Cassandra=quorum; read repair=quorum; CAP theorem=cap; PACELC=pacelc; \
+    failover=leader-follower; replication lag=read-replicas leader-follower; CRDT=multi-leader shopping-cart; \
+    vector clock=vector-clocks; isolation level=serializable-transfer; fencing token=double-spend shard-coordinator; \
+    Kafka=exactly-once homemade-queue sync-or-events out-of-order-events; exactly once=exactly-once; \
+    consumer group=exactly-once homemade-queue sync-or-events out-of-order-events; outbox=outbox; dual write=outbox; CDC=outbox; \
+    CQRS=cqrs; event sourcing=event-sourcing; idempotency key=idempotency-keys; circuit breaker=circuit-breaker; \
+    bulkhead=bulkhead; retry storm=metastable-retry; jitter=retry-jitter; exponential backoff=retry-jitter backoff-contention; \
+    thundering herd=cache-stampede retry-jitter; tail latency=hedged-requests; token bucket=rate-limiting; \
+    load shedding=backpressure; deadline propagation=timeouts-and-deadlines; Redis=caching cache-stampede; \
+    cache-aside=caching; Kubernetes=rolling-deployment connection-stampede service-discovery; connection pool=connection-stampede; \
+    service discovery=service-discovery; gossip=failure-detection; SLO=nines latency-budget; round robin=load-balancing; \
+    chaos engineering=chaos; fan-out=timeline-fanout hedged-requests; multi-region=multi-region; fallback=graceful-degradation";
+
+#[test]
+fn search_finds_labs_by_the_terms_of_engineers() {
+    let listed = |preset: &presets::Preset| {
+        let scenario = preset.document().scenario().expect("a lab");
+        Listed {
+            id: preset.id.to_owned(),
+            family: scenario.family.clone(),
+            title: scenario.title.clone(),
+            claim: scenario.story.claim.clone(),
+            keywords: scenario.story.keywords.clone(),
+            ..Listed::default()
+        }
+    };
+    let all: Vec<_> = presets::all().iter().map(listed).collect();
+    let searches: Vec<_> = SEARCHES
+        .split("; ")
+        .filter_map(|one| one.split_once('='))
+        .collect();
+    assert!(searches.len() >= 50);
+    let mut missed = Vec::new();
+    for (term, labs) in searches {
+        let found = presets::search(&all, term).0;
+        let first: Vec<_> = found.iter().take(3).map(|lab| lab.id.as_str()).collect();
+        if !labs.split(' ').any(|lab| first.contains(&lab)) {
+            missed.push(format!("{term}: {first:?}"));
+        }
+    }
+    assert!(missed.is_empty(), "{}", missed.join("\n"));
+}
