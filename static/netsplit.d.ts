@@ -1,13 +1,13 @@
 // Netsplit for other pages: a run as a function. Beside `netsplit.js`.
 
 /**
- * Runs a scenario to its end, on the thread that calls it: a few milliseconds for most labs. Importing the module
+ * Runs a scenario on the calling thread. Most labs take a few milliseconds. Importing the module
  * loads every lab; `labs/index.json` lists them.
  *
  * The run is synchronous. The returned promise also has the summary's fields, so `await` is optional. Await it to handle
  * errors, or to get a plain object for `postMessage`.
  *
- * The same scenario and seed give the same summary everywhere, to the bit: compare `digest`.
+ * The same scenario and seed give a bit-identical summary on every platform; compare `digest`.
  *
  * @param scenario a scenario as an object or as JSON, the name of a lab (`"start"`), or a link (`"?lab=start&rate=300/s"`)
  * @returns a promise that rejects with a {@link ScenarioError}, and has no fields, if the scenario or an option is invalid
@@ -15,30 +15,30 @@
 export function run(scenario: Scenario | string, options?: Options): Promise<Summary> & Summary;
 
 /**
- * Reads a link, with or without the address of the page.
+ * Parses a link, with or without the address of the page.
  *
  * As with {@link run}, `await` is optional. The promise rejects with a {@link ScenarioError} if any part of the link is invalid.
  */
 export function parse(link: string): Promise<Parsed> & Parsed;
 
 /**
- * Published figures of one topic: files of `validate/references/`, or some of your own in the same form.
+ * The published reference figures for one topic: a file from `validate/references/`, or your own in the same format.
  *
- * It lives in the memory of the program: `free()` it when it is done.
+ * The object lives in WebAssembly memory; call `free()` when you no longer need it.
  */
 export class References {
-  /** @throws {ScenarioError} if the text is no topic */
+  /** @throws {ScenarioError} if the text is not a valid topic file */
   constructor(text: string);
-  /** What stands in it, and a link to the first run of each reference, below the address of the page. */
+  /** The topic's contents, with a link to the first run of each reference, relative to the page's address. */
   contents(): Contents;
-  /** Runs a reference once, the run counted from 1: a number for each of its figures. */
+  /** Executes one run of a reference (numbered from 1) and returns a sample for each of its figures. */
   sample(reference: number, run: number): Float64Array;
-  /** What the samples of all its runs, one after the other, come to. */
+  /** Aggregates the concatenated samples of all runs of a reference. */
   rows(reference: number, samples: Float64Array): Row[];
   free(): void;
 }
 
-/** What a topic holds. */
+/** The contents of a topic. */
 export interface Contents {
   title: string;
   about: string;
@@ -51,7 +51,7 @@ export interface Contents {
   }[];
 }
 
-/** A figure, and what was measured. Numbers are in seconds, shares of 1 and plain counts. */
+/** A reference figure and its measured value. Numbers are seconds, fractions of 1 or counts. */
 export interface Row {
   name: string;
   source: string;
@@ -61,46 +61,46 @@ export interface Row {
   samples: number;
   /** `null` for a single run, or an extreme. */
   standard_error: number | null;
-  /** The greatest distance between measured and expected that holds. */
+  /** The largest difference between the measured and the expected value that passes. */
   tolerance: number;
   holds: boolean;
-  /** The numbers as people read them. */
+  /** The numbers, formatted for display. */
   shown: { expected: string; measured: string; standard_error: string; tolerance: string };
 }
 
-/** What a run may be told beside its scenario. */
+/** Options of a run. */
 export interface Options {
-  /** The seed, a whole number up to 4294967295; that of the link, or 1, if left out. */
+  /** The seed, a whole number up to 4294967295; defaults to the link's seed, or 1. */
   seed?: number;
-  /** Values of controls or of paths, as one would type them: `{ rate: "300/s", "nodes.app.replicas": 5 }`. */
+  /** Settings by control name or path, written as for `--set`: `{ rate: "300/s", "nodes.app.replicas": 5 }`. */
   set?: Record<string, string | number | boolean>;
   /**
-   * Keeps one request in so many, so that a system of 100,000 requests a second fits into memory; verdicts, which need all, are not
-   * given. Such a run has no limit of events and may take minutes: call it in a worker.
+   * Records one request in N, so that a system with 100,000 requests per second fits in memory. Verdicts need every request and are
+   * omitted. Such a run has no event limit and may take minutes: call it in a worker.
    */
   sample?: number;
 }
 
-/** What a link says. */
+/** The contents of a link. */
 export interface Parsed {
-  /** The lab that it starts from, if it names one. */
+  /** The lab that the link starts from, if any. */
   lab: string | null;
-  /** The scenario, with what the link changes in it. */
+  /** The scenario, with the link's settings applied. */
   scenario: Scenario;
   /** The seed. */
   seed: number;
-  /** The moment that it shows, in seconds. */
+  /** The time that the link opens at, in seconds. */
   at: number | null;
-  /** How it is to be shown, as written: `{ embed: "1" }`. */
+  /** The link's view parameters, as written: `{ embed: "1" }`. */
   view: Record<string, string>;
   /** Present if the link was made with an older engine, so that its run may differ. */
   notices?: string[];
 }
 
-/** What is thrown: its message has a line for each issue. */
+/** The error for invalid input. Its message has one line per issue. */
 export interface ScenarioError extends Error {
   name: "ScenarioError";
-  /** Everything that is wrong: where, and what was found and is allowed. */
+  /** Every validation error, with its path and message. */
   issues: Issue[];
 }
 

@@ -253,3 +253,15 @@ fn search_finds_labs_by_the_terms_of_engineers() {
     }
     assert!(missed.is_empty(), "{}", missed.join("\n"));
 }
+
+#[test]
+fn every_tile_of_a_lab_has_a_value() {
+    for preset in crate::claims::labs() {
+        let document = preset.document();
+        let summary = netsplit_tests::labs::run(&document, 1).summary;
+        for id in &document.scenario().expect("a lab").story.tiles {
+            let value = summary.metric(id).and_then(|metric| metric.value);
+            assert!(value.is_some(), "{}: {id}", preset.id);
+        }
+    }
+}

@@ -101,7 +101,10 @@ mod tests {
             ..three
         };
         let says = [three, joint, learns].map(GroupMembers::says);
-        assert_eq!(says, ["1 2 3", "1 2 3 and 1 2 4", "1 2 3, 4 5 learn"]);
+        assert_eq!(
+            says,
+            ["1 2 3", "1 2 3 and 1 2 4", "1 2 3, 4 5 are learners"]
+        );
         for members in [three, joint, learns] {
             assert_eq!(GroupMembers::unpacked(members.packed()), members);
         }

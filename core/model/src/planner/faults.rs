@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Field, Issue, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{
     Change, DynamicTarget, Hits, LeaderTarget, Notice, Outages, PlannedFault, Rollout, Settings,
@@ -13,6 +13,7 @@ use netsplit_engine::plan::{
 };
 
 use super::chaos;
+use super::fault_label::label;
 use super::target::{self, Found};
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
@@ -27,10 +28,21 @@ const READ_ANEW: usize = 20_000_000;
 const DISTANCE: usize = 100;
 
 /// Faults, resolved.
+#[derive(Default)]
 pub(super) struct Resolved {
     pub faults: Vec<PlannedFault>,
     pub changes: Vec<(Instant, Change)>,
     pub notices: Vec<Notice>,
+}
+
+impl Resolved {
+    /// Adds the start of a fault, and its end if it has one.
+    fn schedule(&mut self, place: u32, from: Instant, to: Instant) {
+        self.changes.push((from, Change::Begin(place)));
+        if to != Instant::NEVER {
+            self.changes.push((to, Change::End(place)));
+        }
+    }
 }
 
 /// Resolves every fault and adds the settings that `set` interventions bring.
@@ -46,11 +58,7 @@ pub(super) fn resolve(
     let mut hits = 0;
     let mut issues = Issues::default();
     check_names(scenario, &mut issues);
-    let mut resolved = Resolved {
-        faults: Vec::new(),
-        changes: Vec::new(),
-        notices: Vec::new(),
-    };
+    let mut resolved = Resolved::default();
     for (place, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
@@ -75,20 +83,14 @@ pub(super) fn resolve(
         }
         hits += hit.most(shape);
         if hits > HITS {
-            issues.add(
-                &path,
-                format!("expected faults that affect at most {HITS} instances and links in total, found more; use fewer faults or replicas"),
-            );
+            issues.add(&path, too_many_hits());
             break;
         }
         let is_late = from >= Instant::ZERO + scenario.duration;
         let late = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
         resolved.notices.extend(late);
         if hit.effect.is_some() {
-            resolved.changes.push((from, Change::Begin(place as u32)));
-            if to != Instant::NEVER {
-                resolved.changes.push((to, Change::End(place as u32)));
-            }
+            resolved.schedule(place as u32, from, to);
         }
         resolved.faults.push(PlannedFault {
             origin: *index as u32,
@@ -115,6 +117,12 @@ pub(super) fn resolve(
         (*at, matches!(change, Change::Begin(_)))
     });
     issues.or(resolved)
+}
+
+fn too_many_hits() -> String {
+    format!(
+        "expected faults that affect at most {HITS} instances and links in total, found more; use fewer faults or replicas"
+    )
 }
 
 /// A disabled `set` is not applied, but it must name a parameter that it could change.
@@ -556,57 +564,4 @@ fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
         }
         _ => None,
     }
-}
-
-fn label(fault: &Fault, shape: &Shape) -> String {
-    let spoken = |target: &str| spoken(target, shape);
-    let all = |targets: &[String]| {
-        let spoken = targets.iter().map(|target| spoken(target));
-        spoken.collect::<Vec<_>>().join(", ")
-    };
-    match &fault.kind {
-        FaultKind::Crash(fault) => match fault.scope {
-            Scope::Process => format!("{} crashes", spoken(&fault.target)),
-            Scope::Host => format!("host of {} down", spoken(&fault.target)),
-        },
-        FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
-        FaultKind::Rollout(fault) => format!("rolling update of {}", spoken(&fault.target)),
-        FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
-        FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
-        FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),
-        FaultKind::Pause(fault) => format!("{} paused", spoken(&fault.target)),
-        FaultKind::Slow(fault) => format!("{} slowed {}x", spoken(&fault.target), fault.factor),
-        FaultKind::Cut(fault) => match &fault.to {
-            Some(to) => format!("{} partitioned from {}", all(&fault.from), all(to)),
-            None => format!("{} partitioned", all(&fault.from)),
-        },
-        FaultKind::Latency(fault) => format!("latency +{}", fault.add),
-        FaultKind::Loss(fault) => format!("packet loss {}", fault.share),
-        FaultKind::Errors(fault) => format!("{} error rate {}", spoken(&fault.target), fault.share),
-        FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
-            format!("no clock skew on {}", spoken(&fault.target))
-        }
-        FaultKind::Clock(fault) => format!("clock skew on {}", spoken(&fault.target)),
-        // Whoever gives it a name says what it is.
-        FaultKind::Set(set) => fault
-            .name()
-            .map_or_else(|| format!("{} changed", set.path), str::to_owned),
-    }
-}
-
-/// A target in words: what people call a node or a process, and a zone or a region without the colon of scenarios.
-fn spoken(target: &str, shape: &Shape) -> String {
-    if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
-        return format!("{kind} {name}");
-    }
-    let topology = &shape.topology;
-    let find = |wanted: &str| {
-        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
-        let processes = topology.processes.iter();
-        let processes = processes.map(|process| (&process.name, &process.label));
-        nodes.chain(processes).find(|(name, _)| *name == wanted)
-    };
-    // A process that is alone has the name of its node.
-    let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
-    known.map_or(target, |(_, label)| label).to_owned()
 }

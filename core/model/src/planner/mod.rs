@@ -7,6 +7,7 @@
 mod calls;
 mod chaos;
 mod check;
+mod fault_label;
 mod faults;
 mod global;
 pub(crate) mod goals;

@@ -158,40 +158,47 @@ fn apply_control(
             .try_for_each(|(path, value)| write(document, &full, path, value.clone()));
     }
     let full = scenario.write();
+    let value = typed_value(control, scenario, &full, text).map_err(refuse)?;
+    let mut paths = control.path.iter().chain(&control.also);
+    paths.try_for_each(|path| write(document, &full, path, value.clone()))
+}
+
+/// The value that typed text gives the parameters of a control, if all of them accept it.
+fn typed_value(
+    control: &Control,
+    scenario: &Scenario,
+    full: &Value,
+    text: &str,
+) -> Result<Value, String> {
     let expanded = match &control.template {
         Some(template) => {
             let kind = template_kind(control);
-            let magnitude = kind.parse(text).map_err(refuse)?;
-            let cap = cap(control, kind, scenario, &full);
+            let magnitude = kind.parse(text)?;
+            let cap = cap(control, kind, scenario, full);
             if magnitude > cap {
-                within(kind, (0.0, cap), magnitude, text).map_err(refuse)?;
+                within(kind, (0.0, cap), magnitude, text)?;
             }
             Some(expand(template, kind, magnitude))
         }
         None => None,
     };
-    // The limits are those of the parameters, not the ends of the slider. Nothing is written before all accept the value.
-    let paths = || control.path.iter().chain(&control.also);
+    // The limits are those of the parameters, not the ends of the slider.
     let mut first = None;
-    for path in paths() {
+    for path in control.path.iter().chain(&control.also) {
         let Some(param) = find(scenario, path) else {
-            return Err(refuse(format!(
-                "expected the path of a parameter, found {path}"
-            )));
+            return Err(format!("expected the path of a parameter, found {path}"));
         };
         let (max, text) = match &expanded {
             Some(expanded) => (param.max, expanded.as_str()),
             None => (
-                param.max.min(cap(control, param.kind, scenario, &full)),
+                param.max.min(cap(control, param.kind, scenario, full)),
                 text,
             ),
         };
-        first.get_or_insert(parse(&param, (param.min, max), text).map_err(refuse)?);
+        first.get_or_insert(parse(&param, (param.min, max), text)?);
     }
     let value = expanded.map(Value::from).or(first);
-    let value = value
-        .ok_or_else(|| refuse("expected either `path` or `options`, found neither".to_owned()))?;
-    paths().try_for_each(|path| write(document, &full, path, value.clone()))
+    value.ok_or_else(|| "expected either `path` or `options`, found neither".to_owned())
 }
 
 /// The labels of a control's values: its own, then the defaults of its parameter.
