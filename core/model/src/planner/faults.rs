@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Field, Issue, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{
     Change, DynamicTarget, Hits, LeaderTarget, Notice, Outages, PlannedFault, Rollout, Settings,
@@ -13,6 +13,7 @@ use netsplit_engine::plan::{
 };
 
 use super::chaos;
+use super::fault_label::label;
 use super::target::{self, Found};
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
@@ -27,10 +28,21 @@ const READ_ANEW: usize = 20_000_000;
 const DISTANCE: usize = 100;
 
 /// Faults, resolved.
+#[derive(Default)]
 pub(super) struct Resolved {
     pub faults: Vec<PlannedFault>,
     pub changes: Vec<(Instant, Change)>,
     pub notices: Vec<Notice>,
+}
+
+impl Resolved {
+    /// Adds the start of a fault, and its end if it has one.
+    fn schedule(&mut self, place: u32, from: Instant, to: Instant) {
+        self.changes.push((from, Change::Begin(place)));
+        if to != Instant::NEVER {
+            self.changes.push((to, Change::End(place)));
+        }
+    }
 }
 
 /// Resolves every fault and adds the settings that `set` interventions bring.
@@ -46,15 +58,12 @@ pub(super) fn resolve(
     let mut hits = 0;
     let mut issues = Issues::default();
     check_names(scenario, &mut issues);
-    let mut resolved = Resolved {
-        faults: Vec::new(),
-        changes: Vec::new(),
-        notices: Vec::new(),
-    };
+    let mut resolved = Resolved::default();
     for (place, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
         let to = fault.lasts().map_or(Instant::NEVER, |lasts| from + lasts);
+        let known_notices = resolved.notices.len();
         let mut finder = Finder {
             shape,
             until: to,
@@ -64,22 +73,24 @@ pub(super) fn resolve(
             leaders: Vec::new(),
         };
         let hit = finder.resolve(&fault.kind);
+        if !fault.is_enabled() {
+            resolved.notices.truncate(known_notices);
+            check_disabled(scenario, fault, &path, &mut issues);
+            resolved
+                .faults
+                .push(disabled(*index, path, label(fault, shape)));
+            continue;
+        }
         hits += hit.most(shape);
         if hits > HITS {
-            issues.add(
-                &path,
-                format!("found faults that hit more than {HITS} processes and links in all; allowed are fewer faults or replicas"),
-            );
+            issues.add(&path, too_many_hits());
             break;
         }
         let is_late = from >= Instant::ZERO + scenario.duration;
         let late = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
         resolved.notices.extend(late);
         if hit.effect.is_some() {
-            resolved.changes.push((from, Change::Begin(place as u32)));
-            if to != Instant::NEVER {
-                resolved.changes.push((to, Change::End(place as u32)));
-            }
+            resolved.schedule(place as u32, from, to);
         }
         resolved.faults.push(PlannedFault {
             origin: *index as u32,
@@ -108,6 +119,37 @@ pub(super) fn resolve(
     issues.or(resolved)
 }
 
+fn too_many_hits() -> String {
+    format!(
+        "expected faults that affect at most {HITS} instances and links in total, found more; use fewer faults or replicas"
+    )
+}
+
+/// A disabled `set` is not applied, but it must name a parameter that it could change.
+fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut Issues) {
+    if let FaultKind::Set(set) = &fault.kind
+        && let Err(issue) = check_path(scenario, &set.path)
+    {
+        issues.add(&path.child("set"), issue.to_string());
+    }
+}
+
+/// A fault that never starts. It keeps its place, so that the others keep theirs.
+fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
+    PlannedFault {
+        origin: index as u32,
+        path,
+        label,
+        from: Instant::NEVER,
+        to: Instant::NEVER,
+        effect: None,
+        processes: Vec::new(),
+        links: Vec::new(),
+        dynamic_target: None,
+        turns: None,
+    }
+}
+
 /// Each name is one, and stands once.
 fn check_names(scenario: &Scenario, issues: &mut Issues) {
     let mut names = BTreeSet::new();
@@ -118,11 +160,18 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
         };
         match fault.name() {
             Some(name) if !is_item_name(name) => {
-                let allowed = "allowed are 1 to 40 of a-z, 0-9, - and _, not all of them digits";
-                issues.add(&path(), format!("this is not a name; {allowed}"));
+                let expected =
+                    "a name of 1 to 40 characters from a-z, 0-9, - and _, not all digits";
+                issues.add(
+                    &path(),
+                    format!("expected {expected}, found \"{}\"", shorten(name)),
+                );
             }
             Some(name) if !names.insert(name) => {
-                issues.add(&path(), format!("the name {name} is taken"));
+                issues.add(
+                    &path(),
+                    format!("expected a unique fault name, found {name} twice"),
+                );
             }
             _ => {}
         }
@@ -133,7 +182,7 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
 fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
     let all = scenario.faults.iter().enumerate();
     let sets = all.filter_map(|(index, fault)| match &fault.kind {
-        FaultKind::Set(set) => Some((index, fault, set)),
+        FaultKind::Set(set) if fault.is_enabled() => Some((index, fault, set)),
         _ => None,
     });
     let mut sets: Vec<_> = sets.collect();
@@ -209,7 +258,7 @@ impl Base {
         }
         let allowed = READ_ANEW / each;
         Err(format!(
-            "found {sets} that set a parameter, allowed are {allowed} in a scenario as large as this"
+            "expected at most {allowed} `set` faults in a scenario of this size, found {sets}"
         ))
     }
 
@@ -230,7 +279,14 @@ impl Base {
         issues.or(())?;
         // A handler that calls somebody else would need other links.
         if super::calls::all(&next) != super::calls::all(&now) {
-            let problem = "who calls whom cannot change in the middle of a run";
+            let problem = "calls between nodes cannot be added or removed during a run";
+            return Err(refused(&set.path, problem).into());
+        }
+        let mut workloads = now.workload.values();
+        if next.global.load != now.global.load
+            && workloads.any(|one| matches!(one, scenario::Workload::Closed(_)))
+        {
+            let problem = "the user count of a closed loop cannot change during a run; set its think time instead";
             return Err(refused(&set.path, problem).into());
         }
         let settings = super::settings::resolve(&next, shape, tables)?;
@@ -244,11 +300,15 @@ fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     let param = scenario.find(&path.split('.').collect::<Vec<_>>());
     let part = path.split('.').next().unwrap_or_default();
     match param {
-        None => Err(refused(path, "there is no parameter at this path")),
+        None => Err(refused(
+            path,
+            "expected the path of a parameter, found no parameter there",
+        )),
         Some(param)
-            if !param.live || !["nodes", "calls", "network", "workload"].contains(&part) =>
+            if !param.live
+                || !["nodes", "calls", "network", "workload", "global"].contains(&part) =>
         {
-            let problem = "this parameter cannot change in the middle of a run";
+            let problem = "this parameter cannot change during a run";
             Err(refused(path, problem))
         }
         Some(_) => Ok(()),
@@ -353,7 +413,7 @@ impl Finder<'_> {
                     self.processes(target, "targets", false);
                 }
                 if !std::mem::take(&mut self.leaders).is_empty() {
-                    let problem = "found a leader, allowed is a node, a process, a zone or a region: who leads is not known before the run";
+                    let problem = "expected a node, an instance, a zone or a region, found a leader; chaos picks its targets before the run, when no leader is known";
                     self.issues.add(&self.path.child("targets"), problem);
                 }
                 Hit::default()
@@ -370,7 +430,7 @@ impl Finder<'_> {
             .partition(|process| target::is_client(self.shape, *process));
         if !clients.is_empty() && servers.is_empty() {
             let problem = format!(
-                "found the client {}, allowed is what serves requests",
+                "expected a node that serves requests, found the client {}",
                 shorten(target)
             );
             self.issues.add(&self.path.child("target"), problem);
@@ -397,7 +457,7 @@ impl Finder<'_> {
             shape.traits[node as usize].is_cache
         };
         if !hit.processes.iter().all(keeps) {
-            let problem = format!("found {}, allowed is a cache", shorten(target));
+            let problem = format!("expected a cache, found {}", shorten(target));
             self.issues.add(&self.path.child("target"), problem);
         }
         hit
@@ -460,9 +520,9 @@ impl Finder<'_> {
             Found::Vanished => self.notices.push(Notice::vanished(self.path, target)),
             Found::Unknown => {
                 let problem = format!(
-                    "found \"{}\", allowed is {}",
-                    shorten(target),
-                    target::allowed(self.shape)
+                    "expected {}, found \"{}\"",
+                    target::allowed(self.shape),
+                    shorten(target)
                 );
                 self.issues.add(&self.path.child(field), problem);
             }
@@ -504,57 +564,4 @@ fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
         }
         _ => None,
     }
-}
-
-fn label(fault: &Fault, shape: &Shape) -> String {
-    let spoken = |target: &str| spoken(target, shape);
-    let all = |targets: &[String]| {
-        let spoken = targets.iter().map(|target| spoken(target));
-        spoken.collect::<Vec<_>>().join(", ")
-    };
-    match &fault.kind {
-        FaultKind::Crash(fault) => match fault.scope {
-            Scope::Process => format!("{} crashes", spoken(&fault.target)),
-            Scope::Host => format!("host of {} down", spoken(&fault.target)),
-        },
-        FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
-        FaultKind::Rollout(fault) => format!("{} replaced", spoken(&fault.target)),
-        FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
-        FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
-        FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),
-        FaultKind::Pause(fault) => format!("{} paused", spoken(&fault.target)),
-        FaultKind::Slow(fault) => format!("{} slow x{}", spoken(&fault.target), fault.factor),
-        FaultKind::Cut(fault) => match &fault.to {
-            Some(to) => format!("{} cut from {}", all(&fault.from), all(to)),
-            None => format!("{} cut off", all(&fault.from)),
-        },
-        FaultKind::Latency(fault) => format!("latency +{}", fault.add),
-        FaultKind::Loss(fault) => format!("loss {}", fault.share),
-        FaultKind::Errors(fault) => format!("{} errors {}", spoken(&fault.target), fault.share),
-        FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
-            format!("clock of {} right after all", spoken(&fault.target))
-        }
-        FaultKind::Clock(fault) => format!("clock of {} wrong", spoken(&fault.target)),
-        // Whoever gives it a name says what it is.
-        FaultKind::Set(set) => fault
-            .name()
-            .map_or_else(|| format!("{} set", set.path), str::to_owned),
-    }
-}
-
-/// A target in words: what people call a node or a process, and a zone or a region without the colon of scenarios.
-fn spoken(target: &str, shape: &Shape) -> String {
-    if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
-        return format!("{kind} {name}");
-    }
-    let topology = &shape.topology;
-    let find = |wanted: &str| {
-        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
-        let processes = topology.processes.iter();
-        let processes = processes.map(|process| (&process.name, &process.label));
-        nodes.chain(processes).find(|(name, _)| *name == wanted)
-    };
-    // A process that is alone has the name of its node.
-    let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
-    known.map_or(target, |(_, label)| label).to_owned()
 }
