@@ -19,24 +19,24 @@ pub(super) const EFFECTS: Observer = Observer {
     metrics: &[
         MetricDefinition {
             id: "recovery",
-            name: "Recovery",
+            name: "Recovery time",
             unit: Unit::Seconds,
             better: Better::Lower,
             shown: Shown::Later,
             line: Some(("availability", "availability")),
-            text: "Time from the end of the last fault, or from the start of a permanent one, until availability is back for good: at least 95 % of its level before the first fault, in every later second, allowing for sampling error. No value if the run shows no recovery.",
+            text: "Time from the end of the last fault (or the start of a permanent fault) until availability recovers. Recovered means at least 95 % of the pre-fault availability in every later second, allowing for sampling error. Has no value if the system does not recover.",
             applies: |plan| recovery::faults_end_in_time(plan) || plan.wants("recovery"),
             measure: recovery::time,
             note: no_note,
         },
         MetricDefinition {
             id: "duplicates",
-            name: "Writes done twice",
+            name: "Duplicate writes",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Writes of the whole run that a service or a store carried out although another attempt at the same had done it before. Services that call others are not counted.",
+            text: "Writes that a service or store executed again after another attempt had already executed them, over the whole run. Services that call other nodes are not counted.",
             applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
             measure: |facts| Some(duplicates(facts) as f64),
             note: no_note,
@@ -45,13 +45,13 @@ pub(super) const EFFECTS: Observer = Observer {
     verdicts: &[
         VerdictDefinition {
             id: "recovers",
-            name: "Well again after the faults",
+            name: "Recovery after faults",
             applies: |plan| plan.wants("recovers"),
             check: recovery::check,
         },
         VerdictDefinition {
             id: "contained",
-            name: "Faults take no other node down",
+            name: "Fault containment",
             applies: |plan| plan.wants("contained"),
             check: check_cascade,
         },
@@ -66,7 +66,7 @@ fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool
         return None;
     };
     let name = facts.plan.process_label(callee);
-    Some((format!("leaves out {name} for {lasts}"), true))
+    Some((format!("ejects {name} as an outlier for {lasts}"), true))
 }
 
 fn may_repeat(plan: &Plan) -> bool {
@@ -157,14 +157,14 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
         at,
     }) = cascade(facts, &exposed)
     else {
-        let says = "No node ran out of slots because of a fault in one that it calls.";
+        let says = "No node ran out of threads because of a fault in one of its dependencies.";
         let cases = "calls from a healthy service to a faulty node";
         return Judgement::checked(exposed.len(), cases, says.to_owned(), None);
     };
     let nodes = &facts.plan.shape.topology.nodes;
     let (own, other) = (&nodes[node as usize], &nodes[because_of as usize]);
     let says = format!(
-        "At {:.3} s every slot of {} is taken by requests that wait: a fault in {} has reached it.",
+        "Cascading failure at {:.3} s: all threads of {} are blocked because of a fault in {}.",
         at.as_secs(),
         own.label,
         other.label

@@ -12,19 +12,19 @@ use netsplit_engine::vocabulary::Outcome;
 pub(super) const LOSSES: Observer = Observer {
     metrics: &[MetricDefinition {
         id: "writes_lost",
-        name: "Writes lost",
+        name: "Lost writes",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Writes of the whole run that were confirmed to whoever asked for them, and that are missing from what there is at its end. Over time, what a failure may lose is called the recovery point objective (RPO).",
+        text: "Acknowledged writes that are missing from the final state, over the whole run. The recovery point objective (RPO) expresses the tolerated loss as a time.",
         applies: may_lose,
         measure: |facts| Some(facts.get::<All>().0.len() as f64),
         note: no_note,
     }],
     verdicts: &[VerdictDefinition {
         id: "nothing-lost",
-        name: "Nothing confirmed is lost",
+        name: "Durability of acknowledged writes",
         applies: may_lose,
         check,
     }],
@@ -63,24 +63,24 @@ fn confirmed_writes(facts: &Facts<'_>) -> usize {
 fn check(facts: &Facts<'_>) -> Judgement {
     let losses = facts.get::<All>();
     let Some(first) = losses.0.first() else {
-        let says = "No write that was confirmed is missing.";
+        let says = "No acknowledged write was lost.";
         return Judgement::checked(
             confirmed_writes(facts),
-            "confirmed writes",
+            "acknowledged writes",
             says.to_owned(),
             None,
         );
     };
     let name = facts.plan.process_label(first.process);
     let says = format!(
-        "The write of {} to key {} was confirmed, and is gone from {:.3} s on: {name} does not have it.",
+        "The write of value {} to key {} was acknowledged, but was lost at {:.3} s: {name} does not have it.",
         first.value,
         first.key,
         first.at.as_secs()
     );
     let all = match losses.0.len() {
         1 => says.clone(),
-        count => format!("{count} writes are lost. {says}"),
+        count => format!("{count} writes were lost. {says}"),
     };
     let evidence = Evidence {
         at: first.at.as_secs(),

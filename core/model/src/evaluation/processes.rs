@@ -19,9 +19,9 @@ fn auxiliary(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let is_one = own.replica >= node.members();
     let monitors = &moment.plan.shape.multi_zone_monitors;
     let says = if monitors.binary_search(&process).is_ok() {
-        "spans the zones of the replicas, and is lost only with a majority of them"
+        "spans the replicas' zones and fails only if a majority of those zones fail"
     } else {
-        "keeps no data of its own"
+        "stores no data"
     };
     (is_one && moment.status(process) == Status::Up).then(|| Mark {
         letter: node.auxiliaries.letter().to_ascii_uppercase(),
@@ -41,17 +41,17 @@ fn conditions(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     let condition = moment.condition(process);
     let mut rows = Vec::new();
     if condition.slowness != 1.0 {
-        let says = format!("{} times as long", condition.slowness);
-        rows.push(row("work takes", says));
+        let says = format!("{}x processing time", condition.slowness);
+        rows.push(row("slowdown", says));
     }
     if condition.errors > 0.0 {
         let says = format!("{} % of requests", condition.errors * 100.0);
-        rows.push(row("errors", says));
+        rows.push(row("error rate", says));
     }
     if condition.clock_offset != 0 || condition.clock_rate != 1.0 {
         let offset = condition.clock_offset as f64 / 1e9;
-        let says = format!("{offset:+} s, runs {} times as fast", condition.clock_rate);
-        rows.push(row("clock", says));
+        let says = format!("offset {offset:+} s, rate {}x", condition.clock_rate);
+        rows.push(row("clock skew", says));
     }
     rows
 }

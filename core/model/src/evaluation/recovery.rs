@@ -76,7 +76,7 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     after.retain(|one| one.outcome.is_some() || one.arrived + allowed < facts.recording.end);
     if baseline == 0.0 {
         return Recovery::Unknown(
-            "No request succeeded before the first fault, so there is no level to recover to.",
+            "No request succeeded before the first fault, so there is no baseline to recover to.",
         );
     }
     // The users of a closed loop send nothing more while their requests hang.
@@ -91,7 +91,7 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
             "The measured window ends less than 2 s after the last fault. Raise `duration`.",
         ),
         Some(at) if at + MIN_OBSERVED > facts.window().1 => Recovery::Unknown(
-            "Availability is back for less than 2 s when the measured window ends. Raise `duration`.",
+            "Availability recovered less than 2 s before the measured window ends. Raise `duration`.",
         ),
         Some(at) => Recovery::After(at - faults.last_change),
         None if faults.outlasts_run => Recovery::Unknown(
@@ -147,8 +147,9 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let judgement = match recovery(facts) {
         Recovery::After(span) => {
             let seconds = span.as_secs();
-            let says =
-                format!("Requests are answered as before {seconds:.1} s after the last fault.");
+            let says = format!(
+                "Availability returned to its baseline {seconds:.1} s after the last fault."
+            );
             Judgement::checked(facts.measured().len(), "requests", says, None)
         }
         Recovery::Never => still_down(facts),
@@ -163,7 +164,9 @@ fn still_down(facts: &Facts<'_>) -> Judgement {
     let tail = &all[all.len().saturating_sub(MIN_REQUESTS)..];
     let hanging = all.iter().filter(|one| one.outcome.is_none()).count();
     let symptom = if tail.last().is_some_and(|one| one.arrived < last) {
-        format!("no request was sent since, and earlier ones still hang ({hanging})")
+        format!(
+            "no request has been sent since, and earlier requests are stuck ({hanging} in flight)"
+        )
     } else {
         let percent = availability(tail).unwrap_or_default() * 100.0;
         format!(

@@ -9,14 +9,11 @@ use netsplit_engine::kernel::{LinkCondition, ProcessCondition};
 pub(super) fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
     let slow = (condition.slowness != 1.0).then(|| Impairment {
         kind: Kind::Slow,
-        says: format!("work takes {} times as long", condition.slowness),
+        says: format!("processing takes {}x as long", condition.slowness),
     });
     let faulty = (condition.errors > 0.0).then(|| Impairment {
         kind: Kind::Faulty,
-        says: format!(
-            "{} of requests get an error",
-            Unit::Share.print(condition.errors)
-        ),
+        says: format!("{} of requests fail", Unit::Share.print(condition.errors)),
     });
     let wrong = condition.clock_offset != 0 || condition.clock_rate != 1.0;
     let clock = wrong.then(|| {
@@ -24,7 +21,7 @@ pub(super) fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
         Impairment {
             kind: Kind::Clock,
             says: format!(
-                "its clock is {offset:+} s off and runs {} times as fast",
+                "clock skew: offset {offset:+} s, rate {}x",
                 condition.clock_rate
             ),
         }
@@ -61,11 +58,11 @@ impl RouteLinks {
     pub(super) fn impairments(&self) -> Vec<Impairment> {
         let slow = (self.extra > Span(0)).then(|| Impairment {
             kind: Kind::Slow,
-            says: format!("messages take {} longer", self.extra),
+            says: format!("{} of added latency", self.extra),
         });
         let lossy = (self.loss > 0.0).then(|| Impairment {
             kind: Kind::Lossy,
-            says: format!("{} of transmissions are lost", Unit::Share.print(self.loss)),
+            says: format!("{} packet loss", Unit::Share.print(self.loss)),
         });
         [slow, lossy].into_iter().flatten().collect()
     }
@@ -96,8 +93,8 @@ mod tests {
         let all = of_process(&condition);
         let kinds: Vec<Kind> = all.iter().map(|one| one.kind).collect();
         assert_eq!(kinds, [Kind::Slow, Kind::Faulty, Kind::Clock]);
-        assert_eq!(all[0].says, "work takes 10 times as long");
-        assert!(all[2].says.contains("-2 s off"), "{}", all[2].says);
+        assert_eq!(all[0].says, "processing takes 10x as long");
+        assert!(all[2].says.contains("offset -2 s"), "{}", all[2].says);
     }
 
     fn together(links: &[LinkCondition]) -> RouteLinks {
@@ -124,7 +121,7 @@ mod tests {
         let route = together(&links);
         assert_eq!(route.cut(), 0.5);
         let all = route.impairments();
-        assert_eq!(all[0].says, "messages take 200ms longer");
+        assert_eq!(all[0].says, "200ms of added latency");
         assert_eq!(all[1].kind, Kind::Lossy);
     }
 }

@@ -196,7 +196,7 @@ impl Replay {
                 attempt,
             } => (
                 self.plan.shape.topology.way(link),
-                format!("loses {}", about(kind, request, attempt)),
+                format!("drops {}", about(kind, request, attempt)),
                 true,
             ),
             What::Status { process, status } => (
@@ -208,13 +208,13 @@ impl Replay {
                 return None;
             }
             What::Fault { fault, begins } => {
-                let verb = if begins { "begins" } else { "ends" };
+                let verb = if begins { "starts" } else { "ends" };
                 let label = self.fault_label(fault);
                 ("fault".to_owned(), format!("{label}: {verb}"), begins)
             }
             What::Invoked { request } => (self.client_of(request), self.asks(request), false),
             What::Completed { request, outcome } => {
-                let says = format!("request {request} ends: {}", outcome.word());
+                let says = format!("request {request} completes: {}", outcome.word());
                 (self.client_of(request), says, !outcome.is_success())
             }
             // A breaker is observed too; changes of load are left to the charts.
@@ -270,8 +270,8 @@ fn merged(
 fn about(kind: MessageKind, request: u32, attempt: u16) -> String {
     match (request, attempt) {
         (NO_REQUEST, _) => kind.word().to_owned(),
-        (_, 0 | 1) => format!("{} of request {request}", kind.word()),
-        (_, again) => format!("{} of request {request}, attempt {again}", kind.word()),
+        (_, 0 | 1) => format!("{} for request {request}", kind.word()),
+        (_, again) => format!("{} for request {request}, attempt {again}", kind.word()),
     }
 }
 

@@ -18,22 +18,22 @@ fn judge(recording: &Recording) -> Judgement {
     let twice = first(operations, |operation| operation.endings > 1);
     let vanished = unended != recording.in_flight;
     let evidence = match twice {
-        Some(request) => Some(evidence(recording, request, "ended more than once")),
+        Some(request) => Some(evidence(recording, request, "completed more than once")),
         None if vanished => first(operations, |operation| operation.outcome.is_none())
-            .map(|request| evidence(recording, request, "neither ended nor is it in flight")),
+            .map(|request| evidence(recording, request, "never completed and is not in flight")),
         None => None,
     };
     let violated = twice.is_some() || vanished;
     let ended = operations.len() as u64 - unended;
     let says = if violated {
         format!(
-            "{} requests were sent, {ended} ended, but {} were in flight at the end.",
+            "Requests do not add up: {} sent, {ended} completed, {} in flight at the end.",
             operations.len(),
             recording.in_flight
         )
     } else {
         format!(
-            "Each of {} requests ended once, or is one of {unended} in flight at the end.",
+            "Every request completed exactly once or was still in flight at the end ({} sent, {unended} in flight).",
             operations.len()
         )
     };
@@ -105,7 +105,7 @@ mod tests {
         assert_eq!(verdict.holds, Holds::Yes);
         assert_eq!(
             verdict.says,
-            "Each of 3 requests ended once, or is one of 1 in flight at the end."
+            "Every request completed exactly once or was still in flight at the end (3 sent, 1 in flight)."
         );
         assert!(verdict.evidence.is_none());
     }
@@ -116,7 +116,7 @@ mod tests {
         assert_eq!(verdict.holds, Holds::No);
         let evidence = verdict.evidence.unwrap();
         assert_eq!(evidence.requests, [2]);
-        assert!(evidence.says.ends_with("ended more than once."));
+        assert!(evidence.says.ends_with("completed more than once."));
     }
 
     #[test]
@@ -125,11 +125,11 @@ mod tests {
         assert_eq!(verdict.holds, Holds::No);
         assert_eq!(
             verdict.says,
-            "5 requests were sent, 3 ended, but 1 were in flight at the end."
+            "Requests do not add up: 5 sent, 3 completed, 1 in flight at the end."
         );
         let evidence = verdict.evidence.unwrap();
         assert_eq!(evidence.requests, [2]);
-        assert!(evidence.says.contains("neither ended"));
+        assert!(evidence.says.contains("never completed"));
     }
 
     #[test]

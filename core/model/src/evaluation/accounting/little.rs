@@ -27,15 +27,21 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         at: 0.0,
         requests: Vec::new(),
         processes: nodes[index].processes().collect(),
-        says: format!("L and lambda T differ in {}.", sides(index)),
-    });
-    let says = match (wrong, busiest) {
-        (Some(index), _) => format!("L = lambda T does not hold in {}.", sides(index)),
-        (None, Some(index)) => format!(
-            "L = lambda T holds in every node, to the nanosecond; {}.",
+        says: format!(
+            "Mean concurrency L differs from arrival rate times mean time in {}.",
             sides(index)
         ),
-        (None, None) => "There is no node.".to_owned(),
+    });
+    let says = match (wrong, busiest) {
+        (Some(index), _) => format!(
+            "Little's law (L = lambda T) is violated in {}.",
+            sides(index)
+        ),
+        (None, Some(index)) => format!(
+            "Mean concurrency equals arrival rate times mean time (L = lambda T) in every node; {}.",
+            sides(index)
+        ),
+        (None, None) => "The scenario has no nodes.".to_owned(),
     };
     let used = recording.nodes.iter().filter(|node| node.arrived > 0);
     Judgement::checked(used.count(), "requests", says, evidence)
@@ -103,7 +109,7 @@ mod tests {
         recording.nodes[1].area += 1;
         let verdict = check(&Facts::new(&plan(), &recording));
         assert_eq!(verdict.holds, Holds::No);
-        assert!(verdict.says.contains("does not hold"), "{}", verdict.says);
+        assert!(verdict.says.contains("is violated"), "{}", verdict.says);
         assert_eq!(verdict.evidence.unwrap().processes, [1, 2, 3]);
     }
 }

@@ -10,7 +10,7 @@ pub(super) const ACCOUNTING: Observer = Observer {
     verdicts: &[
         VerdictDefinition {
             id: "conservation",
-            name: "Each request ends once",
+            name: "Request accounting",
             applies: always,
             check: conservation::check,
         },

@@ -15,7 +15,7 @@ use super::of_types;
 pub(super) const CHARTS: [ChartDefinition; 7] = [
     ChartDefinition {
         id: "latency",
-        title: "Latency of all answers",
+        title: "Latency, including failures",
         unit: Unit::Seconds,
         applies: always,
         lines: |facts| latency(facts.recording),
@@ -39,14 +39,14 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
     },
     ChartDefinition {
         id: "utilisation",
-        title: "Slots in use",
+        title: "Thread utilisation",
         unit: Unit::Share,
         applies: always,
         lines: utilisation,
     },
     ChartDefinition {
         id: "queue",
-        title: "Waiting",
+        title: "Queue length",
         unit: Unit::Count,
         applies: always,
         lines: queues,
@@ -60,7 +60,7 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
     },
     ChartDefinition {
         id: "messages",
-        title: "Messages between machines",
+        title: "Peer messages",
         unit: Unit::PerSecond,
         applies: has_peers,
         lines: messages,

@@ -70,14 +70,13 @@ fn failed(facts: &Facts<'_>) -> Option<String> {
 
 /// Says of a latency of all how many of them failed.
 pub(super) fn of_failures(facts: &Facts<'_>) -> Option<String> {
-    failed(facts).map(|share| {
-        format!("{share} of the requests failed, and count with the time until they did.")
-    })
+    failed(facts)
+        .map(|share| format!("{share} of requests failed; their time to failure is included."))
 }
 
 /// Says of a latency of successes how many it leaves out.
 pub(super) fn without_failures(facts: &Facts<'_>) -> Option<String> {
-    failed(facts).map(|share| format!("{share} of the requests failed, and are left out."))
+    failed(facts).map(|share| format!("{share} of requests failed and are excluded."))
 }
 
 /// Latencies of successful requests, in the order of arrival.

@@ -43,8 +43,8 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
             let metric = definition.of(&facts)?;
             Some(Metric {
                 id: format!("{} of {name}", metric.id),
-                name: format!("{} of {name}", metric.name.trim_end_matches(", all")),
-                definition: format!("Of requests of the type {name} only. {}", metric.definition),
+                name: format!("{} ({name})", metric.name),
+                definition: format!("For `{name}` requests only. {}", metric.definition),
                 line: None,
                 ..metric
             })

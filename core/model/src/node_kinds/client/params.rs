@@ -3,9 +3,9 @@
 use netsplit_base::params::declare;
 
 declare! {
-    /// Sends requests, as its `workload` says.
+    /// A source of requests. Its entry in `workload` sets the load.
     pub struct Client {
-        /// Zone the client is in, written `region/zone`.
+        /// The client's zone, written as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
     }
 }

@@ -18,7 +18,7 @@ impl NodeKind for Client {
     fn traits(&self) -> Traits {
         Traits {
             sends: true,
-            refuses_calls: Some("clients only call"),
+            refuses_calls: Some("clients cannot receive calls"),
             ..Traits::default()
         }
     }
@@ -42,7 +42,10 @@ impl NodeKind for Client {
     fn check(&self, site: Site<'_>, _: &Path, issues: &mut Issues) {
         let path = Path::root().child("workload").child(site.name);
         let Some(workload) = site.scenario.workload.get(site.name) else {
-            return issues.add(&path, "found nothing, but this client needs a workload");
+            return issues.add(
+                &path,
+                "expected a workload for this client, found none; add one under `workload`",
+            );
         };
         site.check_calls(&[workload.target()], &path.child("to"), issues);
         check_shape_of_rate(workload, &path, issues);
@@ -51,7 +54,7 @@ impl NodeKind for Client {
             && closed.journey.len() > JOURNEY
         {
             let found = closed.journey.len();
-            let problem = format!("found {found} operations, allowed are {JOURNEY}");
+            let problem = format!("expected at most {JOURNEY} operations, found {found}");
             issues.add(&path.child("journey"), problem);
         }
     }
@@ -85,14 +88,15 @@ fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues
     let known = listed(types.keys().map(String::as_str));
     for name in sent.iter().filter(|name| !types.contains_key(*name)) {
         let name = shorten(name);
-        let problem = format!("found \"{name}\", allowed are the names in `requests`: {known}");
+        let problem =
+            format!("expected a request type defined in `requests` ({known}), found \"{name}\"");
         issues.add(&path, problem);
     }
     let shares = sent.iter().filter_map(|name| types.get(name));
     if !sent.is_empty() && shares.map(|one| one.share).sum::<f64>() == 0.0 {
         issues.add(
             &path,
-            "found shares of 0 only, allowed is at least one above",
+            "expected at least one request type with a `share` above 0, found only 0",
         );
     }
 }
@@ -132,7 +136,7 @@ fn check_shape_of_rate(workload: &Workload, path: &Path, issues: &mut Issues) {
     {
         issues.add(
             &path.child("spike"),
-            "found a spike during the ramp, allowed is before or after it",
+            "expected a spike before or after the ramp, found one that overlaps it; change `at`",
         );
     }
 }
