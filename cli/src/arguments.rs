@@ -27,10 +27,9 @@ pub(crate) use limits::{max_events, run_limits};
 pub(crate) use search::{Inevitable, Search};
 pub(crate) use seeds::{Compare, Output, Sweep, Values};
 
-/// Simulates distributed systems: the cost and the correctness of a design.
+/// Simulates distributed systems to measure a design's performance, cost and correctness.
 ///
-/// A run depends only on the scenario and the seed: the same two give the same numbers on every machine, in the browser
-/// and in the terminal.
+/// Runs are deterministic: the same scenario and seed give the same results on every machine, in the browser and in the terminal.
 #[derive(Parser)]
 #[command(name = "netsplit", version, arg_required_else_help = true, after_help = EXAMPLES)]
 pub(crate) struct Arguments {
@@ -58,88 +57,88 @@ impl Arguments {
 /// The command.
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Lists the labs: scenarios that come with Netsplit.
+    /// Lists the labs (built-in scenarios).
     Labs(Labs),
-    /// Runs a scenario and prints its metrics and verdicts.
+    /// Runs a scenario and prints its SLOs, metrics and verdicts.
     Run(Run),
-    /// Says where the time of slow requests went.
+    /// Explains tail latency and the causes of failed requests.
     Why(Why),
-    /// Prints a run in a format that other tools read.
+    /// Exports a run as a history, CSV, trace or diagram.
     Record(Record),
     /// Compares two designs on the same seeds.
     Compare(Compare),
-    /// Runs a design with several values of a setting, on many seeds.
+    /// Runs a design over a range of values for one parameter.
     Sweep(Sweep),
-    /// Searches for luck and faults that break a design, and makes them as few and small as possible.
+    /// Searches seeds and faults for a failure, then shrinks it.
     Search(Search),
-    /// Finds the moment from which on a failure could no longer be avoided.
+    /// Finds when a failure became inevitable.
     Inevitable(Inevitable),
-    /// Tests the claims of labs over many seeds.
+    /// Tests a lab's claims over many seeds.
     Claims(Claims),
     /// Prints a link that contains a scenario.
     Link(Address),
-    /// Prints the scenario behind a link as JSON.
+    /// Prints the scenario in a link as JSON.
     Open(Open),
-    /// Checks a scenario: what is wrong, what does nothing, and what will hurt, with changes that mend it.
+    /// Checks a scenario for errors, ineffective settings and design risks, and suggests fixes.
     Lint(Lint),
-    /// Asks a few questions, and says what to decide, why, and which lab shows it.
+    /// Recommends design decisions from your answers to a few questions.
     Guide(Guide),
-    /// Prints a sensible, resilient scenario to begin with.
+    /// Prints a resilient starter scenario.
     New(New),
-    /// Prints the policies of calls as configuration of Envoy, Istio, gRPC, resilience4j or Polly.
+    /// Exports call policies as Envoy, Istio, gRPC, resilience4j or Polly configuration.
     Export(Export),
-    /// Reads configuration of these products as policies of calls.
+    /// Imports call policies from Envoy, Istio, gRPC, resilience4j or Polly configuration.
     Import(Import),
-    /// Lists the policies that products have by default.
+    /// Lists the default call policies of real products.
     Products(Products),
-    /// Makes a distribution of latencies that were measured elsewhere.
+    /// Builds a latency distribution from your measurements.
     Latency(Latency),
-    /// Prints the JSON Schema of scenarios, for editors.
+    /// Prints the JSON Schema for scenario files.
     Schema,
-    /// Prints digests of runs: equal digests, equal runs.
+    /// Prints a hash of each run; identical runs have identical digests.
     Digest(Digest),
-    /// Checks if a history, such as one of Jepsen, is linearizable.
+    /// Checks a history, such as a Jepsen log, for linearizability or another consistency model.
     Check(Check),
-    /// Compares measurements with the figures of papers and formulas.
+    /// Compares simulation results with published figures and formulas.
     Validate(Validate),
     /// Prints a shell completion script.
     Completions(Completions),
 }
 
 const EXAMPLES: &str = "\
-Start here:
-  netsplit labs --verbose                        which labs there are, and their controls
-  netsplit run start                             run one
-  netsplit run start --set rate=400/s --seed 7   the same under more load and with other luck
-  netsplit why start                             where the time of its slow requests went
-  netsplit new web-app > mine.json               begin a design of your own
-  netsplit run mine.json                         its objectives decide the exit code
-  netsplit lint mine.json                        what will hurt, and what a change is worth
-  netsplit compare start --with rate=400/s       whether a change helps, beyond chance
-  netsplit search mine.json                      what breaks it
+Getting started:
+  netsplit labs --verbose                        list the labs and their controls
+  netsplit run start                             run a lab
+  netsplit run start --set rate=400/s --seed 7   run it with more load and another seed
+  netsplit why start                             explain its tail latency
+  netsplit new web-app > mine.json               create your own design
+  netsplit run mine.json                         check its SLOs, which set the exit code
+  netsplit lint mine.json                        find design risks and measure fixes
+  netsplit compare start --with rate=400/s       test whether a change is significant
+  netsplit search mine.json                      find faults that break the design
   netsplit link mine.json                        share it
-  netsplit export mine.json --as envoy           take its timeouts, retries and limits to a real system
-  netsplit import envoy.yaml --as envoy          bring those of a real system here
-  netsplit check jepsen.log                      judge what another system did
-  netsplit validate                              judge Netsplit itself, by published figures
+  netsplit export mine.json --as envoy           export its timeouts, retries and limits
+  netsplit import envoy.yaml --as envoy          import policies from a real system
+  netsplit check jepsen.log                      check a real system's history
+  netsplit validate                              check Netsplit against published figures
   netsplit completions bash                      print a shell completion script
 
-Exit codes: 0 if all that was asked for passed, 1 if something failed, 2 if the input is refused,
+Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is invalid,
 3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.";
 
 const SOURCES: &str = "\
-A lab (\"start\"), a file (\"mine.json\", or \"./start\" if it is called like a lab), \
-a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for JSON on the standard input";
+A lab (\"start\"), a file (\"mine.json\", or \"./start\" if it has a lab's name), \
+a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for JSON on standard input";
 
 /// Lists the labs.
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
   netsplit labs
-  netsplit labs --verbose                        with their controls: names for --set, and allowed values
+  netsplit labs --verbose                        include control names for --set, and their ranges
   netsplit labs --json | jq -r '.[].id'")]
 pub(crate) struct Labs {
-    /// Shows the controls of each lab, with their values and limits.
+    /// Shows each lab's controls with their ranges, and its things to try with their answers.
     #[arg(long, short)]
     pub(crate) verbose: bool,
     /// Prints JSON.
@@ -155,31 +154,30 @@ Examples:
   netsplit run start --set rate=400/s --set nodes.app.replicas=4
   netsplit run '?lab=load-balancing&balance=random' --seed 3
   netsplit run mine.json --json | jq .summary.p99
-  netsplit run large.json --sample 1000          100,000 requests a second for a minute
+  netsplit run large.json --sample 1000          100,000 requests per second for a minute
   netsplit open start | jq '.objectives += [{want: \"p99 <= 90ms\"}]' | netsplit run -
 
-Exit codes: 0 if the objectives hold, 1 if one does not or cannot be decided or if the run was cut short, 2 if the
-input is refused.")]
+Exit codes: 0 if all SLOs passed, 1 if an SLO failed or is inconclusive or the run was truncated, 2 if the input is invalid.")]
 pub(crate) struct Run {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Ends the run after N seconds of computing, and judges it up to there.
+    /// Stops after N seconds of wall-clock time and evaluates the run up to that point.
     #[arg(long, value_name = "N", value_parser = patience, allow_negative_numbers = true)]
     pub(crate) max_seconds: Option<u64>,
-    /// Keeps one request in N, so that a system of 100,000 requests a second fits into memory; verdicts, which need all, are not given.
+    /// Records one request in N, so that 100,000 requests per second fit in memory. Verdicts need every request and are omitted.
     #[arg(long, value_name = "N", value_parser = sample, allow_negative_numbers = true)]
     pub(crate) sample: Option<u32>,
     /// Prints the definition of each metric.
     #[arg(long, short)]
     pub(crate) verbose: bool,
-    /// Prints JSON; numbers are in seconds, shares of 1, dollars and plain counts.
+    /// Prints JSON. Values are in seconds, ratios from 0 to 1, dollars and counts.
     #[arg(long)]
     pub(crate) json: bool,
-    /// Writes the objectives and verdicts to a file as `JUnit` XML too.
+    /// Also writes the SLO results and verdicts to a file as `JUnit` XML.
     #[arg(long, value_name = "FILE")]
     pub(crate) junit: Option<PathBuf>,
-    /// Writes a summary to a file as Markdown too.
+    /// Also writes a Markdown summary to a file.
     #[arg(long, value_name = "FILE")]
     pub(crate) markdown: Option<PathBuf>,
 }
@@ -187,23 +185,23 @@ pub(crate) struct Run {
 /// Says where time went.
 #[derive(Args)]
 #[command(after_help = "\
-The mean latency of the slowest hundredth, and of the requests around the median, in parts that add up to it: queues, work, links,
-permits, waits before retries, attempts in vain. Where calls ran at once, the one that was waited for counts.
-Failed requests are grouped by where the failure began. Event delay is split into broker, backlog, redelivery and handler.
+Breaks down the mean latency of the slowest 1 % of requests, and of requests around the median, into queueing, processing, network,
+permit waits, retry backoff and failed attempts. For parallel calls, only the critical path counts.
+Failed requests are grouped by root cause. Event delay is split into broker, backlog, redelivery and handler.
 
 Examples:
   netsplit why load-balancing
   netsplit why start --set rate=400/s --seed 7
-  netsplit why start --request 1234              one request, step by step
+  netsplit why start --request 1234              trace one request
   netsplit why mine.json --json | jq .parts")]
 pub(crate) struct Why {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Shows one request by its number, as the page and `run` tell it.
+    /// Traces one request, identified by the number shown in the playground or by `run`.
     #[arg(long, value_name = "ID", value_parser = request, allow_negative_numbers = true)]
     pub(crate) request: Option<u32>,
-    /// Prints JSON; numbers are in seconds.
+    /// Prints JSON. Times are in seconds.
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -212,8 +210,8 @@ pub(crate) struct Why {
 #[derive(Args)]
 #[command(after_help = "\
 Formats:
-  edn, jsonl   the Jepsen history of the store that decides `linearizable`, for Knossos and `netsplit check`
-  csv          every line of every chart, a row for each value
+  edn, jsonl   the Jepsen history of the store that the `linearizable` verdict checks, for Knossos and `netsplit check`
+  csv          all chart series, one row per value
   perfetto     requests, calls, load and faults over time, for ui.perfetto.dev and chrome://tracing
   mermaid      the architecture as a flowchart, for Markdown
 
@@ -224,7 +222,7 @@ pub(crate) struct Record {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// The format: edn, jsonl, csv, perfetto or mermaid.
+    /// Output format: edn, jsonl, csv, perfetto or mermaid.
     #[arg(long = "as", value_name = "FORMAT")]
     pub(crate) format: formats::Format,
 }
@@ -234,10 +232,11 @@ pub(crate) struct Record {
 pub(crate) struct Selection {
     #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
     source: String,
-    /// Sets a control ("rate=400/s") or any parameter by its path ("nodes.app.replicas=4"); may be repeated.
+    /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated. Every scenario also accepts
+    /// "global.latency=50ms" (added one way on every link), "global.loss=1%" (packet loss), "global.errors=5%" (error rate) and "global.load=2" (load multiplier).
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     set: Vec<(String, String)>,
-    /// Seed of the run; without it, the seed of the link, or 1.
+    /// Random seed. Defaults to the link's seed, or 1.
     #[arg(long, value_name = "N", value_parser = seed, allow_negative_numbers = true)]
     seed: Option<u32>,
 }
@@ -250,12 +249,12 @@ Examples:
   netsplit claims load-balancing --seeds 20
   netsplit claims mine.json --json
 
-Exit codes: 0 if all claims hold, 1 if one fails or is inconclusive, 2 if the input is refused.")]
+Exit codes: 0 if all claims passed, 1 if a claim failed or is inconclusive, 2 if the input is invalid.")]
 pub(crate) struct Claims {
-    /// Source of the claims: a lab, a file, a link or -; without it, every lab.
+    /// A lab, a file, a link or - for standard input. Defaults to all labs.
     #[arg(value_name = "LAB")]
     pub(crate) source: Option<String>,
-    /// Tests the seeds 1 to N; without it, the number that each claim sets.
+    /// Tests seeds 1 to N. Defaults to each claim's own seed count.
     #[arg(long, value_name = "N", value_parser = seeds, allow_negative_numbers = true)]
     pub(crate) seeds: Option<u32>,
     /// Prints JSON.
@@ -273,7 +272,7 @@ pub(crate) struct Address {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Address of a page with Netsplit; without it, the link is relative.
+    /// URL of a Netsplit site. By default the link is relative.
     #[arg(long, value_name = "URL", value_parser = base, default_value = "")]
     pub(crate) base: String,
 }
@@ -283,7 +282,7 @@ pub(crate) struct Address {
 #[command(after_help = "\
 Examples:
   netsplit open 'https://example.org/netsplit/?lab=start&rate=400/s' > mine.json
-  netsplit open start                            a lab is a beginning for a scenario of your own")]
+  netsplit open start                            use a lab as a template for your own scenario")]
 pub(crate) struct Open {
     #[arg(value_name = "LINK", help = SOURCES)]
     pub(crate) source: String,
@@ -299,12 +298,12 @@ Examples:
   netsplit export mine.json --as resilience4j >> application.yaml
   netsplit export mine.json --as polly > Pipelines.cs
 
-Each value says which policy it comes from, and the beginning lists what the product does otherwise or not at all. JSON has no
-comments: for gRPC all this goes to the standard error.")]
+Comments give the source policy of each value, and a header lists where the product behaves differently or lacks a feature.
+For gRPC these notes go to standard error, because JSON has no comments.")]
 pub(crate) struct Export {
     #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
     pub(crate) source: String,
-    /// The product: envoy, istio, grpc, resilience4j or polly.
+    /// Target product: envoy, istio, grpc, resilience4j or polly.
     #[arg(long = "as", value_name = "PRODUCT")]
     pub(crate) product: Format,
 }
@@ -312,22 +311,22 @@ pub(crate) struct Export {
 /// Reads configuration of a product as policies of calls.
 #[derive(Args)]
 #[command(after_help = "\
-Whole files are read, and parts of them. What is not understood is told.
+Accepts complete configuration files or fragments. Unsupported settings are reported.
 
 Examples:
   netsplit import envoy.yaml --as envoy
   netsplit import application.yaml --as resilience4j --into mine.json --call 'shop->carts' > tuned.json")]
 pub(crate) struct Import {
-    /// A file, or - for the standard input.
+    /// The configuration file, or - for standard input.
     #[arg(value_name = "FILE|-")]
     pub(crate) file: String,
-    /// The product: envoy, istio, grpc, resilience4j or polly.
+    /// Source product: envoy, istio, grpc, resilience4j or polly.
     #[arg(long = "as", value_name = "PRODUCT")]
     pub(crate) product: Format,
-    /// A scenario that gets the policies, and is printed: a lab, a file, or a link.
+    /// Applies the policies to this lab, file or link, and prints the resulting scenario.
     #[arg(long, value_name = "LAB|FILE|LINK", requires = "call")]
     pub(crate) into: Option<String>,
-    /// The call that gets them.
+    /// The call to apply the policies to.
     #[arg(long, value_name = "CALLER->CALLEE", requires = "into")]
     pub(crate) call: Option<String>,
 }
@@ -335,27 +334,27 @@ pub(crate) struct Import {
 /// Lists the policies that products have by default.
 #[derive(Args)]
 #[command(after_help = "\
-Each value can be set as it stands: netsplit run start --set 'calls.lb->app.breaker={...}'")]
+Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.breaker={...}'")]
 pub(crate) struct Products {
-    /// Part of the name of a product.
+    /// Lists only products whose name contains this text.
     pub(crate) product: Option<String>,
 }
 
 /// Makes a distribution of latencies that were measured elsewhere.
 #[derive(Args)]
 #[command(after_help = "\
-Reads percentiles as people write them (p50=20ms p99=180ms), the summaries of wrk2, k6, oha and vegeta, percentiles of an
-HdrHistogram, buckets of a Prometheus histogram, or single latencies, one a line.
+Accepts percentiles (p50=20ms p99=180ms), wrk2, k6, oha and vegeta summaries, HdrHistogram percentiles,
+Prometheus histogram buckets, or raw latencies, one per line.
 
 Examples:
   echo 'p50=20ms p90=45ms p99=180ms' | netsplit latency -
   vegeta report results.bin | netsplit latency - --verbose
   netsplit run mine.json --set \"nodes.db.read=$(netsplit latency db.csv)\"")]
 pub(crate) struct Latency {
-    /// A file, or - for the standard input.
+    /// The measurements: a file, or - for standard input.
     #[arg(value_name = "FILE|-")]
     pub(crate) source: String,
-    /// Unit of numbers that have none.
+    /// Unit for numbers that are written without one.
     #[arg(long, value_name = "TIME", default_value = "1ms")]
     pub(crate) unit: Span,
     /// Compares the distribution with the data.
@@ -366,24 +365,24 @@ pub(crate) struct Latency {
 /// Compares measurements with published figures.
 #[derive(Args)]
 #[command(after_help = "\
-Each row is a figure of a paper, or a closed form, and what ordinary scenarios give: docs/validation.md says how to read it.
-Nothing is fitted; what does not hold is told as that.
+Each row compares a published figure or a closed-form result with a simulation, and reports any mismatch.
+docs/validation.md describes the method.
 
 Examples:
   netsplit validate                              every row
-  netsplit validate --only M/M/1                 those whose topic, name or source has this text
+  netsplit validate --only M/M/1                 rows whose topic, name or source contains this text
   netsplit validate --json | jq '.[] | select(.holds | not)'
-  netsplit validate --rows mine.json             rows of your own, in the same form: docs/validation.md
+  netsplit validate --rows mine.json             your own rows, in the format given in docs/validation.md
 
-Exit codes: 0 if every row holds, 1 if one does not, 2 if the input is refused.")]
+Exit codes: 0 if every row passed, 1 if a row failed, 2 if the input is invalid.")]
 pub(crate) struct Validate {
-    /// Only rows with this text in topic, name or source; case does not matter.
+    /// Checks only rows whose topic, name or source contains this text (case-insensitive).
     #[arg(long, value_name = "TEXT", default_value = "")]
     pub(crate) only: String,
-    /// Rows of this file instead of those that come with Netsplit.
+    /// Reads the rows from this file instead of using the built-in rows.
     #[arg(long, value_name = "FILE")]
     pub(crate) rows: Option<String>,
-    /// Prints JSON; numbers are in seconds, shares of 1 and plain counts.
+    /// Prints JSON. Values are in seconds, ratios from 0 to 1 and counts.
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -391,16 +390,16 @@ pub(crate) struct Validate {
 /// Prints digests of runs.
 #[derive(Args)]
 #[command(after_help = "\
-Each line is the lab, the seed and the digest of everything that was recorded.
+Each line gives the lab, the seed and a hash of the whole recording.
 
 Examples:
   netsplit digest                                every lab on seed 1
   netsplit digest start --seeds 20")]
 pub(crate) struct Digest {
-    /// The scenario: a lab, a file, a link or -; without it, every lab.
+    /// A lab, a file, a link or - for standard input. Defaults to all labs.
     #[arg(value_name = "LAB")]
     pub(crate) source: Option<String>,
-    /// Runs the seeds 1 to N.
+    /// Runs seeds 1 to N.
     #[arg(long, value_name = "N", value_parser = seeds, allow_negative_numbers = true, default_value = "1")]
     pub(crate) seeds: u32,
     /// Prints JSON.
@@ -426,18 +425,18 @@ fn setting(text: &str) -> Result<(String, String), String> {
         Some((name, value)) if !name.trim().is_empty() => {
             Ok((name.trim().to_owned(), value.to_owned()))
         }
-        _ => Err("allowed is NAME=VALUE such as rate=400/s".to_owned()),
+        _ => Err("expected NAME=VALUE, such as rate=400/s".to_owned()),
     }
 }
 
 fn seed(text: &str) -> Result<u32, String> {
     text.parse()
-        .map_err(|_| format!("allowed is a whole number from 0 to {}", u32::MAX))
+        .map_err(|_| format!("expected a whole number from 0 to {}", u32::MAX))
 }
 
 fn request(text: &str) -> Result<u32, String> {
     text.parse()
-        .map_err(|_| "allowed is the number of a request, from 0".to_owned())
+        .map_err(|_| "expected a request number, starting at 0".to_owned())
 }
 
 fn seeds(text: &str) -> Result<u32, String> {
@@ -446,22 +445,22 @@ fn seeds(text: &str) -> Result<u32, String> {
         .parse()
         .ok()
         .filter(|number| (1..=MOST).contains(number));
-    number.ok_or_else(|| format!("allowed is a whole number from 1 to {MOST}"))
+    number.ok_or_else(|| format!("expected a whole number from 1 to {MOST}"))
 }
 
 fn patience(text: &str) -> Result<u64, String> {
     let number = text.parse().ok().filter(|number| *number > 0);
-    number.ok_or_else(|| "allowed is a whole number of seconds from 1".to_owned())
+    number.ok_or_else(|| "expected a whole number of seconds, at least 1".to_owned())
 }
 
 fn sample(text: &str) -> Result<u32, String> {
     let number = text.parse().ok().filter(|number| *number > 0);
-    number.ok_or_else(|| format!("allowed is a whole number from 1 to {}", u32::MAX))
+    number.ok_or_else(|| format!("expected a whole number from 1 to {}", u32::MAX))
 }
 
 fn base(text: &str) -> Result<String, String> {
     if text.contains(['?', '#']) {
-        return Err("allowed is an address without ? and #".to_owned());
+        return Err("expected a URL without ? or #".to_owned());
     }
     Ok(text.to_owned())
 }
@@ -505,7 +504,7 @@ mod tests {
         let said = sentence(&error.err().unwrap().to_string());
         assert_eq!(
             said,
-            "invalid value '-1' for '--seed <N>': allowed is a whole number from 0 to 4294967295"
+            "invalid value '-1' for '--seed <N>': expected a whole number from 0 to 4294967295"
         );
     }
 }

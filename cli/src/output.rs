@@ -15,7 +15,7 @@ pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
     fs::write(file, text).map_err(|cause| {
         let issue = Issue {
             path: file.display().to_string(),
-            problem: format!("this cannot be written: {cause}"),
+            problem: format!("cannot write this file: {cause}"),
         };
         issue.into()
     })
@@ -55,7 +55,7 @@ pub(crate) fn escaped(json: &str) -> String {
 }
 
 fn unwritable(why: &str) -> Issues {
-    Issue::whole(format!("the output cannot be written: {why}")).into()
+    Issue::whole(format!("cannot write the output: {why}")).into()
 }
 
 /// Prints problems, one sentence per line.

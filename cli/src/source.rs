@@ -128,7 +128,7 @@ fn read_file(name: &str) -> Result<String, String> {
 fn open_file(name: &str) -> Result<File, Unread> {
     let file = File::open(name)?;
     if file.metadata()?.is_dir() {
-        let problem = "found a directory, allowed is a file";
+        let problem = "expected a file, found a directory";
         return Err(Unread::Unfit(problem.to_owned()));
     }
     Ok(file)
@@ -138,7 +138,7 @@ fn open_file(name: &str) -> Result<File, Unread> {
 fn unreadable(problem: Unread) -> String {
     let labs: Vec<_> = presets::all().iter().map(|preset| preset.id).collect();
     let missing = format!(
-        "found neither a lab nor a file of this name; allowed is a lab ({}), a file, a link, or - for the standard input",
+        "expected a lab, a file, a link, or - for standard input, found no lab or file with this name; the labs are {}",
         labs.join(", ")
     );
     sentence(problem, missing)
@@ -146,7 +146,7 @@ fn unreadable(problem: Unread) -> String {
 
 /// Problem of a history that was not read.
 fn unread(problem: Unread) -> String {
-    let missing = "found no file of this name, allowed is a file, or - for the standard input";
+    let missing = "expected a file, or - for standard input, found no file with this name";
     sentence(problem, missing.to_owned())
 }
 
@@ -154,7 +154,7 @@ fn sentence(problem: Unread, missing: String) -> String {
     match problem {
         Unread::Unfit(problem) => problem,
         Unread::Refused(error) if error.kind() == ErrorKind::NotFound => missing,
-        Unread::Refused(error) => format!("this file cannot be read: {error}"),
+        Unread::Refused(error) => format!("cannot read this file: {error}"),
     }
 }
 
@@ -162,7 +162,7 @@ fn read(input: impl Read) -> Result<String, String> {
     let bytes = read_bytes(input, LARGEST).map_err(unreadable)?;
     String::from_utf8(bytes).map_err(|error| {
         let at = error.utf8_error().valid_up_to();
-        format!("found bytes that are not UTF-8 at offset {at}, allowed is JSON in UTF-8")
+        format!("expected UTF-8 text, found invalid bytes at offset {at}")
     })
 }
 
@@ -172,7 +172,7 @@ fn read_bytes(input: impl Read, largest: usize) -> Result<Vec<u8>, Unread> {
     input.take(largest as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > largest {
         return Err(Unread::Unfit(format!(
-            "found more than {largest} bytes, allowed are at most these"
+            "expected at most {largest} bytes, found more"
         )));
     }
     Ok(bytes)

@@ -6,11 +6,10 @@ use netsplit_core::verdicts::judge::{ConsistencyModel, Judge};
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Options};
 
 const HISTORIES: &str = "\
-Linearizable: all operations fit into one order that respects real time and in which every read
-returns the value that was written last. Each key is judged for itself. An operation that ends in
-\"info\", or never, may have taken effect or not.
+A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
+Each key is checked separately. An operation that ends in \"info\", or never completes, may or may not have taken effect.
 
-Formats, told apart by their content; files compressed by gzip are unpacked:
+Formats (detected automatically; gzip files are decompressed):
   JSON objects, one after another or in one array
     {\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"key\": \"x\", \"value\": 3, \"time\": 120}
     {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"key\": \"x\", \"value\": 3, \"time\": 250}
@@ -18,88 +17,84 @@ Formats, told apart by their content; files compressed by gzip are unpacked:
     {:process 0, :type :invoke, :f :write, :value 3}
   lines of a jepsen.log
     INFO  jepsen.util - 0 :invoke :write 3
-  records of whole operations in JSON or EDN, as users of Porcupine log them
+  Porcupine-style records in JSON or EDN, one per operation
     {\"client\": 0, \"input\": {\"op\": \"put\", \"key\": \"x\", \"value\": 3}, \"call\": 120, \"output\": {},
      \"return\": 250}
 
 Events:
   type   invoke, ok, fail or info
   f      read, write, cas (its value is [expected, new]), get, put, append, acquire or release
-  key    may be left out: there is one register then, unless values hold the keys (--keys)
-  index  is the order, where every event has one; else time (nanoseconds), where every event has
-         one; else the lines. At equal times an invocation comes before a completion.
-  error  of a failed cas: it had no effect, and no more is known; unless the error is called
-         mismatch, precondition-failed or the like, which says what a failure without error does
-  A completion that names another key or value than its invocation is refused; nil names none.
-Records, in which case and underscores of names do not matter (ClientId, client_id):
+  key    optional; without it the history has a single register, unless the values contain the keys (--keys)
+  index  orders the events if every event has one; otherwise time (nanoseconds) does, or else line order. At equal times an invocation comes before a completion.
+  error  on a failed cas, means only that the cas had no effect. An error such as mismatch or precondition-failed
+         is treated like a failure without an error (--failed-cas).
+  A completion must have the same key and value as its invocation, or nil.
+Record fields, whose names ignore case and underscores (ClientId, client_id):
   input   op (get, put, append, read, write or cas, or 0 for get, 1 for put, 2 for append or cas),
-          key, value; of a cas expected and new, arg1 and arg2, or the pair as value
+          key, value; for a cas: expected and new, arg1 and arg2, or the pair as value
   output  value of a read; exists: false (nil), ok: false (a cas that failed), unknown: true or an
-          error (the outcome is unknown, as it is without return)
+          error (the outcome is unknown, as it is when return is missing)
 Values:
   Numbers are compared exactly, whatever their length. In JSON 1 and 1.0 are equal, in EDN they
-  differ. Maps and sets are equal by content, and a list is a vector.
+  differ. Maps and sets are equal by content, and lists equal vectors.
 
 Examples:
-  netsplit check jepsen.log                  etcd under Jepsen: absent at first, nil means absent,
+  netsplit check jepsen.log                  Jepsen's etcd test: keys start absent, nil means absent,
                                              a failed cas saw another value
   netsplit check history.edn --initial 0 --nil unknown --failed-cas no-effect
-                                             as Knossos reads it: 0 at first, a read of nil says
-                                             nothing, a failed cas only had no effect
+                                             Knossos semantics: keys start at 0, nil reads are ignored, a failed cas only has no effect
   netsplit check history.edn --keys tuples   independent keys: values are [key value]
-  netsplit check kv.edn --model kv           get, put and append of text
+  netsplit check kv.edn --model kv           get, put and append on strings
   netsplit check history.edn --model list-append --consistency snapshot-isolation
                                              transactions of [:append 3 1] and [:r 3 nil]
   netsplit check history.edn --consistency causal
-                                             nobody finds an effect without its causes
+                                             no process sees an effect before its causes
   netsplit check log.jsonl --read-value result
-                                             the value of a read that is ok is in \"result\"
+                                             successful reads have their value in \"result\"
   grep -v nemesis history.jsonl | netsplit check - --json | jq .violation
 
-Consistency of operations on keys, each with all that is below it:
-  linearizable         one order of the operations on each key, which respects time
-  sequential           one order of all operations, which keeps that of each process
+Consistency models for key operations, strongest first:
+  linearizable         one order of the operations on each key, consistent with real time
+  sequential           one order of all operations, consistent with each process's program order
   causal               an order for each process, in which no effect comes before its causes
-  read-your-writes     a process finds what it wrote, or something newer
-  monotonic-reads      a process finds nothing older than before
-  monotonic-writes     the writes of a process are seen in their order
-  writes-follow-reads  a write is seen after what its process had found before
-  For causal and below, a value that is found must have been written once: only then is it known
-  whose it is.
+  read-your-writes     a process reads its own writes, or newer values
+  monotonic-reads      a process never reads an older value than it has already read
+  monotonic-writes     a process's writes become visible in the order issued
+  writes-follow-reads  a write becomes visible after the values that its process had read
+  Causal and weaker models need unique written values, so that each read identifies its write.
 
-Isolation levels of list-append and rw-register, by Elle's names, and the anomalies each forbids:
+Isolation levels of list-append and rw-register, as named by Elle, and the anomalies each forbids:
   read-uncommitted     G0
   read-committed       also G1a, G1b and G1c
   snapshot-isolation   also internal, lost-update, G-single and G-nonadjacent
   serializable         also G2-item; repeatable-read is the same, as there are no predicate reads
   strong-session-read-uncommitted, strong-session-read-committed,
   strong-session-snapshot-isolation, strong-session-serializable
-                       the same in the order of each process (G-single-process and so on)
+                       also respect per-process order (G-single-process and so on)
   strong-read-uncommitted, strong-read-committed, strong-snapshot-isolation, strict-serializable
-                       the same in real-time order (G-single-realtime and so on)
+                       also respect real-time order (G-single-realtime and so on)
 
-Exit codes: 0 if it is linearizable, or what else is asked for, 1 if not (with the operations that
-show it), 2 if the input is refused, 3 if it is inconclusive: nothing was read, or the search
+Exit codes: 0 if the check passed, 1 if it failed (the offending operations are printed), 2 if the input is invalid, 3 if it is inconclusive: nothing was read, or the search
 reached --max-steps.";
 
 /// Judges a history.
 #[derive(Args)]
 #[command(after_help = HISTORIES)]
 pub(crate) struct Check {
-    /// The history: a file, or - for the standard input.
+    /// The history: a file, or - for standard input.
     #[arg(value_name = "HISTORY|-")]
     pub(crate) source: String,
-    /// Model of a key: register, cas-register, kv or mutex; or a whole workload: list-append, rw-register, multi-register, long-fork, bank, counter, set or queue. Without
-    /// it, the simplest that has all operations of the history, and kv if reads return the empty text where nobody wrote it.
+    /// Data model (register, cas-register, kv or mutex) or workload (list-append, rw-register, multi-register, long-fork, bank, counter, set or queue).
+    /// Defaults to the simplest model that supports every operation in the history, or kv if reads of unwritten keys return an empty string.
     #[arg(long, value_name = "MODEL")]
     pub(crate) model: Option<Judge>,
-    /// The promise that the history must keep. Operations on keys: linearizable (usual), sequential, causal, read-your-writes, monotonic-reads,
-    /// monotonic-writes or writes-follow-reads. Transactions of list-append and rw-register: an isolation level from the list below; the
+    /// Consistency model to check. For key operations: linearizable (default), sequential, causal, read-your-writes, monotonic-reads,
+    /// monotonic-writes or writes-follow-reads. For list-append and rw-register transactions: an isolation level listed below; the
     /// default is serializable.
     #[arg(long, value_name = "WORD")]
     pub(crate) consistency: Option<ConsistencyModel>,
-    /// Value of every key at first: nil, a number, a text ("\"3\"" in quotes for the text) or EDN such as :a. For counter, its start value; for bank,
-    /// the balance of each account.
+    /// Initial value of every key: nil, a number, a string (quote a numeric string: "\"3\"") or EDN such as :a. For counter, the starting value; for bank,
+    /// each account's balance.
     #[arg(
         long,
         value_name = "V",
@@ -107,20 +102,20 @@ pub(crate) struct Check {
         allow_negative_numbers = true
     )]
     pub(crate) initial: Value,
-    /// Meaning of a read of nil: absent (there is no value) or unknown (nothing).
+    /// Meaning of a read that returns nil: absent (the key has no value) or unknown (the read gives no information).
     #[arg(long, value_name = "MEANING", default_value = "absent")]
     pub(crate) nil: Nil,
-    /// Meaning of a failed compare-and-set without error: observed (another value was there) or no-effect (only that).
+    /// Meaning of a compare-and-set that fails without an error: observed (it saw a different value) or no-effect (it only changed nothing).
     #[arg(long, value_name = "MEANING", default_value = "observed")]
     pub(crate) failed_cas: FailedCas,
-    /// Place of the key of an operation: tuples (values are [key value]), field (the field key), none (one register),
-    /// or detect (tuples if every read is invoked with [key nil], else the field).
+    /// Location of each operation's key: tuples (values are [key value]), field (the "key" field), none (a single register),
+    /// or detect (tuples if every read is invoked with [key nil], otherwise field).
     #[arg(long, value_name = "PLACE", default_value = "detect")]
     pub(crate) keys: Keys,
-    /// Field in which a read that is ok has its value, where that is not "value".
+    /// Field that holds the result of a successful read. Defaults to "value".
     #[arg(long, value_name = "FIELD")]
     pub(crate) read_value: Option<String>,
-    /// Search budget in steps; beyond it the result is inconclusive (exit code 3).
+    /// Search budget in steps. If it runs out, the result is inconclusive (exit code 3).
     #[arg(long, value_name = "N", default_value_t = Options::default().steps)]
     pub(crate) max_steps: u64,
     /// Prints JSON.

@@ -11,29 +11,29 @@ Examples:
   netsplit lint mine.json
   jq '.nodes.app.replicas = 5' mine.json | netsplit lint -
   netsplit lint mine.json --json | jq '.[].path'
-  netsplit lint mine.json --fix > mended.json    with the fixes that measure no worse
+  netsplit lint mine.json --fix > fixed.json     apply the fixes that cause no regression
 
-Lint runs the scenario. For each SLO or verdict that fails or is inconclusive, it names the causes and searches for a cure that passes
+Lint runs the scenario. For each SLO or verdict that fails or is inconclusive, it names the causes and searches for a fix that passes
 on every seed.
 
 It also finds classic mistakes: calls without a timeout or a bulkhead, timeouts that outlive the caller, retries in every layer, without
 jitter, without a budget or of writes that are not idempotent, unbounded queues, an even number of voting replicas, stale reads where
-fresh ones are wanted, money on eventual consistency, a shared database, and call chains. It measures each fix on the same seeds as the
+fresh reads are required, payments on an eventually consistent store, a shared database, and call chains. It measures each fix on the same seeds as the
 original, and lists the advice by benefit.
 
-Exit codes: 0 if every part has an effect, 1 if one has none, 2 if the scenario is refused. A failed SLO does not change the exit code:
+Exit codes: 0 if every setting has an effect, 1 if a setting has none, 2 if the scenario is invalid. A failed SLO does not change the exit code:
 use `netsplit run` to gate a build on SLOs.")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]
     pub(crate) source: String,
-    /// Exits with 1 for a classic mistake too.
+    /// Also exits with 1 if a classic mistake is found.
     #[arg(long)]
     pub(crate) strict: bool,
-    /// Prints the scenario with the fixes that measure no worse, and lists applied and omitted fixes on standard error.
+    /// Prints the scenario with the fixes that cause no measured regression, and lists applied and omitted fixes on standard error.
     /// With `--seeds 0` nothing is measured, so nothing is applied.
     #[arg(long)]
     pub(crate) fix: bool,
-    /// Seeds on which the scenario and each change are measured, 0 for none; without it 10, or fewer where runs are long.
+    /// Number of seeds for measuring the scenario and each fix; 0 skips measuring. Defaults to 10, or fewer for long runs.
     #[arg(long, value_name = "N", value_parser = measured, allow_negative_numbers = true)]
     pub(crate) seeds: Option<u32>,
     /// Prints JSON.
@@ -45,11 +45,11 @@ pub(crate) struct Lint {
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
-  netsplit guide                                 the questions, and where the first answers lead
+  netsplit guide                                 list the questions and the default recommendations
   netsplit guide data=money place=several
   netsplit new data=money place=several > mine.json")]
 pub(crate) struct Guide {
-    /// Answers to the questions that it lists; the first answer holds for the others.
+    /// Answers to the guide's questions. An unanswered question uses its first option.
     #[arg(value_name = "QUESTION=ANSWER", value_parser = setting)]
     pub(crate) answers: Vec<(String, String)>,
     /// Prints JSON.
@@ -61,14 +61,14 @@ pub(crate) struct Guide {
 #[derive(Args)]
 #[command(after_help = "\
 Examples:
-  netsplit new                                   where one can begin
+  netsplit new                                   list the templates
   netsplit new payments > mine.json
   netsplit new payments place=several > mine.json
   netsplit new data=content load=reads > mine.json
 
 `netsplit guide` lists the questions.")]
 pub(crate) struct New {
-    /// A place to begin, answers to the questions of `netsplit guide`, or both.
+    /// A template name, answers to the questions in `netsplit guide`, or both.
     #[arg(value_name = "NAME|QUESTION=ANSWER")]
     pub(crate) wanted: Vec<String>,
 }
@@ -76,5 +76,5 @@ pub(crate) struct New {
 fn measured(text: &str) -> Result<u32, String> {
     const MOST: u32 = 1000;
     let number = text.parse().ok().filter(|number| *number <= MOST);
-    number.ok_or_else(|| format!("allowed is a whole number from 0 to {MOST}"))
+    number.ok_or_else(|| format!("expected a whole number from 0 to {MOST}"))
 }

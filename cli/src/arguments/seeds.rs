@@ -22,23 +22,23 @@ Examples:
   netsplit compare start --set rate=300/s --with nodes.app.replicas=4 --seeds 100
   netsplit compare before.json after.json --json
 
-Both designs run with the luck of the same seeds, so that small differences show. One counts as better or worse only
-if chance does not explain it: the interval of 95 % confidence leaves out zero.
+Both designs run on the same seeds, so small differences are detectable. A design counts as better or worse only if the
+95 % confidence interval of the difference excludes zero.
 
-Exit codes: 0 after a comparison, 2 if the input is refused, 3 if a run was truncated or an objective is inconclusive.")]
+Exit codes: 0 after a comparison, 2 if the input is invalid, 3 if a run was truncated or an SLO is inconclusive.")]
 pub(crate) struct Compare {
     /// Design A.
     #[command(flatten)]
     pub(crate) selection: Selection,
     #[arg(value_name = "OTHER", help = format!("Design B, if it is another scenario. {SOURCES}"))]
     pub(crate) other: Option<String>,
-    /// What design B has otherwise: a control or a path, as with --set; may be repeated.
+    /// Changes a control or parameter in design B only, with the syntax of --set; may be repeated.
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     pub(crate) with: Vec<(String, String)>,
-    /// Runs the seeds 1 to N.
+    /// Runs seeds 1 to N.
     #[arg(long, value_name = "N", value_parser = seeds, default_value = "30", allow_negative_numbers = true)]
     pub(crate) seeds: u32,
-    /// Runs at the same time; without it, one on each core.
+    /// Number of parallel runs. Defaults to one per core.
     #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
     /// Prints JSON.
@@ -55,27 +55,27 @@ Examples:
   netsplit sweep mine.json --over nodes.app.replicas=1..8 --seeds 100 --output csv > replicas.csv
   netsplit sweep mine.json --over rate=10/s..900/s --output json --shard 2/4   one of four machines; join the outputs
 
-Exit codes: 0 after a sweep, 2 if the input is refused, 3 if a run was truncated or an objective is inconclusive.")]
+Exit codes: 0 after a sweep, 2 if the input is invalid, 3 if a run was truncated or an SLO is inconclusive.")]
 pub(crate) struct Sweep {
     /// The design.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// What changes, and its values: a list (a=1,2,5), or a range (a=1..5), of which ten values are taken if it is long.
+    /// The parameter to vary and its values: a list (a=1,2,5) or a range (a=1..5). A long range is sampled at ten points.
     #[arg(long, value_name = "NAME=VALUES", value_parser = values)]
     pub(crate) over: Values,
-    /// Runs each value on the seeds 1 to N.
+    /// Runs each value on seeds 1 to N.
     #[arg(long, value_name = "N", value_parser = seeds, default_value = "10", allow_negative_numbers = true)]
     pub(crate) seeds: u32,
-    /// Runs at the same time; without it, one on each core.
+    /// Number of parallel runs. Defaults to one per core.
     #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
-    /// A metric that is shown; may be repeated. Without it: availability, goodput and p99.
+    /// A metric to show; may be repeated. Defaults to availability, goodput and p99.
     #[arg(long = "metric", value_name = "NAME")]
     pub(crate) metrics: Vec<String>,
-    /// Form of the results: a table of means, or a line for each run.
+    /// Output format: a table of means, or one line per run.
     #[arg(long, value_enum, default_value = "text")]
     pub(crate) output: Output,
-    /// Runs a part of it, I of N.
+    /// Runs only part I of N, to split a sweep across machines.
     #[arg(long, value_name = "I/N", value_parser = shard, default_value = "1/1")]
     pub(crate) shard: Shard,
 }
@@ -85,9 +85,9 @@ pub(crate) struct Sweep {
 pub(crate) enum Output {
     /// A table of means.
     Text,
-    /// Comma-separated values, a line for each run.
+    /// Comma-separated values, one line per run.
     Csv,
-    /// JSON, a line for each run.
+    /// JSON, one line per run.
     Json,
 }
 
@@ -119,7 +119,7 @@ fn shard(text: &str) -> Result<Shard, String> {
     let numbers = numbers.and_then(|(part, of)| Some((part.parse().ok()?, of.parse().ok()?)));
     let shard = numbers.map(|(part, of)| Shard { part, of });
     let shard = shard.filter(|shard| (1..=shard.of).contains(&shard.part));
-    shard.ok_or_else(|| "allowed is a part of several, such as 2/4".to_owned())
+    shard.ok_or_else(|| "expected I/N with I from 1 to N, such as 2/4".to_owned())
 }
 
 fn values(text: &str) -> Result<Values, String> {
@@ -134,7 +134,7 @@ fn values(text: &str) -> Result<Values, String> {
 /// The values between two, which have the same unit.
 fn range(from: &str, to: &str) -> Result<Vec<String>, String> {
     let refusal =
-        "allowed are two numbers of the same unit, the smaller one first, such as 100/s..500/s";
+        "expected an ascending range with the same unit at both ends, such as 100/s..500/s";
     let ((from, unit), (to, other)) = (measure(from), measure(to));
     let (Some(from), Some(to), true) = (from, to, unit == other) else {
         return Err(refusal.to_owned());

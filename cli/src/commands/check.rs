@@ -105,12 +105,12 @@ fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
         .read_to_end(&mut text)
         .map_err(|error| {
             Issue::whole(format!(
-                "found a file compressed by gzip that cannot be unpacked ({error}), allowed is a whole one"
+                "expected a complete gzip file, found one that cannot be decompressed ({error})"
             ))
         })?;
     if text.len() > LARGEST {
         return Err(Issue::whole(format!(
-            "found a file compressed by gzip that unpacks to more than {LARGEST} bytes, allowed are at most these"
+            "expected at most {LARGEST} bytes after gzip decompression, found more"
         )));
     }
     Ok(Cow::Owned(text))

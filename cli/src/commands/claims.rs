@@ -48,7 +48,7 @@ pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
     }
     if all.iter().any(|tested| tested.undecided > 0) {
         output::note(
-            "A seed is undecided if its run was truncated or had nothing to check; `netsplit run` says which.",
+            "A seed is inconclusive if its run was truncated or had nothing to check; `netsplit run` gives the reason.",
         );
     }
     if claims.json {
@@ -94,14 +94,14 @@ fn tested(lab: &str, result: ClaimResult) -> Tested {
 
 fn line(tested: &Tested) -> String {
     let word = match tested.outcome {
-        Holds::Yes => "holds",
-        Holds::No => "fails",
-        Holds::Undecided => "undecided",
+        Holds::Yes => "passed",
+        Holds::No => "failed",
+        Holds::Undecided => "inconclusive",
     };
     let share = Unit::Share.print(tested.share);
-    let seeds = tested.seeds;
+    let seeds = crate::report::counted(tested.seeds as usize, "seed");
     format!(
-        "  {word}  {share} of {seeds} seeds{}  {}\n",
+        "  {word}  {share} of {seeds}{}  {}\n",
         why(tested),
         output::one_line(&tested.says)
     )
@@ -114,7 +114,7 @@ fn why(tested: &Tested) -> String {
         reasons.push(format!("needs {}", Unit::Share.print(tested.needed)));
     }
     if tested.undecided > 0 {
-        reasons.push(format!("undecided on {}", tested.undecided));
+        reasons.push(format!("inconclusive on {}", tested.undecided));
     }
     if !tested.default_seed_agrees && !tested.holds {
         reasons.push("not on seed 1".to_owned());
@@ -143,7 +143,7 @@ mod tests {
         };
         assert_eq!(
             line(&tested("start", result)),
-            "  fails  50.0 % of 10 seeds (needs 95.00 %, undecided on 2, not on seed 1)  It holds.\n"
+            "  failed  50.0 % of 10 seeds (needs 95.00 %, inconclusive on 2, not on seed 1)  It holds.\n"
         );
     }
 }

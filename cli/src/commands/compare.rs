@@ -47,7 +47,7 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let mut other = match &compare.other {
         Some(other) => source::open(other)?.document,
         None if compare.with.is_empty() => {
-            let says = "there is nothing to compare with: allowed are another scenario, or changes, --with NAME=VALUE";
+            let says = "expected a second design to compare with, found none; give another scenario or --with NAME=VALUE";
             return Err(Issue::whole(says).into());
         }
         None => link.document.clone(),
@@ -80,12 +80,12 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
         .count();
     if truncated > 0 {
         output::note(&format!(
-            "Inconclusive: {truncated} of {all} runs were truncated, so their metrics are left out. {}",
+            "Inconclusive: {truncated} of {all} runs hit a limit; metrics from truncated runs are excluded. {}",
             output::RAISE_LIMITS
         ));
     } else if inconclusive > 0 {
         output::note(&format!(
-            "Inconclusive: in {inconclusive} of {all} runs an objective could not be decided; `netsplit run` says why."
+            "Inconclusive: in {inconclusive} of {all} runs an SLO could not be decided; `netsplit run` gives the reason."
         ));
     } else {
         return Holds::Yes;
@@ -121,9 +121,9 @@ fn text(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
             row.word(),
         ]);
     }
-    let runs = a.len();
+    let runs = crate::report::counted(a.len(), "seed");
     format!(
-        "Means of {runs} seeds, with the interval of 95 % confidence\n{}\nViolated on seeds, of {runs}\n{}",
+        "Means over {runs}, with 95 % confidence intervals\n{}\nFailed runs, out of {runs}\n{}",
         table.text(),
         violations(a, b)
     )
@@ -145,7 +145,7 @@ fn violations(a: &[Answers], b: &[Answers]) -> String {
         match [Holds::Yes, Holds::No, Holds::Undecided].map(count) {
             [0, 0, 0] => "not checked".to_owned(),
             [_, failed, 0] => failed.to_string(),
-            [_, failed, undecided] => format!("{failed} ({undecided} undecided)"),
+            [_, failed, undecided] => format!("{failed} ({undecided} inconclusive)"),
         }
     };
     let mut names = seeds::judged(a);

@@ -25,7 +25,7 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
     if given.is_empty() {
         text += &questions(&guide);
     }
-    text += "What follows:\n";
+    text += "Recommendations:\n";
     text.extend(decisions.iter().map(told));
     let words: Vec<_> = given
         .iter()
@@ -36,7 +36,8 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
     } else {
         words.concat()
     };
-    let next = format!("\nA scenario with all of it: netsplit new{words} > mine.json\n");
+    let next =
+        format!("\nTo create a scenario with these decisions: netsplit new{words} > mine.json\n");
     output::print(&(text + &next))?;
     Ok(true)
 }

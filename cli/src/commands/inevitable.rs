@@ -23,7 +23,7 @@ pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<Holds, Issues>
         lucks: asked.lucks,
         want: asked.want.clone(),
     };
-    let progress = Progress::bar("replaying", asked.moments as usize, "moments");
+    let progress = Progress::bar("replaying", asked.moments as usize, "branch points");
     let inquest = Inquest::new(&link.document, link.seed, extent)?;
     let inquest = conduct(inquest, asked.jobs, |inquest| {
         progress.set_position(inquest.turns().len());
@@ -71,7 +71,12 @@ fn listed(inquest: &Inquest) -> Value {
 
 fn text(inquest: &Inquest, seed: u32) -> String {
     let mut table = Table::new(0..3);
-    table.row(&["other luck from", "fails again", "95 % confidence", ""]);
+    table.row(&[
+        "branch point",
+        "fails again",
+        "95 % confidence interval",
+        "",
+    ]);
     for turn in inquest.turns() {
         let chance = turn.chance();
         let (from, to) = chance.interval();
@@ -91,7 +96,7 @@ fn text(inquest: &Inquest, seed: u32) -> String {
         .map(|line| format!("  {}\n", one_line(&line)))
         .collect();
     format!(
-        "Violated on seed {seed}: {}\n\n{}\n{}\n{}{}",
+        "Failed on seed {seed}: {}\n\n{}\n{}\n{}{}",
         inquest.want(),
         table.text(),
         inquest.says(),
@@ -114,7 +119,7 @@ fn happened(events: &[LogLine]) -> String {
         0 => String::new(),
         more => format!("  and {more} more\n"),
     };
-    format!("\nWhat happened in between\n{}{more}", table.text())
+    format!("\nEvents in that time range\n{}{more}", table.text())
 }
 
 /// A moment to the millisecond.

@@ -2,7 +2,7 @@
 
 use netsplit_core::params::{Issues, Kind};
 use netsplit_core::presets::{self, Preset};
-use netsplit_core::scenario::{ControlState, Editor, controls};
+use netsplit_core::scenario::{ControlState, Editor, Try, controls, standard_controls};
 use serde::Serialize;
 
 use crate::arguments::Labs;
@@ -18,6 +18,11 @@ struct Lab {
     claim: String,
     controls: Vec<Listed>,
     objectives: Vec<String>,
+    /// The standard sliders that no control of the lab replaces.
+    #[serde(skip)]
+    standard: Vec<Listed>,
+    #[serde(skip)]
+    tries: Vec<Try>,
 }
 
 /// A listed control.
@@ -38,6 +43,9 @@ struct Listed {
     /// Options, if it is a choice.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     options: Vec<String>,
+    /// What values mean, as `value: label`.
+    #[serde(skip)]
+    meanings: Vec<String>,
 }
 
 /// Lists the labs.
@@ -58,7 +66,11 @@ fn lab(preset: &Preset) -> Result<Lab, Issues> {
     let document = preset.document();
     let scenario = document.scenario()?;
     let states = controls(&document, &document);
+    let mut standard = standard_controls(&document, &document);
+    standard.retain(|slider| states.iter().all(|own| own.name != slider.name));
     Ok(Lab {
+        standard: standard.into_iter().map(listed).collect(),
+        tries: scenario.story.tries.0.clone(),
         id: preset.id,
         family: preset.family,
         title: scenario.title.clone(),
@@ -74,7 +86,15 @@ fn lab(preset: &Preset) -> Result<Lab, Issues> {
 
 fn listed(control: ControlState) -> Listed {
     let (min, max) = bounds(&control.editor);
-    let options = options(control.editor);
+    let options = options(control.editor.clone());
+    let values = options
+        .iter()
+        .map(String::as_str)
+        .chain(control.optional.then_some("none"));
+    let labelled = values.filter(|value| control.label_of(value) != *value);
+    let meanings = labelled
+        .map(|value| format!("{value}: {}", control.label_of(value)))
+        .collect();
     let allowed = if options.is_empty() {
         allowed(min.as_deref(), max.as_deref())
     } else {
@@ -90,6 +110,7 @@ fn listed(control: ControlState) -> Listed {
         min,
         max,
         options,
+        meanings,
     }
 }
 
@@ -120,7 +141,7 @@ fn allowed(min: Option<&str>, max: Option<&str>) -> String {
         (Some(min), Some(max)) => format!("{min} to {max}"),
         (Some(min), None) => format!("{min} or more"),
         (None, Some(max)) => format!("{max} or less"),
-        (None, None) => "a text or distribution".to_owned(),
+        (None, None) => "a string or distribution".to_owned(),
     }
 }
 
@@ -151,11 +172,24 @@ fn text(labs: &[Lab], verbose: bool) -> String {
 
 fn details(lab: &Lab) -> String {
     let mut table = Table::new(0..0);
-    for control in &lab.controls {
+    for control in lab.controls.iter().chain(&lab.standard) {
         let setting = format!("  {}={}", control.name, control.value);
-        table.row(&[setting.as_str(), &control.label, &control.allowed]);
+        let allowed = if control.meanings.is_empty() {
+            control.allowed.clone()
+        } else {
+            format!("{} ({})", control.allowed, control.meanings.join("; "))
+        };
+        table.row(&[setting.as_str(), &control.label, &allowed]);
     }
-    format!("{}\n", table.text())
+    let tries: String = lab.tries.iter().map(try_text).collect();
+    format!("{}{tries}\n", table.text())
+}
+
+fn try_text(step: &Try) -> String {
+    match step.answer.as_str() {
+        "" => format!("    Try: {}\n", step.says),
+        answer => format!("    Try: {}\n      Answer: {answer}\n", step.says),
+    }
 }
 
 #[cfg(test)]

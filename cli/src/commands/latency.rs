@@ -21,7 +21,7 @@ pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
     let distribution = measured.distribution();
     let mut said = format!("{distribution}\n");
     if latency.verbose {
-        said += "\n  share       data      distribution\n";
+        said += "\n percentile   measured       fitted\n";
         for (share, span) in &measured.points {
             let own = distribution.quantile(*share);
             let (percent, span, own) = (share * 100.0, span.to_string(), own.to_string());

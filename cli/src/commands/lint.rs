@@ -38,7 +38,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
     let not_run = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "It was not run (--seeds 0)",
-        None => "It was not run, because a run takes long (--seeds N runs it)",
+        None => "It was not run, because it is slow to simulate (use --seeds N to run it)",
     });
     if lint.fix {
         let fixed = guidance::fix(&document, &simulator)?;
@@ -97,7 +97,7 @@ fn headline(
         (Some(why), _) => format!(
             "This scenario is valid: {size}. {why}, so its SLOs and verdicts are not checked.\n"
         ),
-        (None, 0) => format!("This scenario is fine: {size}.\n"),
+        (None, 0) => format!("This scenario is valid and passes its checks: {size}.\n"),
         (None, count) => format!(
             "This scenario does not pass {}: {size}.\n",
             counted(count, "check")
@@ -127,13 +127,13 @@ fn failure_text(failure: &Failure) -> String {
         failure
             .cure
             .iter()
-            .flat_map(|cure| change_lines("Cure: ", cure)),
+            .flat_map(|cure| change_lines("Fix: ", cure)),
     );
     lines.extend(
         failure
             .mitigation
             .iter()
-            .flat_map(|closest| change_lines("Closest: ", closest)),
+            .flat_map(|closest| change_lines("Best partial fix: ", closest)),
     );
     format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
 }
@@ -163,7 +163,7 @@ fn change_lines(label: &str, assessment: &Assessment) -> Vec<String> {
             .iter()
             .map(|(_, difference)| format!("{difference}.")),
     );
-    lines.extend((!lab.is_empty()).then(|| format!("The lab that shows it: {lab}")));
+    lines.extend((!lab.is_empty()).then(|| format!("Related lab: {lab}")));
     lines
 }
 
@@ -184,7 +184,7 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
     });
     let skipped = fixed.skipped.iter().map(move |one| {
         let why = one.warning.as_deref().unwrap_or_default();
-        format!("Left out {}\n  Reason: {why}.", named(&one.advice))
+        format!("Skipped {}\n  Reason: {why}.", named(&one.advice))
     });
     let failures = fixed.failures.iter().map(|one| {
         let no_cure = one

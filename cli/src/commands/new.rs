@@ -22,7 +22,7 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
         output::print(&table.text())?;
         return Ok(true);
     }
-    let (mut title, mut answers) = ("A design of my own".to_owned(), Answers::new());
+    let (mut title, mut answers) = ("My design".to_owned(), Answers::new());
     for (place, wanted) in new.wanted.iter().enumerate() {
         match wanted.split_once('=') {
             Some((question, answer)) => {
@@ -34,8 +34,7 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
                 answers.clone_from(&path.answers);
             }
             None => {
-                let problem =
-                    "found two names, allowed is one, and then answers such as place=several";
+                let problem = "expected one template name followed by answers such as place=several, found a second name";
                 return Err(Issue {
                     path: wanted.clone(),
                     problem: problem.to_owned(),

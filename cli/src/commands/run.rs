@@ -35,6 +35,7 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let (summary, digest) = simulate(&plan, simulation, limit);
     let report = Report {
         title: scenario.title.clone(),
+        tiles: scenario.story.tiles.clone(),
         seed: link.seed,
         summary,
         digest,

@@ -76,9 +76,9 @@ fn listed(search: &Search, told: Option<&Told>) -> Value {
 /// The report of a search without a finding: the outcome, the confidence bound and the space that it covers.
 fn nothing(search: &Search) -> String {
     let (headline, held) = match search.outcome() {
-        Holds::Yes => ("Nothing was found.", "All of this held"),
+        Holds::Yes => ("No failure was found.", "Passed"),
         Holds::No => (
-            "Failed: the scenario violates an objective without added faults. No other violation was found.",
+            "Failed: the scenario fails an SLO without added faults. No other violation was found.",
             "Passed where checked",
         ),
         Holds::Undecided => (
@@ -94,7 +94,7 @@ fn nothing(search: &Search) -> String {
     let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
         0 => String::new(),
         runs => format!(
-            "Not counted: {} of {} runs, in which an objective had no fault to recover from, no time to recover or nothing to check.\n",
+            "Not counted: {} of {} runs, in which an SLO had no fault to recover from, no time to recover or nothing to check.\n",
             count(runs),
             count(search.tried())
         ),
@@ -136,7 +136,7 @@ fn found(search: &Search, finding: &Finding, told: &Told) -> String {
     let evidence = told.evidence.as_ref();
     let evidence = evidence.map(|evidence| format!("  {}\n", one_line(evidence)));
     format!(
-        "Violated: {}\n  {}\n{}\n{}\n{}A link to the evidence, for the page and for all commands\n  {}\n{}{}",
+        "Failed: {}\n  {}\n{}\n{}\n{}Link to the evidence (opens in the playground and in any command)\n  {}\n{}{}",
         told.violated,
         one_line(&told.says),
         evidence.unwrap_or_default(),
@@ -153,18 +153,18 @@ fn causes(search: &Search, finding: &Finding, told: &Told) -> String {
     let seed = told.seed;
     let beside = match finding.spared {
         0 => "",
-        _ => ", beside the faults of the lab itself",
+        _ => ", in addition to the scenario's own faults",
     };
     let is_as_it_is = search.tried() == 1;
     match told.faults.len() {
-        0 if is_as_it_is => format!("It is violated as it is, on seed {seed}.\n"),
-        0 => format!("It takes no added fault: the luck of seed {seed} is enough.\n"),
+        0 if is_as_it_is => format!("The unchanged scenario fails on seed {seed}.\n"),
+        0 => format!("The scenario fails on seed {seed} without added faults.\n"),
         1 => format!(
-            "It takes one fault on seed {seed}{beside}\n{}",
+            "The failure needs one fault on seed {seed}{beside}\n{}",
             lines(&told.faults)
         ),
         count => format!(
-            "It takes {count} faults on seed {seed}{beside}\n{}",
+            "The failure needs {count} faults on seed {seed}{beside}\n{}",
             lines(&told.faults)
         ),
     }
@@ -173,7 +173,11 @@ fn causes(search: &Search, finding: &Finding, told: &Told) -> String {
 /// The same measurement without the faults, which says if it was close.
 fn without(told: &Told) -> String {
     let without = told.without.as_ref();
-    let them = if told.faults.len() == 1 { "it" } else { "them" };
+    let them = if told.faults.len() == 1 {
+        "this fault"
+    } else {
+        "these faults"
+    };
     let without = without.map(|says| format!("Without {them}\n  {}\n\n", one_line(says)));
     without.unwrap_or_default()
 }
@@ -191,14 +195,17 @@ fn effort(search: &Search, finding: &Finding) -> String {
     let run = count(search.tried());
     let smaller = match finding.runs {
         0 => String::new(),
-        runs => format!("; {runs} more runs found the smallest that still fails"),
+        runs => format!(
+            "; shrinking took {}",
+            crate::report::counted(runs as usize, "more run")
+        ),
     };
     format!("Found in run {run}, {faults}{smaller}.\n\n")
 }
 
 /// Objectives and verdicts that the search left out, because they are violated anyway.
 fn before(search: &Search) -> String {
-    let heading = "Not searched for, because violated as it is (--for NAME does)";
+    let heading = "Not searched, because the unchanged scenario already fails these checks (select one with --for NAME)";
     section(heading, search.violated_before())
 }
 

@@ -79,7 +79,10 @@ fn metrics(wanted: &[String], runs: &[Run<'_>]) -> Result<Vec<Metric>, Issues> {
     let found = wanted.iter().map(|id| {
         let ids: Vec<_> = known.iter().map(|metric| metric.id.as_str()).collect();
         find(id).ok_or_else(|| {
-            let says = format!("this is not measured here; allowed are {}", ids.join(", "));
+            let says = format!(
+                "expected a metric of this scenario ({}), found \"{id}\"",
+                ids.join(", ")
+            );
             Issue {
                 path: id.clone(),
                 problem: says,
@@ -93,10 +96,7 @@ fn metrics(wanted: &[String], runs: &[Run<'_>]) -> Result<Vec<Metric>, Issues> {
 fn text(name: &str, values: &[String], metrics: &[Metric], runs: &[Run<'_>]) -> String {
     let mut table = Table::new(1..metrics.len() + 2);
     let ids = metrics.iter().map(|metric| metric.id.as_str());
-    let heading: Vec<_> = std::iter::once(name)
-        .chain(ids)
-        .chain(["violated"])
-        .collect();
+    let heading: Vec<_> = std::iter::once(name).chain(ids).chain(["failed"]).collect();
     table.row(&heading);
     for value in values {
         let own: Vec<_> = runs.iter().filter(|run| run.value == value).collect();
@@ -107,7 +107,7 @@ fn text(name: &str, values: &[String], metrics: &[Metric], runs: &[Run<'_>]) -> 
         let broken = own.iter().filter(|run| violates(&run.answers)).count();
         let undecided = match own.iter().filter(|run| run.is_inconclusive()).count() {
             0 => String::new(),
-            count => format!(" ({count} undecided)"),
+            count => format!(" ({count} inconclusive)"),
         };
         let cells = cells.chain([format!("{broken} of {}{undecided}", own.len())]);
         let cells: Vec<_> = std::iter::once(value.clone()).chain(cells).collect();

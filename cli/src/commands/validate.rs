@@ -63,7 +63,7 @@ fn nothing(topics: &[Topic], only: &str) -> Issue {
     Issue {
         path: "--only".to_owned(),
         problem: format!(
-            "found no row with \"{only}\", allowed is a part of a name, of a source or of a topic ({})",
+            "expected part of a row's name, source or topic ({}), found \"{only}\", which matches no row",
             titles.join(", ")
         ),
     }
@@ -107,7 +107,7 @@ fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
         for (figure, row) in task.reference.figures.iter().zip(rows) {
             let shown = row.shown();
             table.row(&[
-                if row.holds { "holds" } else { "DIFFERS" },
+                if row.holds { "passed" } else { "FAILED" },
                 &figure.name,
                 &shown.expected,
                 &shown.measured,
@@ -123,5 +123,8 @@ fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
 fn summary(measured: &[Vec<Row>]) -> String {
     let rows = || measured.iter().flatten();
     let holding = rows().filter(|row| row.holds).count();
-    format!("{holding} of {} figures hold.\n", rows().count())
+    format!(
+        "Figures within tolerance: {holding} of {}.\n",
+        rows().count()
+    )
 }

@@ -93,8 +93,9 @@ fn events(events: &EventDelays) -> String {
         .iter()
         .map(|part| (part.slow, part.usual, part.says.as_str()));
     if !events.parts.is_empty() {
-        table.row(&["slow", "usual", ""]);
-        for (slow, usual, says) in parts.chain([(events.slow, events.usual, "publish to handled")])
+        table.row(&["slow", "typical", ""]);
+        for (slow, usual, says) in
+            parts.chain([(events.slow, events.usual, "total, from publish to handled")])
         {
             table.row(&[
                 &Unit::Seconds.print(slow),
@@ -110,7 +111,7 @@ fn missing(number: u32, count: usize) -> Issue {
     Issue {
         path: "--request".to_owned(),
         problem: match count.checked_sub(1) {
-            Some(last) => format!("there is no request {number}; allowed is 0 to {last}"),
+            Some(last) => format!("expected a request number from 0 to {last}, found {number}"),
             None => "this run has no requests".to_owned(),
         },
     }
@@ -123,7 +124,7 @@ fn text(why: &Why) -> String {
             [slow, usual, slow - usual].map(|seconds| Unit::Seconds.print(seconds));
         table.row(&[&slow, &usual, &longer, says]);
     };
-    table.row(&["slow", "usual", "longer", ""]);
+    table.row(&["slow", "typical", "difference", ""]);
     for part in &why.parts {
         row(&mut table, part.slow, part.usual, &part.says);
     }
@@ -137,8 +138,8 @@ fn text(why: &Why) -> String {
         Unit::Count.print(f64::from(why.usual.requests)),
     ];
     format!(
-        "{}\n\nMean of {slow} requests from p99 = {p99} on, and of {usual} around the median\n{}\nThe slowest\n{slowest}\n\
-         The next ones, for --request: {}\n",
+        "{}\n\nMean latency of slow requests ({slow} at or above p99 = {p99}) and typical requests ({usual} around the median)\n{}\nSlowest request\n{slowest}\n\
+         Next slowest (use --request): {}\n",
         why.says,
         table.text(),
         others.join(", ")
@@ -158,7 +159,7 @@ fn waterfall(request: &Waterfall) -> String {
     }
     let more = match request.more {
         0 => String::new(),
-        more => format!("  {more} more rows\n"),
+        more => format!("  and {more} more\n"),
     };
     format!("  {}\n{}{more}", one_line(&request.says), table.text())
 }

@@ -17,7 +17,7 @@ pub(crate) fn text(judged: &JudgedKeys) -> String {
     let remarks = remarks.map(|remark| format!("{remark}\n"));
     let shown = violation.map(|violation| violated(judged, violation));
     harmless(&format!(
-        "{}\nread with {}\n{}\n{}\n{}",
+        "{}\nchecked with {}\n{}\n{}\n{}",
         counts(&judged.history),
         settings(judged),
         remarks.collect::<String>(),
@@ -87,18 +87,18 @@ fn violated(judged: &JudgedKeys, violation: &Violation) -> String {
 }
 
 /// Mark after the operation that the explanation is about.
-const MARK: &str = "<- does not fit";
+const MARK: &str = "<- violation";
 
 fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
     match (violation.minimal, guarantee) {
         (true, Guarantee::Linearizable | Guarantee::Sequential) => {
-            "No order explains these operations; were the outcome of any one of them unknown, there would be one:"
+            "No valid order exists for these operations. The set is minimal: an order would exist if any one outcome were unknown:"
         }
         (true, _) => {
-            "These operations show it; were the outcome of any one of them unknown, the others would not:"
+            "These operations prove the violation. The set is minimal: the proof needs every outcome:"
         }
         (false, _) => {
-            "These operations show it; perhaps fewer do, but the limit of steps was reached:"
+            "These operations prove the violation. The set may not be minimal, because the search reached --max-steps:"
         }
     }
 }

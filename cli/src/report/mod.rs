@@ -18,6 +18,8 @@ use netsplit_core::summary::Summary;
 pub(crate) struct Report {
     /// Title of the scenario.
     pub(crate) title: String,
+    /// Ids of the metrics that the story puts first.
+    pub(crate) tiles: Vec<String>,
     /// The seed.
     pub(crate) seed: u32,
     /// Summary of the run.

@@ -4,7 +4,7 @@ use netsplit_core::summary::{
     Evidence, Holds, Metric, NodeSummary, RouteSummary, Summary, Verdict,
 };
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::Outcome;
+use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
 use super::Report;
 use crate::output::{harmless, one_line};
@@ -13,13 +13,18 @@ use crate::table::Table;
 /// A run as text; if verbose, with the definition of each metric.
 pub(crate) fn text(report: &Report, verbose: bool) -> String {
     let summary = &report.summary;
+    let (key, other) = split_metrics(&summary.metrics, &report.tiles);
+    let failed = |verdict: &&Verdict| verdict.holds == Holds::No;
+    let (failed, rest): (Vec<_>, Vec<_>) = summary.verdicts.iter().partition(failed);
     let sections = [
-        ("Metrics", metrics(&summary.metrics, verbose)),
+        ("SLOs", objectives(summary)),
+        ("Failed verdicts", verdicts(summary, &failed)),
+        ("Key metrics", metrics(&key, verbose)),
+        ("Notices", notices(summary)),
+        ("Verdicts", verdicts(summary, &rest)),
+        ("Other metrics", metrics(&other, verbose)),
         ("Nodes", nodes(&summary.nodes)),
         ("Routes", routes(&summary.routes)),
-        ("Verdicts", verdicts(summary)),
-        ("Objectives", objectives(summary)),
-        ("Notices", notices(summary)),
     ];
     let filled = sections.iter().filter(|(_, section)| !section.is_empty());
     let body: Vec<_> = filled
@@ -45,9 +50,9 @@ const DEEPER: &str = "      ";
 /// A verdict in one word.
 fn word(holds: Holds) -> &'static str {
     match holds {
-        Holds::Yes => "holds",
-        Holds::No => "violated",
-        Holds::Undecided => "undecided",
+        Holds::Yes => "passed",
+        Holds::No => "failed",
+        Holds::Undecided => "inconclusive",
     }
 }
 
@@ -55,7 +60,22 @@ fn print(unit: Unit, value: Option<f64>) -> String {
     value.map_or_else(|| NOTHING.to_owned(), |value| unit.print(value))
 }
 
-fn metrics(metrics: &[Metric], verbose: bool) -> String {
+/// The key metrics of a scenario whose story names no tiles.
+const KEY_METRICS: [&str; 4] = ["availability", "goodput", "p50", "p99"];
+
+/// Splits the metrics into the key metrics, in the order of `tiles`, and the rest.
+fn split_metrics<'a>(all: &'a [Metric], tiles: &[String]) -> (Vec<&'a Metric>, Vec<&'a Metric>) {
+    let mut ids: Vec<_> = tiles.iter().map(String::as_str).collect();
+    if ids.is_empty() {
+        ids.extend(KEY_METRICS);
+    }
+    let rank = |metric: &&Metric| ids.iter().position(|id| *id == metric.id);
+    let (mut key, other): (Vec<_>, Vec<_>) = all.iter().partition(|metric| rank(metric).is_some());
+    key.sort_by_key(rank);
+    (key, other)
+}
+
+fn metrics(metrics: &[&Metric], verbose: bool) -> String {
     let mut table = Table::new(1..2);
     for metric in metrics {
         table.row(&[&metric.id, &print(metric.unit, metric.value), &metric.name]);
@@ -70,7 +90,7 @@ fn metrics(metrics: &[Metric], verbose: bool) -> String {
     table
         .lines()
         .into_iter()
-        .zip(metrics)
+        .zip(metrics.iter().copied())
         .map(explained)
         .collect()
 }
@@ -80,8 +100,8 @@ fn nodes(nodes: &[NodeSummary]) -> String {
     table.row(&[
         "",
         "utilisation",
-        "queue mean",
-        "queue max",
+        "mean queue",
+        "max queue",
         "throughput",
         "time in node",
     ]);
@@ -133,15 +153,15 @@ fn messages(routes: &[RouteSummary]) -> String {
     for route in routes {
         if let Some(messages) = route.messages {
             let count = Unit::Count.print(messages as f64);
-            table.row(&[&route.route, &count, "messages between machines"]);
+            table.row(&[&route.route, &count, "peer messages"]);
         }
     }
     table.text()
 }
 
-fn verdicts(summary: &Summary) -> String {
+fn verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
     let mut table = Table::new(0..0);
-    for verdict in &summary.verdicts {
+    for verdict in verdicts {
         table.row(&[
             word(verdict.holds),
             &format!("{}: {}", verdict.name, verdict.says),
@@ -152,14 +172,17 @@ fn verdicts(summary: &Summary) -> String {
         let shown = evidence.map(|evidence| shown(summary, evidence));
         format!("{line}\n{}", shown.unwrap_or_default())
     };
-    let lines = table.lines().into_iter().zip(&summary.verdicts);
+    let lines = table.lines().into_iter().zip(verdicts.iter().copied());
     lines.map(with_evidence).collect()
 }
 
 /// Evidence as a line of its own.
 fn shown(summary: &Summary, evidence: &Evidence) -> String {
     let processes = processes(summary, evidence).into_iter().map(str::to_owned);
-    let requests = evidence.requests.iter();
+    let requests = evidence
+        .requests
+        .iter()
+        .filter(|number| **number != NO_REQUEST);
     let requests = requests.map(|number| format!("request {number}"));
     let culprits: Vec<_> = processes.chain(requests).collect();
     let culprits = match culprits.len() {
@@ -219,13 +242,13 @@ mod tests {
             says: "It is not.".to_owned(),
             evidence: Some(Evidence {
                 at: 2.5,
-                requests: vec![3, 4],
+                requests: vec![3, NO_REQUEST, 4],
                 processes: vec![0],
                 says: "4 reads what 3 overwrote.".to_owned(),
             }),
         });
-        let text = verdicts(&summary);
-        assert!(text.starts_with("  violated  Linearizable: It is not.\n"));
+        let text = verdicts(&summary, &[&summary.verdicts[0]]);
+        assert!(text.starts_with("  failed  Linearizable: It is not.\n"));
         assert!(
             text.contains("at 2.50 s (db/1, request 3, request 4): 4 reads"),
             "{text}"
@@ -233,9 +256,42 @@ mod tests {
     }
 
     #[test]
+    fn slos_and_tiles_lead_and_every_metric_is_printed_once() {
+        let document = netsplit_core::presets::first().document();
+        let report = Report {
+            title: String::new(),
+            tiles: vec!["p99".to_owned(), "cost".to_owned()],
+            seed: 1,
+            summary: netsplit_core::experiment::run(&document, 1)
+                .unwrap()
+                .summary,
+            digest: Digest::default(),
+        };
+        let text = text(&report, false);
+        let order = [
+            "\nSLOs\n",
+            "\nKey metrics\n  p99 ",
+            "\n  cost ",
+            "\nOther metrics\n",
+        ];
+        assert!(
+            order.map(|part| text.find(part).unwrap()).is_sorted(),
+            "{text}"
+        );
+        for metric in &report.summary.metrics {
+            assert_eq!(
+                text.matches(&format!("\n  {}  ", metric.id)).count(),
+                1,
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
     fn a_title_cannot_steer_the_terminal() {
         let report = Report {
             title: "\x1b[2Jgone\nObjectives\n  holds \u{202e}".to_owned(),
+            tiles: Vec::new(),
             seed: 1,
             summary: Summary::default(),
             digest: Digest::default(),
