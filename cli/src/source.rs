@@ -193,6 +193,6 @@ mod tests {
     #[test]
     fn reading_ends_at_the_limit() {
         let refusal = read(io::repeat(b' ')).unwrap_err();
-        assert!(refusal.contains("more than 2000000 bytes"), "{refusal}");
+        assert!(refusal.contains("at most 2000000 bytes"), "{refusal}");
     }
 }

@@ -117,7 +117,7 @@ mod tests {
         assert_eq!(faults("0..3"), Ok((0, 3)));
         for wrong in ["3..1", "0..21", "-1", "a..b", "..", ""] {
             assert!(
-                faults(wrong).unwrap_err().starts_with("allowed "),
+                faults(wrong).unwrap_err().starts_with("expected "),
                 "{wrong}"
             );
         }

@@ -181,7 +181,7 @@ mod tests {
         );
         assert_eq!(of("a=0.5..1.4").unwrap().split(' ').count(), 10);
         for wrong in ["a=5..1", "a=5ms..1s", "a=x..y", "a=1..", "a=1..inf", "a"] {
-            assert!(of(wrong).unwrap_err().starts_with("allowed "), "{wrong}");
+            assert!(of(wrong).unwrap_err().starts_with("expected "), "{wrong}");
         }
     }
 
