@@ -26,4 +26,5 @@ mod replicated;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use observer::index_log;
 pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, is_pending};

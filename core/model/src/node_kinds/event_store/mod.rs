@@ -16,4 +16,5 @@ mod plan;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use observer::index_log;
 pub(super) use observer::{ENTITIES, PROJECTIONS};

@@ -1,6 +1,7 @@
 //! Broker metrics and verdicts: consumer lag, lost events and duplicates.
 
 mod chains;
+mod figure;
 mod groups;
 mod journeys;
 mod promises;
@@ -22,6 +23,7 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::EventChange;
 
 use super::plan::Settings;
+pub(crate) use figure::index_log;
 pub(in crate::node_kinds) use journeys::is_pending;
 use journeys::{Fate, Journey, Journeys};
 
@@ -31,7 +33,7 @@ pub(in crate::node_kinds) const EVENTS: Observer = Observer {
     verdicts: &promises::VERDICTS,
     charts: &[ChartDefinition {
         id: "backlog",
-        title: "Events waiting",
+        title: "Consumer lag",
         unit: Unit::Count,
         applies: has_brokers,
         lines,
@@ -65,12 +67,12 @@ pub(in crate::node_kinds) const REPLICAS: Observer = Observer {
 const METRICS: [MetricDefinition; 8] = [
     MetricDefinition {
         id: "event_p99",
-        name: "Event p99",
+        name: "p99 event latency",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "99 in 100 events of the measured window were handled at most this long after they were published, each counted for every subscriber. One that still waits at the end counts with the time until then; one that was lost does not count.",
+        text: "The 99th percentile of the time from publishing an event until a subscriber processed it. Pending events count until the end of the run; lost events are excluded.",
         applies: has_brokers,
         measure: |facts| {
             let mut spans = waits(facts);
@@ -81,48 +83,48 @@ const METRICS: [MetricDefinition; 8] = [
     },
     MetricDefinition {
         id: "event_mean",
-        name: "Event mean",
+        name: "Mean event latency",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Mean time from the moment that an event was published until it was handled, of the same events as the p99.",
+        text: "The mean time from publishing an event until a subscriber processed it.",
         applies: has_brokers,
         measure: |facts| mean(&waits(facts)),
         note: no_note,
     },
     MetricDefinition {
         id: "backlog",
-        name: "Longest backlog",
+        name: "Peak consumer lag",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("backlog", "all")),
-        text: "The most events that were published and neither handled nor given up at one moment of the run, each counted for every subscriber that needed it (consumer lag).",
+        text: "The largest number of events that were published but not yet processed or discarded, summed over all subscribers.",
         applies: has_brokers,
         measure: |facts| Some(longest_backlog(&facts.get::<Journeys>().0) as f64),
         note: no_note,
     },
     MetricDefinition {
         id: "drained",
-        name: "Backlog gone after",
+        name: "Backlog drain time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("backlog", "all")),
-        text: "Time from the end of the last fault until, for the first time, every event that was published had been delivered to all its subscribers, if only once. Nothing if that never came.",
+        text: "The time from the end of the last fault until every published event had been delivered at least once to each subscriber. It has no value if the backlog never drained.",
         applies: |plan| has_brokers(plan) && last_fault(plan).is_some(),
         measure: drained,
         note: no_note,
     },
     MetricDefinition {
         id: "events_lost",
-        name: "Events lost",
+        name: "Lost events",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Events of the whole run that a broker had confirmed and that a subscriber never handled nor ever will: they are nowhere any more. Each counts for every subscriber that misses it.",
+        text: "Events that a broker acknowledged and then discarded before a subscriber processed them, counted per subscriber over the whole run.",
         applies: has_brokers,
         measure: |facts| Some(count(facts, |own| matches!(own.fate(), Fate::Lost(_)))),
         note: no_note,
@@ -134,19 +136,19 @@ const METRICS: [MetricDefinition; 8] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Events of the whole run that a broker put aside after as many deliveries to a subscriber as their topic allows, none of them acknowledged in time. The subscriber may have handled them all the same.",
+        text: "Events moved to the dead-letter queue after reaching the topic's delivery limit, over the whole run. The subscriber may still have processed them after the timeout.",
         applies: has_brokers,
         measure: |facts| Some(count(facts, Journey::is_dead_letter)),
         note: no_note,
     },
     MetricDefinition {
         id: "redelivered",
-        name: "Delivered again",
+        name: "Redeliveries",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Deliveries of the whole run beyond the first of an event to a subscriber.",
+        text: "Repeated deliveries of an event to the same subscriber, over the whole run.",
         applies: has_brokers,
         measure: |facts| {
             let again = |own: &Journey| u64::from(own.deliveries.saturating_sub(1));
@@ -157,12 +159,12 @@ const METRICS: [MetricDefinition; 8] = [
     },
     MetricDefinition {
         id: "events_twice",
-        name: "Handled twice",
+        name: "Events processed twice",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Events of the whole run that a subscriber carried out to the end more than once, because its acknowledgement was lost or came too late.",
+        text: "Events that a subscriber processed more than once because its acknowledgement was lost or late, over the whole run.",
         applies: has_brokers,
         measure: |facts| Some(count(facts, |own| own.handled[1].is_some())),
         note: no_note,
@@ -296,11 +298,17 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
         &shape.topology.nodes[node as usize].label
     };
     let says = match change {
-        EventChange::Dead { to } => format!("puts {what} aside: {} has failed too often", name(to)),
-        EventChange::Dropped { to } => format!("has {what} for {} no more", name(to)),
+        EventChange::Dead { to } => format!(
+            "moves event {what} to the dead-letter queue after repeated failures at {}",
+            name(to)
+        ),
+        EventChange::Dropped { to } => format!(
+            "drops event {what} without an acknowledgement from {}",
+            name(to)
+        ),
         EventChange::Expired { to } => {
             format!(
-                "keeps {what} no longer, and {} has not handled it",
+                "deletes event {what} at the end of its retention period, unacknowledged by {}",
                 name(to)
             )
         }

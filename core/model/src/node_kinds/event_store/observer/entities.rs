@@ -16,6 +16,7 @@ use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
 use netsplit_machines::events::SourceChange;
 
 use super::table;
+use crate::figures::log::counted;
 use crate::node_kinds::event_store::plan::Settings;
 
 /// Entities whose state follows from events.
@@ -23,7 +24,7 @@ pub(in crate::node_kinds) const ENTITIES: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "replay-equals-state",
-        name: "Replay equals state",
+        name: "Consistency of state with the event log",
         applies: has_event_stores,
         check,
     }],
@@ -51,12 +52,12 @@ pub(in crate::node_kinds) const ENTITIES: Observer = Observer {
 const METRICS: [MetricDefinition; 4] = [
     MetricDefinition {
         id: "replay_time",
-        name: "Replay after a restart",
+        name: "Replay time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time that an event store took after a restart to read its snapshot and to replay the events since. It serves no request meanwhile. Nothing if it never restarted.",
+        text: "The longest time that an event store took after a restart to load its snapshot and replay later events. It serves no requests during a replay. It has no value without a restart.",
         applies: has_event_stores,
         measure: |facts| {
             let took = replays(facts).map(|(_, took)| took).max();
@@ -71,7 +72,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("to_replay", "all")),
-        text: "The most events that an event store replayed after a restart. Nothing if it never restarted.",
+        text: "The largest number of events that an event store replayed after a restart. It has no value without a restart.",
         applies: has_event_stores,
         measure: |facts| {
             replays(facts)
@@ -87,7 +88,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("wrong_states", "all")),
-        text: "Entities of event stores whose balance at the end of the run is not the sum of their events.",
+        text: "Entities whose balance at the end of the run differs from the sum of their events.",
         applies: has_event_stores,
         measure: |facts| {
             let wrong = facts
@@ -102,12 +103,12 @@ const METRICS: [MetricDefinition; 4] = [
     },
     MetricDefinition {
         id: "wrong_answers",
-        name: "Answers by a wrong balance",
+        name: "Reads of a wrong balance",
         unit: Unit::Share,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Share of the successful reads of event stores, begun in the measured window, that were answered while the balance of the entity was not the sum of its events.",
+        text: "The percentage of successful event store reads in the measurement window that returned while the entity's balance differed from the sum of its events.",
         applies: has_event_stores,
         measure: wrong_answers,
         note: no_note,
@@ -253,6 +254,13 @@ impl Derived for Histories {
     }
 }
 
+/// Every change in the number of wrong balances of an event store.
+pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
+    let own = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
+    let parted = own.parted.iter().map(|at| (*at, 1));
+    parted.chain(own.met.iter().map(|at| (*at, -1))).collect()
+}
+
 /// A number of all event stores together, at each moment.
 fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
     let (course, histories) = (Course::of(facts.recording), facts.get::<Histories>());
@@ -296,16 +304,14 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let events: u32 = accounts.map(|own| own.events).sum();
     let says = if wrong == 0 {
         format!(
-            "The balance of each of {entities} entities is the sum of its events, {events} in all."
+            "Every balance equals the sum of its events (entities: {entities}; events: {events})."
         )
     } else {
-        format!(
-            "Of {entities} entities {wrong} have a balance that is not the sum of their events."
-        )
+        format!("Balances that differ from the sum of their events: {wrong} of {entities}.")
     };
     let violation = ready.iter().find_map(|own| evidence(facts, own));
     Judgement::checked(events as usize, "stored events", says, violation)
-        .unless_unfinished(replaying.len(), "restarts of an event store")
+        .unless_unfinished(replaying.len(), "event store replays")
         .of_final_state(facts)
 }
 
@@ -326,9 +332,9 @@ fn evidence(facts: &Facts<'_>, own: &History) -> Option<Evidence> {
         requests: request.into_iter().collect(),
         processes: vec![store.first],
         says: format!(
-            "{}, entity {entity}: {} events come to {}, and the balance is {}, wrong {how} at {:.3} s.",
+            "{}, entity {entity}: the sum of {} is {}, but the balance is {}. The balance has been wrong {how} at {:.3} s.",
             store.label,
-            account.events,
+            counted(account.events, "event"),
             account.sum,
             account.balance,
             at.as_secs()
@@ -340,11 +346,15 @@ fn evidence(facts: &Facts<'_>, own: &History) -> Option<Evidence> {
 fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     match seen.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((
-            format!("has replayed {events} events in {}", Span::from(took)),
+            format!(
+                "replayed {} in {}",
+                counted(events, "event"),
+                Span::from(took)
+            ),
             false,
         )),
         Observed::Source(SourceChange::Rebuilt { took }) => Some((
-            format!("shows all events again after {}", Span::from(took)),
+            format!("rebuilt its projection in {}", Span::from(took)),
             false,
         )),
         _ => None,

@@ -1,8 +1,10 @@
 //! Event sourcing metrics and verdicts: entity state against its events, and projection lag.
 
 mod entities;
+mod figure;
 mod projections;
 mod table;
 
 pub(in crate::node_kinds) use entities::ENTITIES;
+pub(crate) use figure::index_log;
 pub(in crate::node_kinds) use projections::PROJECTIONS;
