@@ -5,6 +5,7 @@ use netsplit_base::params::Path;
 use netsplit_engine::plan::{Notice, STATUSES, lasts};
 
 use super::params::{Acknowledge, Broker, Topic};
+use crate::figures::log::counted;
 use crate::node_kinds::contract::Site;
 use crate::scenario::Step;
 
@@ -18,8 +19,16 @@ impl Broker {
         let notices = topics.flat_map(|(name, topic)| {
             let path = path.child(name);
             let circle = self.circle(site, name).map(|(ways, events)| {
-                let problem = format!("{}, without an end: {}", leads(events), ways.join(" -> "));
-                Notice::new(&path, problem, "let one of the handlers publish nothing")
+                let problem = format!(
+                    "{} in an endless cycle: {}",
+                    leads(events),
+                    ways.join(" -> ")
+                );
+                Notice::new(
+                    &path,
+                    problem,
+                    "remove the `publish` step from one of the handlers",
+                )
             });
             let found = [
                 silent(site, name, &path),
@@ -57,9 +66,9 @@ impl Broker {
 /// Says to how many others an event leads.
 fn leads(events: f64) -> String {
     if events < 1.05 {
-        return "every event leads to another one".to_owned();
+        return "each event triggers another event".to_owned();
     }
-    format!("every event leads to {events:.1} others")
+    format!("each event triggers {events:.1} more events")
 }
 
 /// Topics of the events that follow from an event of a topic, with their number on average.
@@ -132,8 +141,8 @@ impl Reached {
 fn silent(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
     let is_silent = !site.is_published(name);
     is_silent.then(|| {
-        let problem = "nobody publishes events of this topic, so its subscribers never get any";
-        let advice = format!("let a handler publish {name}, or leave it out");
+        let problem = "no handler publishes to this topic, so its subscribers receive no events";
+        let advice = format!("publish {name} from a handler, or remove the topic");
         Notice::new(path, problem.to_owned(), advice)
     })
 }
@@ -147,10 +156,11 @@ fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
         let processes = site.kind_of(name)?.hosting().processes();
         (processes > partitions).then(|| {
             let problem = format!(
-                "{name} has {processes} processes for {partitions} partitions: {} of them get no events",
-                processes - partitions
+                "{name} has {processes} consumers for {}, which leaves {} idle",
+                counted(partitions, "partition"),
+                counted(processes - partitions, "consumer")
             );
-            Notice::new(&path.child("parallel"), problem, "let there be more partitions")
+            Notice::new(&path.child("parallel"), problem, "add partitions")
         })
     })
 }
@@ -159,17 +169,18 @@ fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
 fn hasty(topic: &Topic, path: &Path) -> Option<Notice> {
     let retention = topic.retention?;
     let comes_again = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);
-    let pause = comes_again.then_some((topic.pause, "one that fails comes again"));
+    let pause = comes_again.then_some((topic.pause, "a failed event is redelivered"));
     let session = topic.group.as_ref().map(|group| group.session);
-    let session = session.map(|session| (session, "a partition whose owner crashes gets another"));
+    let session =
+        session.map(|session| (session, "a crashed consumer's partitions are reassigned"));
     let mut lags = session.into_iter().chain(pause);
     let (lag, what) = lags.find(|(lag, _)| *lag >= retention)?;
     let problem = format!(
-        "events are kept for {retention}, and {what} only after {lag}: by then they are gone"
+        "the retention period is {retention}, but {what} only after {lag}, so events expire first"
     );
     Some(Notice::new(
         &path.child("retention"),
         problem,
-        "keep them for longer",
+        "increase the retention period",
     ))
 }

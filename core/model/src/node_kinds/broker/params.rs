@@ -9,152 +9,152 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Takes events and delivers each to all who subscribe to its topic.
+    /// A message broker, such as Kafka or SQS. It stores published events and delivers each to every subscriber of its topic.
     pub struct Broker {
-        /// The topics, by name. No other broker has one of the same name.
+        /// The topics, by name. Topic names are unique across brokers.
         topics: BTreeMap<String, Topic>;
-        /// Storage of events until they are done.
+        /// Where the broker stores unconsumed events.
         keeps: Keeps = Keeps::Disk, @fixed;
-        /// Time of work to take an event.
+        /// Service time to accept an event.
         work: Distribution = Distribution::Constant(Span(100_000));
-        /// Time the disk takes to make events durable; those that come meanwhile share the next time.
+        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Events that it takes at once.
+        /// Threads: the maximum number of publish requests served concurrently.
         concurrency: u32 = 64, in 1.0..=100_000.0;
-        /// Events that may wait to be taken; without limit if left out.
+        /// Maximum number of queued publish requests; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price of one process a month.
+        /// Monthly price per instance.
         price: Money = Money(200.0), in 0.0..=1e6;
-        /// It knows an event that is published again because its answer was lost, and takes it once (idempotent producers). For that it keeps
-        /// all events that it ever had.
+        /// Idempotent producer: the broker detects a retried publish request and stores the event once. This disables log cleanup.
         idempotent: bool = false, @fixed;
-        /// Several processes keep the log, one of which leads; a single process has it if left out.
+        /// Replicates the log from a leader to followers. If omitted, the broker is a single instance.
         replicated: Option<Replicated> = None, @fixed;
     }
 }
 
 declare! {
-    /// Copies of the log. An event is delivered once every replica that is in sync has it on disk.
+    /// Log replication. An event is delivered once every in-sync replica (ISR) has it on disk.
     pub struct Replicated {
-        /// Replicas, the leader included. A controller beside them decides who leads.
+        /// Replication factor, including the leader. A separate controller elects the leader.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
-        /// Zones of the processes, in turn, each written `region/zone`; that of the broker if there are none. The controller spans the
-        /// zones of the replicas and is lost only with a majority of them, unless an entry after those of the replicas places it.
+        /// Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. One extra entry places
+        /// the controller. Otherwise the controller spans the replicas' zones and fails only with a majority of them.
         zones: Vec<String> = Vec::new(), @fixed;
-        /// Copies that an event must have before its publisher is told that it is kept.
+        /// Producer acks: the replicas that must store an event before the broker acknowledges it.
         acknowledge: Copies = Copies::All;
-        /// Replicas that must be in sync for an event to be taken, if all of them are to have it.
+        /// Min in-sync replicas: with `acknowledge: all`, the broker rejects events while fewer replicas are in sync.
         minimum: u32 = 2, in 1.0..=7.0;
-        /// Any replica may lead if none that is in sync is there. What it lacks is lost.
+        /// Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that it
+        /// lacks are lost.
         unclean: bool = false;
-        /// Time that a replica may be behind before it is out of sync, which is checked every half of it.
+        /// Maximum replica lag: a follower that is behind for longer leaves the ISR. The leader checks twice per period.
         lag: Span = Span::from_millis(30_000), in 0.01..=3600.0;
-        /// Time between two questions of the controller, and between two messages of a leader that has nothing to send.
+        /// Interval of the controller's probes and of an idle leader's heartbeats.
         heartbeat: Span = Span::from_millis(500), in 0.001..=60.0;
-        /// Time that the leader may be silent before another one leads.
+        /// Failover timeout: the controller replaces a leader that has not responded for this long.
         timeout: Span = Span::from_millis(6_000), in 0.002..=3600.0;
     }
 }
 
 choices! {
-    /// Copies that an event must have before its publisher is told that it is kept.
+    /// Producer acks: the replicas that must store an event before the broker acknowledges it.
     pub enum Copies {
-        /// None: it is told at once, and a crash of the leader loses what is not on its disk.
+        /// acks=0: the broker acknowledges immediately. A leader crash loses events that are not yet on disk.
         None = "none",
-        /// One, on the disk of the leader: who leads next may not have it.
+        /// acks=1: the event is on the leader's disk. The next leader may not have it.
         Leader = "leader",
-        /// One on each replica that is in sync.
+        /// acks=all: the event is on the disk of every in-sync replica.
         All = "all",
     }
 }
 
 declare! {
-    /// Events of one kind, and how they reach each subscriber. The timeout of the call to a subscriber says how long its
-    /// acknowledgement is waited for; without one, only a connection that breaks tells of a crash.
+    /// A topic and its delivery settings. The timeout of the call to a subscriber is the visibility timeout. Without a timeout,
+    /// the broker detects a crashed consumer only when the connection breaks.
     pub struct Topic {
-        /// Services that subscribe. Each gets every event, whatever becomes of the others.
+        /// The subscribing services. Each subscriber receives every event, independently of the others.
         to: Vec<String>, @fixed;
-        /// Order of deliveries.
+        /// Delivery order: a partitioned log or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
-        /// Events that are under way to a subscriber at most: partitions of a log, or messages in flight of a queue.
+        /// Partitions of a log, or the maximum number of in-flight messages per subscriber of a queue.
         parallel: u32 = 8, in 1.0..=10_000.0, @fixed;
-        /// Moment at which an event counts as done.
+        /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
         acknowledge: Acknowledge = Acknowledge::After;
-        /// Deliveries after which an event is put aside, among the dead letters; never if left out.
+        /// Maximum deliveries of an event before it moves to the dead-letter queue; unlimited if omitted.
         deliveries: Option<u32> = None, in 1.0..=10_000.0;
-        /// Pause before an event that was not acknowledged is delivered again.
+        /// Redelivery delay for an unacknowledged event.
         pause: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Time for which an event is kept. Who has not acknowledged it by then never gets it; without limit if left out.
+        /// Retention period. Older events are deleted even if they were not consumed; unlimited if omitted.
         retention: Option<Span> = None, in 0.001..=31_536_000.0, @fixed;
-        /// The processes of each subscriber share out the partitions of the log; any of them gets any event if left out. Each subscriber
-        /// has `registers` with this broker, so that it knows who is up.
+        /// Consumer group: each partition is assigned to one instance of the subscriber, which needs `registers` with this broker
+        /// to send heartbeats. If omitted, any instance may receive any event.
         group: Option<Group> = None, @fixed;
     }
 }
 
 declare! {
-    /// Each partition belongs to one process of the subscriber, and goes to another one when that process is silent for too long.
+    /// A consumer group. Each partition is assigned to one consumer, and is reassigned when that consumer's session times out.
     pub struct Group {
-        /// Time after the last heartbeat of a process until its partitions go to others.
+        /// Session timeout: the time after a consumer's last heartbeat until its partitions are reassigned.
         session: Span = Span::from_millis(10_000), in 0.001..=86400.0;
-        /// Partitions that stop while they are shared out anew.
+        /// Rebalance protocol: which partitions pause during a rebalance.
         rebalance: Stops = Stops::All;
-        /// Moment at which events are sent.
+        /// Fetch mode: long polling or short polling.
         sends: Sends = Sends::AtOnce;
     }
 }
 
 choices! {
-    /// Partitions that stop while they are shared out anew.
+    /// Rebalance protocol: which partitions pause during a rebalance.
     pub enum Stops {
-        /// All: every process gives up what it has, and waits for the last to join (the eager protocol).
+        /// Eager: every consumer revokes all its partitions and waits for the last consumer to rejoin.
         All = "all",
-        /// Only those that get another owner (the cooperative protocol).
+        /// Cooperative: only the partitions that change owner pause.
         Moved = "moved",
     }
 }
 
 choices! {
-    /// Moment at which events are sent.
+    /// Fetch mode: long polling or short polling.
     pub enum Sends {
-        /// As soon as they come: the question of the process waits at the broker (long polling).
+        /// Long polling: the broker sends events as soon as they arrive.
         AtOnce = "at once",
-        /// When the process asks, at each of its heartbeats: it gets all that wait then (short polling).
+        /// Short polling: a consumer fetches all waiting events at each heartbeat.
         Asked = "when asked",
     }
 }
 
 choices! {
-    /// Storage of events until they are done.
+    /// Where the broker stores unconsumed events.
     pub enum Keeps {
-        /// On disk, before the publisher gets an answer: a crash loses nothing.
+        /// On disk, before the producer is acknowledged. A crash loses no acknowledged event.
         Disk = "disk",
-        /// In memory: faster, and a crash loses all that wait.
+        /// In memory. Publishing is faster, but a crash loses all unconsumed events.
         Memory = "memory",
     }
 }
 
 choices! {
-    /// Order of deliveries.
+    /// Delivery order: a partitioned log or an unordered queue.
     pub enum Delivery {
-        /// Events of one key come one after the other. One that fails holds up those behind it.
+        /// Partitioned log: events with the same key are delivered in order. A failing event blocks its partition.
         Log = "log",
-        /// Each event comes as soon as there is room. One that fails lets the others pass.
+        /// Queue: events are delivered concurrently, and later events overtake a failing event.
         Queue = "queue",
     }
 }
 
 choices! {
-    /// Moment at which an event counts as done.
+    /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
     pub enum Acknowledge {
-        /// As soon as it is sent, before the work: a crash of the subscriber loses it, and it comes twice only if the broker crashes before
-        /// its disk knows of that (at most once).
+        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. It is duplicated only if the broker
+        /// crashes before the acknowledgement is durable.
         Before = "before",
-        /// After the work: a crash loses nothing, and some events come twice (at least once).
+        /// At-least-once: the event is acknowledged after processing. A consumer crash loses nothing but can cause duplicates.
         After = "after",
     }
 }

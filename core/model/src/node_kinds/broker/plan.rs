@@ -101,18 +101,20 @@ impl Replicated {
         if keeps == Keeps::Memory {
             issues.add(
                 path,
-                "found copies of a log that is not kept, allowed is keeps: disk",
+                "expected `keeps: disk` for a replicated log, found `keeps: memory`",
             );
         }
         let (replicas, minimum) = (self.replicas, self.minimum);
         if minimum > replicas {
-            let problem = format!("found {minimum}, allowed are up to {replicas}, the replicas");
+            let problem =
+                format!("expected at most {replicas} (the number of replicas), found {minimum}");
             issues.add(&path.child("minimum"), problem);
         }
         let (timeout, heartbeat) = (self.timeout, self.heartbeat);
         if timeout < heartbeat + heartbeat {
-            let problem =
-                format!("found {timeout}, allowed is twice the heartbeat of {heartbeat} or more");
+            let problem = format!(
+                "expected at least twice the heartbeat interval of {heartbeat}, found {timeout}"
+            );
             issues.add(&path.child("timeout"), problem);
         }
     }
@@ -120,7 +122,8 @@ impl Replicated {
     fn weakness(&self) -> Option<Weakness> {
         let is_weak = self.acknowledge != Copies::All || self.unclean;
         is_weak.then(|| {
-            let why = "a leader that crashes may take events with it that were confirmed, because who leads next need not have them";
+            let why =
+                "a failover can lose acknowledged events, because the new leader may not have them";
             let fix = [
                 ("replicated.acknowledge", json!("all")),
                 ("replicated.unclean", json!(false)),
@@ -171,7 +174,7 @@ impl NodeKind for Broker {
             calls_later: true,
             is_led: self.replicated.is_some(),
             has_groups: self.topics.values().any(|topic| topic.group.is_some()),
-            refuses_calls: Some("it takes events, which the step publish sends"),
+            refuses_calls: Some("a broker only accepts events; use a `publish` step"),
             ..Traits::default()
         }
     }
@@ -250,16 +253,15 @@ impl NodeKind for Broker {
         let (all, types) = (site.topics(), &site.scenario.requests);
         if self.topics.is_empty() || all.len() + types.len() > TOPICS {
             let found = all.len();
-            let problem = format!(
-                "found {found} topics, allowed are 1 to {TOPICS}, less one for each type of requests"
-            );
+            let problem =
+                format!("expected 1 to {TOPICS} topics, minus one per request type, found {found}");
             issues.add(&path, problem);
         }
         for (name, topic) in &self.topics {
             let path = path.child(name);
             check_name(name, &all, &path, issues);
             if types.contains_key(name) {
-                issues.add(&path, "this is a type of requests, allowed is another name");
+                issues.add(&path, "expected a unique topic name, found the name of a request type; rename the topic");
             }
             check_subscribers(site, &topic.to, &path.child("to"), issues);
             if topic.group.is_some() {
@@ -274,13 +276,13 @@ impl NodeKind for Broker {
 
     fn weaknesses(&self) -> Vec<Weakness> {
         let forgets = (self.keeps == Keeps::Memory).then(|| {
-            let why = "events wait in memory, and a crash loses all of them";
+            let why = "the broker stores events in memory, so a crash loses all unconsumed events";
             Weakness::new(Promise::Kept, why, &[("keeps", json!("disk"))])
         });
         let topics = self.topics.iter();
         let hasty = topics.filter(|(_, topic)| topic.acknowledge == Acknowledge::Before);
         let hasty = hasty.map(|(name, _)| {
-            let why = format!("events of {name} count as done before anything is: a subscriber that crashes loses them");
+            let why = format!("topic {name} uses at-most-once delivery, so a consumer crash loses its in-flight events");
             let path = format!("topics.{name}.acknowledge");
             Weakness::new(Promise::Kept, why, &[(&path, json!("after"))])
         });
@@ -316,13 +318,13 @@ fn check_name(name: &str, all: &[&str], path: &Path, issues: &mut Issues) {
     if !is_name(name) || TAKEN.contains(&name) {
         issues.add(
             path,
-            "this is no name of a topic; allowed are 1 to 40 of a-z, 0-9, - and _, but not read, write and any",
+            "expected a topic name of 1 to 40 characters from a-z, 0-9, - and _, other than read, write and any",
         );
     }
     if all.iter().filter(|other| **other == name).count() > 1 {
         issues.add(
             path,
-            "another broker has this topic too, allowed is another name",
+            "expected a unique topic name, found the same topic in another broker; rename one of them",
         );
     }
 }
@@ -332,21 +334,18 @@ fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut
     let takes = |name: &str| site.traits_of(name).is_some_and(|own| own.takes_events);
     let known = || listed(nodes.keys().map(String::as_str).filter(|name| takes(name)));
     if names.is_empty() {
-        let problem = format!(
-            "found no subscriber, allowed is at least one of {}",
-            known()
-        );
+        let problem = format!("expected at least one subscriber ({}), found none", known());
         issues.add(path, problem);
     }
     for (index, name) in names.iter().enumerate() {
         let path = path.child(&index.to_string());
         if !takes(name) {
             let found = shorten(name);
-            let problem = format!("found \"{found}\", allowed is a service: {}", known());
+            let problem = format!("expected a service ({}), found \"{found}\"", known());
             issues.add(&path, problem);
         }
         if names[..index].contains(name) {
-            let problem = format!("found {name} again, allowed is each subscriber once");
+            let problem = format!("expected each subscriber once, found {name} twice");
             issues.add(&path, problem);
         }
     }
@@ -357,21 +356,21 @@ fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) 
     if topic.delivery != Delivery::Log {
         issues.add(
             path,
-            "found a group for a queue, which has no partitions to share out; allowed is the delivery log",
+            "consumer groups on a queue are not supported, because a queue has no partitions; set `delivery` to log",
         );
     }
     for name in &topic.to {
         if !site.registers(name, site.name) {
             let broker = site.name;
             let problem = format!(
-                "found a group, but {name} does not say who is up; allowed is a subscriber with \"registers\": {{\"at\": \"{broker}\"}}"
+                "expected heartbeats from every consumer group member, found none from {name}; add \"registers\": {{\"at\": \"{broker}\"}} to {name}"
             );
             issues.add(path, problem);
         }
         let route = format!("{}->{name}", site.name);
         if site.scenario.calls.get(&route).is_some_and(chooses) {
             let path = Path::root().child("calls").child(&route);
-            let problem = "found connections, hedge, eject, discovery or retry, but each event goes to the owner of its partition, again and again; allowed is none of them";
+            let problem = "`connections`, `hedge`, `eject`, `discovery` and `retry` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
             issues.add(&path, problem);
         }
     }

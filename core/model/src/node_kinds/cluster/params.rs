@@ -7,87 +7,90 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Processes that watch each other. The first one that is thought to be up leads: it answers requests, and the others send callers to it.
+    /// A cluster whose members monitor each other with a failure detector. The lowest-numbered member believed to be up is the
+    /// leader. It serves requests, and the other members redirect callers to it.
     pub struct Cluster {
-        /// Number of processes.
+        /// Number of members.
         replicas: u32 = 5, in 2.0..=100.0, @fixed;
-        /// How they notice that one of them has failed.
+        /// The failure detector.
         detector: Detector = Detector::Timeout(defaults::<Timeout>()), @fixed;
-        /// Time between two heartbeats, or two questions.
+        /// Interval between heartbeats or probes.
         interval: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Time for which a process is only suspected before it counts as failed. If it shows meanwhile that it is up, there is no alarm.
+        /// Suspicion timeout: how long a member is suspected before it is declared failed. A message from the member clears the
+        /// suspicion.
         grace: Span = Span::ZERO, in 0.0..=3600.0;
-        /// All begin their intervals when they start; else each begins at a moment of its own.
+        /// Aligns the intervals of all members with their start. Otherwise each member starts at a random offset.
         together: bool = false, @fixed;
-        /// Time of work for a request.
+        /// Service time of a request.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Requests that one process works on at once.
+        /// Threads: the maximum number of concurrent requests per instance.
         concurrency: u32 = 64, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot in one process; without limit if left out.
+        /// Maximum queue length per instance; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zones of the processes, in turn, each written `region/zone`.
+        /// Zones, as `region/zone`, assigned to the instances round-robin.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
-        /// Price of one process a month.
+        /// Monthly price per instance.
         price: Money = Money(50.0), in 0.0..=1e6;
     }
 }
 
 tagged! {
-    /// How processes notice that one of them has failed.
+    /// The failure detector of a cluster.
     pub enum Detector by "by" {
-        /// Each sends heartbeats to all, and suspects those that are silent for too long.
+        /// Fixed timeout: each member sends heartbeats to all others, and suspects a member whose heartbeats stop for the timeout.
         Timeout(Timeout) = "timeout",
-        /// Each sends heartbeats to all, and suspects those that are silent for unusually long, by the pauses so far.
+        /// Phi accrual: each member sends heartbeats to all others, and adapts its timeout to the observed heartbeat intervals.
         Phi(Phi) = "phi",
-        /// Each asks all others, and suspects those that do not answer several times in a row, as readiness probes do.
+        /// Health checks: each member probes all others, and suspects a member after several consecutive failed probes.
         Probe(Probe) = "probe",
-        /// Each asks one other at a time, then others ask for it; what is found out travels with the messages.
+        /// SWIM: each member pings one other member per interval, falls back to indirect pings, and gossips the results.
         Swim(Swim) = "swim",
     }
 }
 
 declare! {
-    /// A fixed timeout.
+    /// A failure detector with a fixed timeout.
     pub struct Timeout {
-        /// The longest silence that raises no suspicion.
+        /// Time without a heartbeat after which a member is suspected.
         timeout: Span = Span::from_millis(3_000), in 0.001..=3600.0;
     }
 }
 
 declare! {
-    /// The phi accrual detector: a silence raises suspicion if it is unlikely by the pauses so far.
+    /// The phi accrual failure detector. It suspects a member when the time since its last heartbeat is improbable given
+    /// earlier intervals.
     pub struct Phi {
-        /// How unlikely: one time in 10 for 1, in 1000 for 3, in 100 million for 8.
+        /// Suspicion threshold. Phi 1 corresponds to a probability of 1 in 10, phi 3 to 1 in 1,000, and phi 8 to 1 in 100 million.
         phi: f64 = 8.0, in 0.1..=100.0;
-        /// Pauses that are remembered.
+        /// Number of heartbeat intervals in the sliding window.
         window: u32 = 100, in 2.0..=10_000.0;
-        /// The least standard deviation that pauses are assumed to have.
+        /// Minimum standard deviation assumed for heartbeat intervals.
         least_deviation: Span = Span::from_millis(100), in 0.0..=3600.0;
     }
 }
 
 declare! {
-    /// Probes, as Kubernetes and balancers send them.
+    /// Health check probes, as used by Kubernetes and load balancers.
     pub struct Probe {
-        /// Time limit for an answer; no longer than the interval.
+        /// Probe timeout; at most the interval.
         timeout: Span = Span::from_millis(500), in 0.001..=3600.0;
-        /// Questions in a row without an answer that raise suspicion.
+        /// Failure threshold: consecutive failed probes after which a member is suspected.
         failures: u32 = 3, in 1.0..=1000.0;
-        /// Answers in a row that end it.
+        /// Success threshold: consecutive successful probes that clear the suspicion.
         successes: u32 = 1, in 1.0..=1000.0;
     }
 }
 
 declare! {
-    /// SWIM.
+    /// The SWIM membership protocol.
     pub struct Swim {
-        /// Time that an answer may take before others are asked to ask; less than the interval.
+        /// Timeout of a direct ping, after which indirect pings are requested; less than the interval.
         timeout: Span = Span::from_millis(300), in 0.001..=3600.0;
-        /// Number of others that are asked.
+        /// Number of members asked to send an indirect ping.
         helpers: u32 = 3, in 0.0..=100.0;
-        /// All others are asked in turn, in an order that is drawn anew each time; else each time any one.
+        /// Pings members round-robin, reshuffling the order for each round. Otherwise each target is chosen at random.
         in_turn: bool = true;
     }
 }

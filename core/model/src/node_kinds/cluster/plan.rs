@@ -52,7 +52,7 @@ impl NodeKind for Cluster {
         let by = match &self.detector {
             Detector::Timeout(own) => format!("timeout {}", own.timeout),
             Detector::Phi(own) => format!("phi {}", own.phi),
-            Detector::Probe(own) => format!("{} failed probes", own.failures),
+            Detector::Probe(own) => format!("probes, threshold {}", own.failures),
             Detector::Swim(_) => "SWIM".to_owned(),
         };
         format!("{processes}{by}")
@@ -79,7 +79,7 @@ impl NodeKind for Cluster {
         if timeout > self.interval {
             let interval = self.interval;
             let problem =
-                format!("found {timeout}, allowed is no more than the interval, {interval}");
+                format!("expected a timeout of at most the interval ({interval}), found {timeout}");
             issues.add(&path.child("detector").child("timeout"), problem);
         }
     }

@@ -11,52 +11,54 @@ use serde_json::{Value, json};
 use crate::scenario::{Accepts, Queueing, defaults};
 
 declare! {
-    /// Keeps rows of whole numbers and carries out transactions on them, each on one row.
+    /// A transactional database with integer columns. Each transaction operates on one row.
     pub struct Database {
-        /// The columns of a row, each with its whole number at the start.
+        /// The columns, each with its initial integer value.
         values: BTreeMap<String, u32>, @fixed;
-        /// Number of rows. The key of a request, modulo this, is its row.
+        /// Number of rows. A request's key modulo this number selects its row.
         rows: u32 = 1, in 1.0..=100_000.0, @fixed;
-        /// The transactions that callers may ask for, by name, each statement by statement.
+        /// The available transactions, by name, each as a list of statements.
         transactions: BTreeMap<String, Vec<Statement>>, @fixed;
-        /// How far transactions are kept from noticing each other.
+        /// Transaction isolation level.
         isolation: Isolation = Isolation::Serializable, @fixed;
-        /// Conditions that each row should meet after every commit, such as `a + b >= 0`. They are judged, not enforced.
+        /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. They are checked but not enforced.
         rules: Vec<Condition> = Vec::new(), @fixed;
-        /// Conditions that each row should meet at the end of the run, where several transactions belong together. Rows whose last request has
-        /// not ended are left out.
+        /// Invariants that every row must satisfy at the end of the run, for operations that span several transactions. Rows with
+        /// an unfinished request are skipped.
         at_rest: Vec<Condition> = Vec::new(), @fixed;
-        /// Aborts transactions that come under a lock that somebody else has got since, by their tokens (fencing).
+        /// Fencing tokens: aborts a transaction whose lock has since been granted to another holder.
         fencing: bool = false;
-        /// Time of work for a statement.
+        /// Service time of a statement.
         statement: Distribution = Distribution::Constant(Span(200_000));
-        /// Time the disk takes to make commits durable.
+        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Transactions that it works on at once; one that waits for a lock holds its place.
+        /// Threads: the maximum number of concurrent transactions, including those waiting for a lock.
         concurrency: u32 = 100, in 1.0..=100_000.0;
-        /// Requests that may wait for a place; without limit if left out.
+        /// Maximum queue length; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Limits the connections to one process, and says what each costs; without limit, and free, if left out.
+        /// Connection limit and per-connection cost. If omitted, connections are unlimited and free.
         connections: Option<Accepts> = None;
-        /// Zone of its host, written `region/zone`.
+        /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }
 
 choices! {
-    /// How far transactions are kept from noticing each other.
+    /// Transaction isolation level.
     pub enum Isolation {
-        /// A read sees what was committed last; writers of the same wait for each other.
+        /// Read committed: a read sees the latest committed value, and writers of the same value block each other.
         ReadCommitted = "read-committed",
-        /// All reads see the moment at which the transaction began; of two that write the same, the second to commit is aborted.
+        /// Snapshot isolation: reads see the state at the start of the transaction. In a write conflict, the first committer wins.
         Snapshot = "snapshot",
-        /// As if they ran one after the other: reads and writes hold locks until the end, and a deadlock aborts one.
+        /// Serializable, using two-phase locking (2PL): read and write locks are held until commit, and a deadlock aborts one
+        /// transaction.
         Serializable = "serializable",
-        /// As if they ran one after the other, without waiting: snapshots, and a transaction that may close a circle of reads and writes is aborted.
+        /// Serializable snapshot isolation (SSI): reads take no locks, and a transaction that could complete a dependency cycle is
+        /// aborted.
         SerializableSnapshot = "serializable-snapshot",
     }
 }
@@ -64,20 +66,20 @@ choices! {
 /// A statement of a transaction.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Statement {
-    /// Reads columns. Others are read where their value is first needed.
+    /// Reads columns. Other columns are read on first use.
     Read(Vec<String>),
-    /// Declines the transaction unless this holds.
+    /// Rolls back the transaction unless the condition is true.
     Require(Condition),
-    /// Writes columns, each by its sum.
+    /// Sets each column to the value of its expression.
     Write(BTreeMap<String, Sum>),
-    /// Time that passes while the transaction is open.
+    /// Time spent with the transaction open, such as application think time.
     Work(OpenWork),
 }
 
 declare! {
-    /// Time that passes while the transaction is open.
+    /// Time spent with the transaction open, such as application think time.
     pub struct OpenWork {
-        /// Time that passes while the transaction is open, such as that of a caller who computes.
+        /// Time spent with the transaction open, such as application think time.
         work: Distribution;
     }
 }

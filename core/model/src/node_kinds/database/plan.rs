@@ -19,7 +19,7 @@ impl NodeKind for Database {
         Traits {
             keeps_writes: true,
             refuses_calls: Some(
-                "it only carries out transactions, which the handlers of a service ask for: {\"transaction\": name, \"at\": database}",
+                "a database only executes transactions; use the step {\"transaction\": name, \"at\": database}",
             ),
             ..Traits::default()
         }
@@ -78,7 +78,10 @@ impl NodeKind for Database {
 
 fn check_length(found: usize, what: &str, path: &Path, issues: &mut Issues) {
     if found > MOST {
-        issues.add(path, format!("found {found} {what}, allowed are {MOST}"));
+        issues.add(
+            path,
+            format!("expected at most {MOST} {what}, found {found}"),
+        );
     }
 }
 
@@ -92,7 +95,7 @@ fn check_conditions(
     for (index, condition) in conditions.iter().enumerate() {
         let path = path.child(&index.to_string());
         if check_expression(database, &condition.0, &path, issues) == Some(0) {
-            issues.add(&path, "found a condition that does not hold at the start");
+            issues.add(&path, "expected an invariant that the initial values satisfy, found one that they violate");
         }
     }
 }
@@ -100,10 +103,7 @@ fn check_conditions(
 fn check_columns(database: &Database, path: &Path, issues: &mut Issues) {
     let found = database.values.len();
     if !(1..=MOST).contains(&found) {
-        issues.add(
-            path,
-            format!("found {found} columns, allowed are 1 to {MOST}"),
-        );
+        issues.add(path, format!("expected 1 to {MOST} columns, found {found}"));
     }
     for name in database.values.keys() {
         // As a sum that is a name and nothing else reads it.
@@ -111,7 +111,7 @@ fn check_columns(database: &Database, path: &Path, issues: &mut Issues) {
         if !read.is_ok_and(|read| read.names() == [name.as_str()]) {
             issues.add(
                 &path.child(name),
-                "this is not the name of a column; allowed are letters, digits and _, a letter first",
+                "expected a column name of letters, digits and _ that starts with a letter",
             );
         }
     }
@@ -144,7 +144,7 @@ fn check_names(database: &Database, names: &[String], path: &Path, issues: &mut 
         let name = shorten(name);
         issues.add(
             path,
-            format!("found \"{name}\", allowed is a column: {known}"),
+            format!("expected a column ({known}), found \"{name}\""),
         );
     }
 }
@@ -166,7 +166,7 @@ fn check_expression(
         issues.add(
             path,
             format!(
-                "found \"{text}\", which does not fit into 64 bits with the values at the start"
+                "expected an expression that fits in 64 bits, found \"{text}\", which overflows with the initial values"
             ),
         );
     }

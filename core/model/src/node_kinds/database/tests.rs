@@ -88,11 +88,16 @@ fn each_level_of_isolation_keeps_what_it_promises() {
             "write skew",
             "checking + savings >= 0",
         ),
-        ("serializable", Holds::Yes, "one after the other", ""),
+        (
+            "serializable",
+            Holds::Yes,
+            "equivalent to a serial execution",
+            "",
+        ),
         (
             "serializable-snapshot",
             Holds::Yes,
-            "one after the other",
+            "equivalent to a serial execution",
             "",
         ),
     ] {
@@ -154,19 +159,19 @@ fn statements_that_make_no_sense_are_refused_at_their_place() {
             format!("{at}.0"),
             json!({ "require": "carl >= 100" }),
             "0.require",
-            "found \"carl\", allowed is a column: ann, bob, checking, savings",
+            "expected a column (ann, bob, checking, savings), found \"carl\"",
         ),
         (
             format!("{at}.2"),
             json!({ "write": { "ann": "9223372036854775807 + checking" } }),
             "2.write.ann",
-            "does not fit into 64 bits with the values at the start",
+            "overflows with the initial values",
         ),
         (
             format!("{at}.2"),
             json!({ "write": { "carl": "ann" } }),
             "2.write.carl",
-            "found \"carl\", allowed is a column",
+            "savings), found \"carl\"",
         ),
     ]);
 }
@@ -178,13 +183,13 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
             "nodes.bank.rules".to_owned(),
             json!(["ann == 1"]),
             "rules.0",
-            "does not hold at the start",
+            "an invariant that the initial values satisfy",
         ),
         (
             "nodes.bank.values".to_owned(),
             json!({ "my-wallet": 3 }),
             "values.my-wallet",
-            "not the name of a column",
+            "expected a column name",
         ),
         (
             "nodes.app.handlers.any".to_owned(),
@@ -196,7 +201,7 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
             "nodes.app.handlers.any".to_owned(),
             json!([{ "call": "bank" }]),
             "any.0",
-            "it only carries out transactions",
+            "a database only executes transactions",
         ),
         (
             "nodes.app.handlers.any".to_owned(),

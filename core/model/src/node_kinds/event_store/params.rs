@@ -7,92 +7,92 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Keeps all that happened to its entities as events, and their state, which follows from these. Each key is an entity with a
-    /// balance; a write is an event that adds 1 to 100 to it, and a compare-and-set one that is refused if another came first.
+    /// An event store: an append-only log from which the state of each entity is derived. Each key is an entity with a balance.
+    /// A write appends an event that adds 1 to 100; a compare-and-set appends only at the expected version.
     pub struct EventStore {
-        /// Events after which it writes a snapshot of the state of all entities; never if left out.
+        /// Snapshot interval, in events. A snapshot holds the state of all entities. If omitted, no snapshots are written.
         snapshots: Option<u32> = None, in 1.0..=1e6;
-        /// Time to write one entity to a snapshot, or to read it again after a restart. Events that come while a snapshot is written wait
-        /// for the disk.
+        /// Time to write one entity to a snapshot, or to load it after a restart. Appends wait while a snapshot is written.
         save: Span = Span(20_000), in 0.0..=1.0;
-        /// Time to replay one event after a restart. It serves no request until that is done.
+        /// Time to replay one event after a restart. The store serves no requests until the replay ends.
         replay: Span = Span(100_000), in 0.0..=1.0;
-        /// Share of the events that its code adds twice to the balance: a bug. The events themselves are right.
+        /// Injected bug: the percentage of events that are applied twice to the balance. The stored events remain correct.
         bug: Share = Share(0.0), in 0.0..=1.0;
-        /// The snapshot from which it begins after a restart.
+        /// Which snapshots the event store may load after a restart.
         trusts: Trusts = Trusts::SameCode;
-        /// Time of work for a read.
+        /// Service time of a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time of work for a write, before it is made durable.
+        /// Service time of a write, excluding the fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time the disk takes to make events durable; those that come meanwhile share the next time.
+        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Requests that it works on at once.
+        /// Threads: the maximum number of requests served concurrently.
         concurrency: u32 = 32, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot; without limit if left out.
+        /// Maximum queue length; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }
 
 choices! {
-    /// The snapshot from which an event store begins after a restart.
+    /// Which snapshots the event store may load after a restart.
     pub enum Trusts {
-        /// One that the same version of its code has computed from the first event on; otherwise it replays all events. Another
-        /// `bug` is another version.
+        /// Only a snapshot computed entirely by the current code version; otherwise the whole log is replayed. Changing `bug`
+        /// changes the version.
         SameCode = "same-code",
-        /// The last one, whatever code has written it.
+        /// The latest snapshot, regardless of the code version that wrote it.
         Any = "any",
     }
 }
 
 declare! {
-    /// Follows the events of an event store, and answers reads by what they come to, in a form of its own that is fast to read. It
-    /// is always a little behind, and takes no writes.
+    /// A projection (CQRS read model). It polls an event store and serves reads from its own state. It is read-only and
+    /// eventually consistent.
     pub struct Projection {
-        /// The event store.
+        /// The event store to read from.
         follows: String, @fixed;
-        /// Number of processes. Each follows the events on its own.
+        /// Number of instances. Each instance reads the log independently.
         replicas: u32 = 1, in 1.0..=1000.0, @fixed;
-        /// Pause before it asks for new events, once it has seen all.
+        /// Polling interval once the projection has caught up.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
-        /// Events that it asks for at once.
+        /// Maximum number of events fetched per poll.
         batch: u32 = 100, in 1.0..=100_000.0;
-        /// Time that it waits for them before it asks again.
+        /// Timeout of a poll, after which the poll is repeated.
         timeout: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Time of work for each event. One process takes one after the other, and they need no slot.
+        /// Time to apply one event. An instance applies events sequentially, without using a request thread.
         apply: Distribution = Distribution::Constant(Span(100_000));
-        /// Storage of its state.
+        /// Where the projection stores its state.
         keeps: Keeps = Keeps::Disk;
-        /// Moment of the run from which it is rebuilt after a flush, or a crash that takes its state: at its first look from then on it saves
-        /// its state and position to its disk, and later replays only the events after them. From the first event if left out.
+        /// Time at which the projection saves a checkpoint of its state and offset, at its next poll. A rebuild after a flush or
+        /// crash replays only later events. If omitted, a rebuild replays the whole log.
         checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;
-        /// Time of work for a read.
+        /// Service time of a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Requests that one process works on at once.
+        /// Threads: the maximum number of concurrent requests per instance.
         concurrency: u32 = 32, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot in one process; without limit if left out.
+        /// Maximum queue length per instance; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zones of the processes, in turn, each written `region/zone`.
+        /// Zones, as `region/zone`, assigned to the instances round-robin.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
-        /// Price of one process a month.
+        /// Monthly price per instance.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }
 
 choices! {
-    /// Storage of a projection's state.
+    /// Where the projection stores its state.
     pub enum Keeps {
-        /// On disk, with its position among the events: after a restart it goes on from there.
+        /// On disk, together with its offset. After a restart, the projection resumes from that offset.
         Disk = "disk",
-        /// In memory: after a restart it begins with its checkpoint or the first event, and answers nobody until it has seen them all.
+        /// In memory. After a restart, the projection rebuilds from its checkpoint or the first event, and rejects reads until it
+        /// has caught up.
         Memory = "memory",
     }
 }

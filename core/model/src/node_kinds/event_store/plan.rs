@@ -73,9 +73,9 @@ impl NodeKind for EventStore {
 
     fn detail(&self, _: &str) -> String {
         match self.snapshots {
-            Some(1) => "events, a snapshot after each".to_owned(),
-            Some(events) => format!("events, a snapshot every {events}"),
-            None => "events, no snapshots".to_owned(),
+            Some(1) => "snapshot after each event".to_owned(),
+            Some(events) => format!("snapshot every {events} events"),
+            None => "event log, no snapshots".to_owned(),
         }
     }
 
@@ -133,7 +133,7 @@ impl NodeKind for Projection {
     fn traits(&self) -> Traits {
         Traits {
             is_cache: true,
-            cannot_compare: Some("it shows what others have written"),
+            cannot_compare: Some("a projection is read-only"),
             calls_later: true,
             has_protocol: true,
             ..Traits::default()
@@ -164,12 +164,12 @@ impl NodeKind for Projection {
             let found = shorten(&self.follows);
             let allowed = match stores.clone().next() {
                 Some(_) => listed(&mut stores),
-                None => "there is none".to_owned(),
+                None => "the scenario has none".to_owned(),
             };
-            let problem = format!("found \"{found}\", allowed is an event store: {allowed}");
+            let problem = format!("expected an event store ({allowed}), found \"{found}\"");
             issues.add(&path.child("follows"), problem);
         }
-        let why = "a projection asks for events by its own timeout";
+        let why = "a projection polls with its own `timeout`";
         site.check_no_policies(&self.follows, why, issues);
     }
 

@@ -185,13 +185,13 @@ fn what_no_projection_can_follow_is_refused() {
         refused.unwrap_err().to_string()
     };
     let says = refused(json!({ "kind": "projection", "follows": "db" }), json!({}));
-    assert!(says.contains("allowed is an event store: orders"), "{says}");
+    assert!(says.contains("expected an event store (orders)"), "{says}");
     let retries = json!({ "view->orders": { "timeout": "1s" } });
     let says = refused(
         json!({ "kind": "projection", "follows": "orders" }),
         retries,
     );
-    assert!(says.contains("by its own timeout"), "{says}");
+    assert!(says.contains("polls with its own `timeout`"), "{says}");
 }
 
 #[test]

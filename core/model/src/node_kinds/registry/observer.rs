@@ -30,48 +30,48 @@ pub(in crate::node_kinds) const REGISTRIES: Observer = Observer {
 const METRICS: [MetricDefinition; 4] = [
     MetricDefinition {
         id: "misdirected",
-        name: "Requests to the dead",
+        name: "Calls to dead instances",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Attempts in the measured window that went to a process that was down, because the caller had it from a registry.",
+        text: "Attempts in the measurement window that were sent to a crashed instance because the caller's endpoint list was stale.",
         applies: has_registries,
         measure: |facts| Some(count(facts, &facts.get::<Lists>().misdirected)),
         note: no_note,
     },
     MetricDefinition {
         id: "delisted",
-        name: "Until off the list",
+        name: "Time to deregister",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Mean time from the crash of a process that registers until the registry listed it no more, of the crashes in the measured window. One that was still listed at the end counts with the time until then; one that was back before does not count.",
+        text: "The mean time from an instance's crash until the registry removed it. An instance that is still registered counts until the end of the run, unless it restarted first.",
         applies: has_registries,
         measure: |facts| mean_time(facts, |crash| crash.delisted),
         note: no_note,
     },
     MetricDefinition {
         id: "forgotten",
-        name: "Until nobody calls it",
+        name: "Stale routing time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Mean time from the crash of a process that registers until the last attempt that went there while it was down, of the crashes in the measured window. Beyond the time until it was off the list, callers had it from old lists.",
+        text: "The mean time from an instance's crash until the last attempt sent to it while it was down. Callers' cached endpoint lists make it longer than the time to deregister.",
         applies: has_registries,
         measure: |facts| mean_time(facts, |crash| Some(crash.last_call)),
         note: no_note,
     },
     MetricDefinition {
         id: "wrongly_delisted",
-        name: "Wrongly delisted",
+        name: "False deregistrations",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Times in the measured window that a registry dropped a process that was up, because its heartbeats did not come in time.",
+        text: "The number of times in the measurement window that a registry removed a running instance because its TTL expired before its next heartbeat.",
         applies: has_registries,
         measure: |facts| Some(count(facts, &facts.get::<Lists>().mistakes)),
         note: no_note,
@@ -217,9 +217,10 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         let processes = services.flat_map(|(_, processes)| processes.clone());
         StateTimeline {
             id: format!("listed-{}", node.name),
-            title: format!("Listed by {}", node.label),
-            definition: "When a process that registers was down and still listed, or up and not."
-                .to_owned(),
+            title: format!("Registrations in {}", node.label),
+            definition:
+                "When each instance was down but still registered, or running but not registered."
+                    .to_owned(),
             rows: processes
                 .map(|process| row(facts, &lists, process))
                 .collect(),
@@ -245,9 +246,9 @@ fn row(facts: &Facts<'_>, lists: &Lists, process: u32) -> StateTimelineRow {
 fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
     let (says, tone) = match (state.is_down, state.is_unlisted) {
         (false, false) => return None,
-        (false, true) => ("up, and not listed", Tone::Busy),
-        (true, false) => ("down, and still listed", Tone::Bad),
-        (true, true) => ("down, and not listed", Tone::Good),
+        (false, true) => ("up, but not registered", Tone::Busy),
+        (true, false) => ("down, but still registered", Tone::Bad),
+        (true, true) => ("down and deregistered", Tone::Good),
     };
     (from < to).then(|| StateTimelineSpan {
         from: from.as_secs(),
@@ -262,5 +263,8 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
         return None;
     };
     let name = facts.plan.process_label(callee);
-    Some((format!("calls {name}, which is down and on its list"), true))
+    Some((
+        format!("calls {name}, which is down but still in its endpoint list"),
+        true,
+    ))
 }

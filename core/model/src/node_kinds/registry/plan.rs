@@ -27,7 +27,7 @@ impl NodeKind for Registry {
         Traits {
             is_registry: true,
             refuses_calls: Some(
-                "it only lists processes, for calls that say so: {\"discovery\": {\"registry\": its name}}",
+                "a registry only serves discovery lookups; add {\"discovery\": {\"registry\": name}} to the call to the registered service",
             ),
             ..Traits::default()
         }

@@ -19,36 +19,36 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
     metrics: &[
         MetricDefinition {
             id: "rows_untold",
-            name: "Rows without an event",
+            name: "Unpublished rows",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Requests of the measured window that wrote a row for good and of which no event ever told.",
+            text: "Requests in the measurement window that committed a row for which no event was published.",
             applies: has_both,
             measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_untold) as f64),
             note: no_note,
         },
         MetricDefinition {
             id: "events_phantom",
-            name: "Events without a row",
+            name: "Phantom events",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Requests of the measured window of which an event told although they never wrote a row.",
+            text: "Requests in the measurement window that published an event but never committed a row.",
             applies: has_both,
             measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_phantom) as f64),
             note: no_note,
         },
         MetricDefinition {
             id: "events_repeated",
-            name: "Rows told twice",
+            name: "Rows published twice",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Requests of the measured window for which a broker took more than one event.",
+            text: "Requests in the measurement window for which a broker stored more than one event.",
             applies: has_both,
             measure: |facts| Some(facts.get::<Pairs>().count(|pair| pair.events > 1) as f64),
             note: no_note,
@@ -56,7 +56,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
     ],
     verdicts: &[VerdictDefinition {
         id: "rows-and-events",
-        name: "Each row has its event, and each event its row",
+        name: "Atomicity of rows and events",
         applies: has_both,
         check,
     }],
@@ -140,20 +140,20 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let torn: Vec<_> = torn.collect();
     let says = match torn.len() {
         0 => format!(
-            "Each of {} requests that wrote a row was told of by an event, and no other was.",
+            "Every committed row has an event, and every event has a row ({} checked).",
             pairs.0.len()
         ),
         count => format!(
-            "Of {} requests that left something behind, {count} left a row without an event, or an event without a row.",
+            "Requests that left a row without an event or an event without a row: {count} of {}.",
             pairs.0.len()
         ),
     };
     let evidence = torn.first().map(|(request, pair)| {
         let at = pair.row.or(pair.event).unwrap_or_default().as_secs();
         let says = if pair.is_untold() {
-            format!("Request {request} wrote its row at {at:.3} s, and no event tells of it.")
+            format!("Request {request} committed its row at {at:.3} s, but no event was published for it.")
         } else {
-            format!("An event told of request {request} at {at:.3} s, and there is no row.")
+            format!("Request {request} published an event at {at:.3} s, but its row was never committed.")
         };
         Evidence {
             at,

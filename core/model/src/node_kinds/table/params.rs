@@ -7,47 +7,48 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Keeps rows, each written in a transaction of its own. It may write an event beside the row, and publish it afterwards.
+    /// A database table that writes each row in its own transaction, optionally with a transactional outbox.
     pub struct Table {
-        /// An event for each row, in the same transaction; none if left out.
+        /// Transactional outbox: writes an event in the same transaction as each row. If omitted, the table publishes no events.
         outbox: Option<Outbox> = None, @fixed;
-        /// Time of work for a read.
+        /// Service time of a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time of work for a write, before it is made durable.
+        /// Service time of a write, excluding the fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time the disk takes to make transactions durable; those that come meanwhile share the next time.
+        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Requests that it works on at once.
+        /// Threads: the maximum number of requests served concurrently.
         concurrency: u32 = 32, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot; without limit if left out.
+        /// Maximum queue length; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }
 
 declare! {
-    /// A table of events that a relay publishes, one after the other, until the broker has confirmed each (transactional outbox).
+    /// A transactional outbox. A relay publishes its events in order, and retries each until the broker acknowledges it.
     pub struct Outbox {
-        /// The topic.
+        /// The topic to publish to.
         publish: String, @fixed;
-        /// The broker that has the topic.
+        /// The broker that hosts the topic.
         to: String, @fixed;
-        /// Pause before the relay looks for new events, or tries again.
+        /// Polling interval of the relay, and its delay before a retry.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
-        /// The relay follows the log of the database instead of looking at a table (change data capture); it looks if left out.
+        /// Change data capture (CDC): the relay tails the database's write-ahead log. If omitted, the relay polls the outbox table.
         capture: Option<Capture> = None, @fixed;
     }
 }
 
 declare! {
-    /// The relay hears of each transaction as soon as it is durable, and deletes nothing: it notes its place in the log now and then.
+    /// Change data capture (CDC). The relay receives each transaction as soon as it is durable, and checkpoints its log
+    /// position periodically.
     pub struct Capture {
-        /// Events between two such notes. After a crash, those since the last one are published again.
+        /// Checkpoint interval, in events. After a crash, the events since the last checkpoint are published again.
         checkpoint: u32 = 100, in 1.0..=1_000_000.0;
     }
 }

@@ -42,7 +42,7 @@ impl NodeKind for Table {
 
     fn detail(&self, _: &str) -> String {
         let how = if self.checkpoint().is_some() {
-            "changes captured"
+            "with CDC"
         } else if self.outbox.is_some() {
             "with an outbox"
         } else {

@@ -16,12 +16,12 @@ use crate::node_kinds::broker::plan::Settings;
 pub(super) const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
         id: "chain_p99",
-        name: "All events p99",
+        name: "p99 event chain latency",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "For 99 in 100 requests of the measured window all events were handled at most this long after the first was published, those included that followed from others. Where one still waits at the end, the time until then counts; where one was lost, the request does not.",
+        text: "The 99th percentile of the time from a request's first event until all its events, including downstream events, were processed. Unfinished chains count until the end of the run; chains with a lost or dead-lettered event are excluded.",
         applies: has_several,
         measure: |facts| {
             let [p99] = quantiles(&mut chains(facts), [0.99]);
@@ -31,24 +31,24 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
     },
     MetricDefinition {
         id: "chain_mean",
-        name: "All events mean",
+        name: "Mean event chain latency",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Mean time from the first event of a request until all its events were handled, of the same requests as the p99.",
+        text: "The mean time from a request's first event until all its events, including downstream events, were processed.",
         applies: has_several,
         measure: |facts| mean(&chains(facts)),
         note: no_note,
     },
     MetricDefinition {
         id: "published_twice",
-        name: "Published twice",
+        name: "Duplicate publishes",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Requests of the measured window of which a broker took more events than their handlers publish: somebody had asked again, because an answer was lost or came too late.",
+        text: "Requests in the measurement window for which a broker stored a duplicate event, because a lost or late response caused a retry.",
         applies: |plan| plan.nodes_with::<Settings>().next().is_some(),
         measure: |facts| Some(published_twice(facts) as f64),
         note: no_note,

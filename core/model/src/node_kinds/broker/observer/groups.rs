@@ -30,19 +30,19 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Times in the whole run that the processes of a subscriber were to share out their partitions anew, because one of them was silent for too long or came back.",
+        text: "Consumer group rebalances in the whole run. A rebalance starts when a consumer's session times out or a consumer rejoins.",
         applies: has_groups,
         measure: |facts| Some(f64::from(facts.get::<Owners>().rebalances)),
         note: no_note,
     },
     MetricDefinition {
         id: "ownerless",
-        name: "Without an owner",
+        name: "Time without a consumer",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time of the whole run that a partition had no owner, or one that was down.",
+        text: "The longest time that a partition was unassigned or assigned to a crashed consumer.",
         applies: has_groups,
         measure: |facts| {
             let owners = facts.get::<Owners>();
@@ -53,12 +53,12 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
     },
     MetricDefinition {
         id: "partition_lag",
-        name: "Lag of a partition",
+        name: "Peak partition lag",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The most events of one partition that were published and neither handled nor given up at one moment of the run (consumer lag).",
+        text: "The largest consumer lag of a single partition: events that were published but not yet processed or discarded.",
         applies: has_groups,
         measure: |facts| {
             let lags = by_partition(facts);
@@ -71,7 +71,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
 
 pub(super) const CHART: ChartDefinition = ChartDefinition {
     id: "partition-lag",
-    title: "Events waiting by partition",
+    title: "Consumer lag by partition",
     unit: Unit::Count,
     applies: |plan| has_groups(plan) && groups(plan).all(|own| own.settings.parallel <= DRAWN),
     lines: |facts| {
@@ -266,9 +266,12 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
                 plan.shape.topic_name(group.topic),
                 node.name
             ),
-            title: format!("Owners of {}", plan.shape.topic_name(group.topic)),
+            title: format!(
+                "Partition assignment of {}",
+                plan.shape.topic_name(group.topic)
+            ),
             definition: format!(
-                "The process of {} that each partition belongs to. Nobody gets its events while it has none, or one that is down.",
+                "The instance of {} that consumes each partition. A partition is not consumed while it is unassigned or its consumer is down.",
                 node.label
             ),
             rows: partitions.map(row).collect(),
@@ -280,8 +283,8 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 fn shown(plan: &Plan, span: &Owned) -> StateTimelineSpan {
     let name = |process: u32| plan.process_label(process).to_owned();
     let (says, tone) = match (span.state.owner, span.state.is_down) {
-        (None, _) => ("no owner".to_owned(), Tone::Bad),
-        (Some(owner), true) => (format!("{}, which is down", name(owner)), Tone::Bad),
+        (None, _) => ("unassigned".to_owned(), Tone::Bad),
+        (Some(owner), true) => (format!("{} (down)", name(owner)), Tone::Bad),
         (Some(owner), false) => (name(owner), Tone::Good),
     };
     StateTimelineSpan {
@@ -304,9 +307,12 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
     };
     let of = |partition: u16| name(facts.plan, (topic, route, partition));
     match change {
-        GroupChange::Rebalances => Some(("has partitions shared out anew".to_owned(), true)),
+        GroupChange::Rebalances => Some(("starts a consumer group rebalance".to_owned(), true)),
         GroupChange::Orphaned { partition } => Some((
-            format!("takes {} from its owner, which is silent", of(partition)),
+            format!(
+                "revokes partition {} because its consumer's session timed out",
+                of(partition)
+            ),
             true,
         )),
         GroupChange::Owned { .. } | GroupChange::GivenUp { .. } => None,

@@ -15,20 +15,20 @@ use super::journeys::{Fate, Journey, Journeys};
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "no-event-lost",
-        name: "No event is lost",
+        name: "At-least-once delivery",
         applies: has_brokers,
         check: check_losses,
     },
     // A topic that delivers at least once never promised this, so it is judged where somebody asks for it.
     VerdictDefinition {
         id: "no-event-twice",
-        name: "No event is handled twice",
+        name: "At-most-once processing",
         applies: |plan| plan.wants("no-event-twice"),
         check: check_repetitions,
     },
     VerdictDefinition {
         id: "events-in-order",
-        name: "Events of a key come in order",
+        name: "Per-key event order",
         applies: |plan| plan.wants("events-in-order") || has_groups(plan),
         check: check_order,
     },
@@ -48,7 +48,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
     });
     let lost: Vec<_> = lost.collect();
     let says = format!(
-        "Of {} deliveries that were due, {handled} were handled, {dead} are among the dead letters, {wait} are still to come, and {} are lost.",
+        "Deliveries due: {}; processed: {handled}; dead-lettered: {dead}; pending: {wait}; lost: {}.",
         all.0.len(),
         lost.len()
     );
@@ -56,7 +56,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
     let evidence = lost.first().map(|(own, at)| {
         let shape = &facts.plan.shape;
         let says = format!(
-            "{}, published at {:.3} s, never got through to {}, and nobody has it from {:.3} s on.",
+            "Event {}, published at {:.3} s, was never processed by {}. The broker discarded it at {:.3} s.",
             name(shape, own),
             own.published.as_secs(),
             subscriber(shape, own),
@@ -64,12 +64,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         );
         evidence(shape, own, *at, requests, says)
     });
-    Judgement::checked(
-        handled + dead,
-        "finished deliveries of an event",
-        says,
-        evidence,
-    )
+    Judgement::checked(handled + dead, "completed event deliveries", says, evidence)
 }
 
 fn check_repetitions(facts: &Facts<'_>) -> Judgement {
@@ -80,14 +75,14 @@ fn check_repetitions(facts: &Facts<'_>) -> Judgement {
     });
     let twice: Vec<_> = twice.collect();
     let says = match twice.len() {
-        0 => "No subscriber handled an event more than once.".to_owned(),
-        count => format!("{count} events were handled more than once by one subscriber."),
+        0 => "No subscriber processed an event more than once.".to_owned(),
+        count => format!("Events processed more than once by the same subscriber: {count}."),
     };
     let requests = twice.iter().take(20).map(|(own, ..)| own.request).collect();
     let evidence = twice.first().map(|(own, first, second)| {
         let shape = &facts.plan.shape;
         let says = format!(
-            "{} handled {} at {:.3} s, and again at {:.3} s.",
+            "{} processed event {} at {:.3} s and again at {:.3} s.",
             subscriber(shape, own),
             name(shape, own),
             first.as_secs(),
@@ -96,7 +91,7 @@ fn check_repetitions(facts: &Facts<'_>) -> Judgement {
         evidence(shape, own, *second, requests, says)
     });
     let handled = all.0.iter().filter(|own| own.fate() == Fate::Handled);
-    Judgement::checked(handled.count(), "handled events", says, evidence)
+    Judgement::checked(handled.count(), "processed events", says, evidence)
 }
 
 /// Each event must be handled after those of its topic and key that were published before it, as far as those ever were.
@@ -115,14 +110,14 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     });
     let crossed: Vec<_> = neighbours.collect();
     let says = match crossed.len() {
-        0 => "Every subscriber handled the events of each key in the order in which they were published.".to_owned(),
-        count => format!("{count} events were handled before the one that was published before them for the same key."),
+        0 => "Every subscriber processed the events of each key in publication order.".to_owned(),
+        count => format!("Events processed before an earlier event with the same key: {count}."),
     };
     let earliest = crossed.iter().min_by_key(|(.., second)| *second);
     let evidence = earliest.map(|(before, first, after, second)| {
         let shape = &facts.plan.shape;
         let says = format!(
-            "{} handled {} at {:.3} s and {} of the same key only at {:.3} s.",
+            "{} processed event {} at {:.3} s, but processed the earlier event {} with the same key only at {:.3} s.",
             subscriber(shape, after),
             name(shape, after),
             second.as_secs(),
@@ -137,7 +132,7 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
         .filter(|pair| of_one(pair[0].0) == of_one(pair[1].0));
     Judgement::checked(
         pairs.count(),
-        "handled events that share a key",
+        "processed events with the same key",
         says,
         evidence,
     )

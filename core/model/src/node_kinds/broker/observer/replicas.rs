@@ -13,12 +13,12 @@ use crate::node_kinds::broker::plan::Settings;
 pub(super) const METRICS: [MetricDefinition; 2] = [
     MetricDefinition {
         id: "in_sync",
-        name: "Fewest in sync",
+        name: "Smallest ISR",
         unit: Unit::Count,
         better: Better::Higher,
         shown: Shown::First,
         line: None,
-        text: "The fewest replicas of a broker's log, its leader included, that were in sync at any moment of the run.",
+        text: "The smallest number of in-sync replicas (ISR) of a broker's log during the run, including the leader.",
         applies: has_replicas,
         measure: |facts| {
             let fewest = sizes(facts).map(|(_, replicas)| f64::from(replicas));
@@ -28,12 +28,12 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
     },
     MetricDefinition {
         id: "out_of_sync",
-        name: "Until out of sync",
+        name: "Time to shrink the ISR",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Time from the beginning of the first fault until a leader took a replica out of those that are in sync for the first time. Until then nothing was committed if that replica was silent. Nothing if it never came to that.",
+        text: "The time from the start of the first fault until the leader first removed a replica from the in-sync replicas (ISR). An unresponsive replica blocks commits until then. It has no value if the ISR never shrank.",
         applies: has_replicas,
         measure: out_of_sync,
         note: no_note,

@@ -16,7 +16,7 @@ use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
     id: "exactly-once",
-    name: "From read to write exactly once",
+    name: "Exactly-once processing",
     applies: |plan| plan.wants("exactly-once"),
     check,
 };
@@ -91,7 +91,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
 fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + Clone) -> Judgement {
     let repeated = all
         .clone()
-        .filter_map(|own| Some((own, own.handled[1]?, "was handled again")));
+        .filter_map(|own| Some((own, own.handled[1]?, "was processed a second time")));
     let lost = all.clone().filter_map(|own| match own.fate() {
         Fate::Lost(at) => Some((own, at, "was lost")),
         Fate::Handled | Fate::Dead | Fate::Waits => None,
@@ -99,17 +99,17 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
     let handled = all.filter(|own| own.fate() == Fate::Handled).count();
     let (twice, never) = (repeated.clone().count(), lost.clone().count());
     let says = format!(
-        "Events handled once: {}; more than once: {twice}; lost: {never}.",
+        "Events processed once: {}; more than once: {twice}; lost: {never}.",
         handled - twice
     );
     let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);
     let violation = first.map(|(own, at, what)| {
         let shape = &facts.plan.shape;
         let (event, to) = (promises::name(shape, own), promises::subscriber(shape, own));
-        let says = format!("At {to}, {event} {what} at {:.3} s.", at.as_secs());
+        let says = format!("Event {event} for {to} {what} at {:.3} s.", at.as_secs());
         promises::evidence(shape, own, at, vec![own.request], says)
     });
-    Judgement::checked(handled, "handled events", says, violation)
+    Judgement::checked(handled, "processed events", says, violation)
 }
 
 /// Each input event must lead to the events that its handler publishes, once.
@@ -146,11 +146,11 @@ fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transf
         }
     }
     let says = format!(
-        "Of {} events that lead to others, {right} did so once, {often} more often, and {never} not at all.",
+        "Input events: {}; with exactly one output: {right}; with duplicate output: {often}; with missing output: {never}.",
         right + never + often
     );
     let violation = first.map(|(own, to, found)| evidence(facts, own, to, found));
-    Judgement::checked(right, "handled events", says, violation)
+    Judgement::checked(right, "processed events", says, violation)
         .unless_unfinished(pending, "events")
 }
 
@@ -165,7 +165,7 @@ fn evidence(facts: &Facts<'_>, own: &Journey, to: RequestKind, found: usize) -> 
         requests: vec![own.request],
         processes: vec![node(route.from).first, node(route.to).first],
         says: format!(
-            "{} was done with {cause} {} at {at:.3} s, and there are {found} events {made} of it.",
+            "{} finished input event {cause} {} at {at:.3} s. Output events on topic {made}: {found}.",
             node(route.to).label,
             own.event.number()
         ),

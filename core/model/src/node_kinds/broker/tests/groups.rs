@@ -37,7 +37,7 @@ fn members_without_a_partition_are_told_of() {
     assert_eq!(notice.path, "nodes.events.topics.jobs.parallel");
     assert_eq!(
         notice.problem,
-        "worker has 3 processes for 2 partitions: 1 of them get no events"
+        "worker has 3 consumers for 2 partitions, which leaves 1 consumer idle"
     );
 }
 
@@ -176,17 +176,17 @@ fn groups_that_cannot_be_are_refused() {
         (
             "nodes.events.topics.jobs.delivery",
             json!("queue"),
-            "allowed is the delivery log",
+            "set `delivery` to log",
         ),
         (
             "nodes.worker.registers",
             Value::Null,
-            "worker does not say who is up",
+            "found none from worker",
         ),
         (
             "calls.events->worker.retry",
             json!({ "attempts": 3 }),
-            "each event goes to the owner of its partition",
+            "not supported on a call to a consumer group",
         ),
         (
             "calls.users->shop.discovery",

@@ -171,7 +171,7 @@ fn events_that_lead_back_to_themselves_are_told_of() {
     };
     let publish = json!({ "publish": "jobs", "to": "events" });
     let fail = |status: &str| json!({ "fail": { status: "50%" } });
-    let another = "every event leads to another one, without an end: jobs -> jobs";
+    let another = "each event triggers another event in an endless cycle: jobs -> jobs";
     for (steps, expected) in [
         (json!([publish]), Some(another)),
         // It comes again until it does not fail.
@@ -275,23 +275,23 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.events.topics.jobs.to",
             json!([]),
-            "found no subscriber",
+            "expected at least one subscriber",
         ),
         (
             "nodes.events.topics.jobs.to",
             json!(["users"]),
-            "allowed is a service: shop, worker",
+            "expected a service (shop, worker)",
         ),
         (
             "nodes.events.topics.jobs.to",
             json!(["worker", "worker"]),
             "each subscriber once",
         ),
-        ("nodes.events.topics", json!({}), "found 0 topics"),
+        ("nodes.events.topics", json!({}), "request type, found 0"),
         (
             "nodes.events.topics.any",
             json!({ "to": ["worker"] }),
-            "this is no name of a topic",
+            "expected a topic name of 1 to 40 characters",
         ),
         (
             "nodes.shop.handlers.any",
@@ -306,7 +306,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([{ "call": "events" }]),
-            "it takes events, which the step publish sends",
+            "a broker only accepts events",
         ),
         (
             "nodes.worker.handlers.news",
@@ -316,7 +316,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "requests",
             json!({ "jobs": {} }),
-            "this is a type of requests",
+            "found the name of a request type",
         ),
     ] {
         let found = refused(path, value);

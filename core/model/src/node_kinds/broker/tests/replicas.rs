@@ -114,7 +114,7 @@ fn too_few_in_sync_take_no_events() {
 #[test]
 fn copies_that_cannot_be_are_refused() {
     for (settings, says) in [
-        (json!({ "minimum": 4 }), "allowed are up to 3"),
+        (json!({ "minimum": 4 }), "expected at most 3"),
         (json!({ "timeout": "150ms" }), "twice the heartbeat"),
     ] {
         let document = replicated(&settings, &json!([]));
@@ -124,5 +124,5 @@ fn copies_that_cannot_be_are_refused() {
     let mut document = replicated(&json!({}), &json!([]));
     document.set("nodes.events.keeps", json!("memory")).unwrap();
     let found = runner::run(&document, 1).unwrap_err().to_string();
-    assert!(found.contains("allowed is keeps: disk"), "{found}");
+    assert!(found.contains("expected `keeps: disk`"), "{found}");
 }

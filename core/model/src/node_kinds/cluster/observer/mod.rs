@@ -23,13 +23,13 @@ pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "one-leader",
-        name: "One leader at a time",
+        name: "Single leader",
         applies: has_clusters,
         check: one_leader,
     }],
     charts: &[ChartDefinition {
         id: "failed",
-        title: "Failed, and thought to have failed",
+        title: "Crashed and declared failed",
         unit: Unit::Count,
         applies: has_clusters,
         lines,
@@ -47,48 +47,48 @@ pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
 const METRICS: [MetricDefinition; 5] = [
     MetricDefinition {
         id: "detection",
-        name: "Time to detect",
+        name: "Detection time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Mean time from the crash of a process of a cluster until the first other one thought that it had failed, of the crashes in the measured window. One that nobody had noticed at the end counts with the time until then; one that was over before anybody noticed does not count.",
+        text: "The mean time from a member's crash until the first other member declared it failed. An undetected crash counts until the end of the run, unless the member restarted first.",
         applies: has_clusters,
         measure: |facts| mean_time(facts, |crash| crash.noticed),
         note: unnoticed,
     },
     MetricDefinition {
         id: "all_know",
-        name: "Until all know",
+        name: "Full detection time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Mean time from the crash of a process of a cluster until all others that were up thought that it had failed, of the same crashes as the time to detect.",
+        text: "The mean time from a member's crash until all running members had declared it failed.",
         applies: has_clusters,
         measure: |facts| mean_time(facts, |crash| crash.known),
         note: no_note,
     },
     MetricDefinition {
         id: "false_alarms",
-        name: "False alarms",
+        name: "False positives",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
-        line: Some(("failed", "thought to have failed")),
-        text: "Times in the measured window that a process of a cluster was up, if perhaps it stood still, and another one began to think that it had failed. It counts once, however many think so, until nobody does.",
+        line: Some(("failed", "declared failed")),
+        text: "The number of times in the measurement window that a running or paused member was declared failed. Overlapping declarations by several members count once.",
         applies: has_clusters,
         measure: |facts| Some(count(facts, |course| &course.alarms)),
         note: no_note,
     },
     MetricDefinition {
         id: "member_messages",
-        name: "Messages for each member",
+        name: "Messages per member",
         unit: Unit::PerSecond,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Messages that a process of a cluster sent to the others in a second of the measured window, on average.",
+        text: "The mean number of messages per second that each member sent to other members in the measurement window.",
         applies: has_clusters,
         measure: messages,
         note: no_note,
@@ -100,7 +100,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Times in the measured window that a process of a cluster began to suspect another one that was up, or thought at once that it had failed; each that does so counts.",
+        text: "The number of times in the measurement window that a member suspected a running member or declared it failed, counted per observer.",
         applies: has_clusters,
         measure: |facts| Some(count(facts, |course| &course.suspicions)),
         note: no_note,
@@ -137,7 +137,7 @@ fn unnoticed(facts: &Facts<'_>) -> Option<String> {
     let missed = missed.count();
     (missed > 0).then(|| {
         let all = crashes.len();
-        format!("Nobody noticed {missed} of {all} crashes.")
+        format!("Undetected crashes: {missed} of {all}.")
     })
 }
 
@@ -174,12 +174,12 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
             at: both.at.as_secs(),
             requests: Vec::new(),
             processes: processes.to_vec(),
-            says: format!("{first} is up and leads, and {second} leads as well: it thinks that {first} has failed."),
+            says: format!("Split brain: {first} is still leader, but {second} has declared it failed and also acts as leader."),
         }
     });
     let says = match evidence {
-        None => "No two processes of a cluster took themselves for its leader at once.",
-        Some(_) => "Two processes of a cluster took themselves for its leader at once.",
+        None => "At most one cluster member acted as leader at any time.",
+        Some(_) => "Two cluster members acted as leader at the same time (split brain).",
     };
     // A leader is displaced only by suspicion, which needs the failure detectors to run.
     let routes = facts.plan.shape.routes.iter().zip(&facts.recording.routes);
@@ -216,7 +216,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let thought = |state| matches!(state, State::Mistaken | State::Noticed);
     vec![
         Line::new("down", count(down)),
-        Line::new("thought to have failed", count(thought)),
+        Line::new("declared failed", count(thought)),
     ]
 }
 
@@ -241,7 +241,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         StateTimeline {
             id: format!("members-{}", node.name),
             title: format!("Members of {}", node.label),
-            definition: "When a process was down, and whether any other one knew; when one that was up was suspected, or thought to have failed.".to_owned(),
+            definition: "When each member was down and whether the crash was detected, and when a running member was suspected or declared failed.".to_owned(),
             rows,
         }
     };
@@ -251,10 +251,10 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
     let (says, tone) = match state {
         State::Well => return None,
-        State::Suspected => ("up, and suspected", Tone::Busy),
-        State::Mistaken => ("up, and thought to have failed", Tone::Bad),
-        State::Unnoticed => ("down, and nobody knows", Tone::Bad),
-        State::Noticed => ("down, and noticed", Tone::Good),
+        State::Suspected => ("up, but suspected", Tone::Busy),
+        State::Mistaken => ("up, but declared failed", Tone::Bad),
+        State::Unnoticed => ("down, undetected", Tone::Bad),
+        State::Noticed => ("down, detected", Tone::Good),
     };
     (from < to).then(|| StateTimelineSpan {
         from: from.as_secs(),
@@ -273,9 +273,9 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     match opinion {
         // The log has crashes and returns already.
         _ if of == seen.process => None,
-        Opinion::Up => Some((format!("thinks that {name} is up again"), false)),
+        Opinion::Up => Some((format!("marks {name} as up again"), false)),
         Opinion::Suspected => Some((format!("suspects {name}"), false)),
-        Opinion::Failed => Some((format!("thinks that {name} has failed"), true)),
+        Opinion::Failed => Some((format!("declares {name} failed"), true)),
     }
 }
 
@@ -286,7 +286,7 @@ fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let is_up = moment.condition(process).is_running();
     (is_up && leader == u64::from(own) + 1).then(|| Mark {
         letter: "L".to_owned(),
-        says: "takes itself for the leader".to_owned(),
+        says: "acts as leader".to_owned(),
         tone: Tone::Good,
     })
 }

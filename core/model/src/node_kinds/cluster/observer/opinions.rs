@@ -60,8 +60,8 @@ impl NodeTable for Opinions {
                 .collect(),
         };
         StateTable {
-            title: "Opinions".to_owned(),
-            help: "Each row is one process, and what it thinks of the first, the second and so on: up, suspected (?) or failed (x).".to_owned(),
+            title: "Membership views".to_owned(),
+            help: "Each row shows one member's view of all members, in order: up, suspected (?) or failed (x).".to_owned(),
             rows: (0..size).map(row).collect(),
         }
     }
@@ -71,13 +71,9 @@ fn cell(opinion: Opinion, (own, of): (usize, usize), [who, whom]: [&str; 2]) -> 
     let (text, says, tone) = match opinion {
         Opinion::Up if own == of => ("up", format!("{who} is up."), Tone::Good),
         Opinion::Failed if own == of => ("down", format!("{who} is down."), Tone::Bad),
-        Opinion::Up => ("", format!("{who} thinks that {whom} is up."), Tone::Plain),
+        Opinion::Up => ("", format!("{who} considers {whom} up."), Tone::Plain),
         Opinion::Suspected => ("?", format!("{who} suspects {whom}."), Tone::Busy),
-        Opinion::Failed => (
-            "x",
-            format!("{who} thinks that {whom} has failed."),
-            Tone::Bad,
-        ),
+        Opinion::Failed => ("x", format!("{who} has declared {whom} failed."), Tone::Bad),
     };
     Cell {
         text: text.to_owned(),

@@ -74,13 +74,13 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     });
     let Some((settings, ended, finding)) = found else {
         let says = format!(
-            "The {committed} transactions that committed could have run one after the other."
+            "The committed transactions ({committed}) are equivalent to a serial execution."
         );
         return Judgement::checked(count, "committed transactions", says, None);
     };
     let entangled = Unit::Count.print(reports.entangled(&all).count() as f64);
     let says = format!(
-        "There is {}: of {committed} transactions that committed {entangled} fit into no order, one after the other.",
+        "The history contains {}. Committed transactions in a dependency cycle: {entangled} of {committed}.",
         finding.anomaly.name()
     );
     Judgement::failed(says, evidence(settings, ended, finding))
@@ -109,11 +109,15 @@ fn tell(settings: &Settings, ended: &[Ended], edge: &Edge) -> String {
     let [from, to] = [edge.from, edge.to].map(|place| ended[place as usize].request);
     let item = settings.name_of(edge.item);
     match edge.dependency {
-        Dependency::Overwritten => format!("request {to} wrote {item} after request {from} had"),
-        Dependency::Read => format!("request {to} read {item} as request {from} had written it"),
-        Dependency::RealTime => format!("request {from} had ended when request {to} began"),
+        Dependency::Overwritten => {
+            format!("request {to} overwrote {item} after request {from} wrote it")
+        }
+        Dependency::Read => {
+            format!("request {to} read the value of {item} that request {from} wrote")
+        }
+        Dependency::RealTime => format!("request {from} completed before request {to} started"),
         Dependency::ReadBefore => {
-            format!("request {from} read {item} as it was before request {to} wrote it")
+            format!("request {from} read {item} without seeing the write of request {to}")
         }
     }
 }

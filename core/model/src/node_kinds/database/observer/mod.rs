@@ -24,19 +24,19 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
     verdicts: &[
         VerdictDefinition {
             id: "serializable",
-            name: "Serializable",
+            name: "Serializability",
             applies: has_databases,
             check: isolation::check,
         },
         VerdictDefinition {
             id: "rules-hold",
-            name: "Rules of the data hold",
+            name: "Data invariants",
             applies: has_rules,
             check: rules::always,
         },
         VerdictDefinition {
             id: "adds-up",
-            name: "It adds up at the end",
+            name: "Final-state invariants",
             applies: |plan| {
                 let mut databases = plan.nodes_with::<Settings>();
                 databases.any(|(_, settings)| !settings.at_rest.is_empty())
@@ -74,7 +74,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("aborts", "aborted")),
-        text: "Share of the transactions that ended in the measured window that the database aborted because of others: by a conflict, by a deadlock, or because somebody else had got their lock. Callers may ask again.",
+        text: "The percentage of transactions in the measurement window that were aborted by a conflict, a deadlock or a stale fencing token. Callers may retry them.",
         applies: has_databases,
         measure: |facts| {
             let all = facts.get::<Transactions>();
@@ -85,12 +85,12 @@ const METRICS: [MetricDefinition; 2] = [
     },
     MetricDefinition {
         id: "anomalies",
-        name: "In anomalies",
+        name: "Isolation anomalies",
         unit: Unit::Share,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Share of the transactions that committed in the measured window that are on a circle of dependencies: in no order, one after the other, would they have read and written the same.",
+        text: "The percentage of committed transactions in the measurement window that are part of a dependency cycle, so that no serial order explains their reads and writes.",
         applies: has_databases,
         measure: |facts| {
             let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());

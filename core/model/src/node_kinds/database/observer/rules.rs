@@ -71,9 +71,11 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
     let count = all.ended().filter(|one| !one.writes.is_empty()).count();
     let commits = Unit::Count.print(count as f64);
     let says = match breaches.first() {
-        None => format!("All rules held after each of {commits} commits that wrote something."),
+        None => format!(
+            "All invariants held after every committed write transaction ({commits} checked)."
+        ),
         Some(first) => format!(
-            "{} of {commits} commits that wrote something broke a rule, the first {}.",
+            "Committed write transactions that violated an invariant: {} of {commits}. The first violated {}.",
             Unit::Count.print(breaches.len() as f64),
             first.condition.text()
         ),
@@ -109,16 +111,18 @@ pub(super) fn at_rest(facts: &Facts<'_>) -> Judgement {
     sort::by_key(&mut breaches, |breach| breach.ended.at);
     let resting = Unit::Count.print(count as f64);
     let says = match breaches.first() {
-        None => format!("At the end each of {resting} rows that had been written added up."),
+        None => {
+            format!("Every written row satisfied the final-state invariants ({resting} checked).")
+        }
         Some(first) => format!(
-            "At the end {} of {resting} rows that had been written did not add up: {} was not so.",
+            "Written rows that violated an invariant at the end of the run: {} of {resting}. The first violated {}.",
             Unit::Count.print(breaches.len() as f64),
             first.condition.text()
         ),
     };
     Judgement::checked(
         count,
-        "written rows at rest",
+        "written rows without an unfinished request",
         says,
         breaches.first().map(evidence),
     )
@@ -152,7 +156,7 @@ fn evidence(breach: &Breach<'_>) -> Evidence {
         requests: vec![ended.request],
         processes: vec![ended.process],
         says: format!(
-            "A transaction of request {} left {}{place}, where {} should be so.",
+            "A transaction of request {} committed {}{place}, which violates {}.",
             ended.request,
             values.join(", "),
             breach.condition.text()

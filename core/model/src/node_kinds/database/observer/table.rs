@@ -67,7 +67,7 @@ impl NodeTable for Rows {
         let rows = shown.iter().map(|row| self.row(*row, &rows[row]));
         StateTable {
             title: "Rows".to_owned(),
-            help: "The rows that were written last, as they are after the last commit. A row against a rule is marked.".to_owned(),
+            help: "The committed values of the most recently written rows. A row that violates an invariant is highlighted.".to_owned(),
             rows: rows.collect(),
         }
     }
@@ -81,7 +81,7 @@ impl Rows {
         let cell = |((name, value), group): ((&String, &i64), u32)| Cell {
             text: value.to_string(),
             says: match broken {
-                Some(rule) => format!("{name} = {value}, against {}", rule.text()),
+                Some(rule) => format!("{name} = {value}; the row violates {}", rule.text()),
                 None => format!("{name} = {value}"),
             },
             group,

@@ -16,14 +16,14 @@ pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, 
     let says = match why {
         Abort::Declined => {
             return Some((
-                format!("declines the transaction of request {request}"),
+                format!("rolls back the transaction of request {request}: a precondition is false"),
                 false,
             ));
         }
-        Abort::Overflow => "a number does not fit",
-        Abort::Conflict => "others have written the same",
-        Abort::Outdated => "somebody else has got its lock",
-        Abort::Deadlock => "it waits for somebody who waits for it",
+        Abort::Overflow => "integer overflow",
+        Abort::Conflict => "conflict with a concurrent transaction",
+        Abort::Outdated => "stale fencing token",
+        Abort::Deadlock => "deadlock",
     };
     Some((
         format!("aborts the transaction of request {request}: {says}"),

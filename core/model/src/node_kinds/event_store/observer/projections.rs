@@ -18,12 +18,12 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
     metrics: &[
         MetricDefinition {
             id: "projection_lag",
-            name: "Projection lag",
+            name: "p99 projection lag",
             unit: Unit::Seconds,
             better: Better::Lower,
             shown: Shown::First,
-            line: Some(("projections", "most")),
-            text: "99 in 100 events of the measured window were shown by a projection at most this long after the event store had them, each counted for every process that follows. One that is not shown when the run ends counts with the time until then.",
+            line: Some(("projections", "maximum")),
+            text: "The 99th percentile of the time from appending an event until a projection instance applied it. Unapplied events count until the end of the run.",
             applies: has_projections,
             measure: |facts| {
                 let [p99] = quantiles(&mut waits(facts), [0.99]);
@@ -33,36 +33,36 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
         },
         MetricDefinition {
             id: "projection_mean",
-            name: "Projection lag, mean",
+            name: "Mean projection lag",
             unit: Unit::Seconds,
             better: Better::Lower,
             shown: Shown::Later,
-            line: Some(("projections", "most")),
-            text: "Mean time from the moment that an event store had an event until a projection showed it, of the same events as the p99.",
+            line: Some(("projections", "maximum")),
+            text: "The mean time from appending an event until a projection instance applied it.",
             applies: has_projections,
             measure: |facts| mean(&waits(facts)),
             note: no_note,
         },
         MetricDefinition {
             id: "projection_behind",
-            name: "Projection lag, in events",
+            name: "Peak projection backlog",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::Later,
-            line: Some(("projections", "most")),
-            text: "The most events that a process of a projection did not show when its event store had got another one, in the measured window.",
+            line: Some(("projections", "maximum")),
+            text: "The largest number of events that a projection instance had not yet applied, in the measurement window.",
             applies: has_projections,
             measure: most_behind,
             note: no_note,
         },
         MetricDefinition {
             id: "rebuilt",
-            name: "Projection rebuilt in",
+            name: "Projection rebuild time",
             unit: Unit::Seconds,
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "The longest time that a projection took to show all events again, from its checkpoint or the first one on. It answers nobody meanwhile. Nothing if it never had to.",
+            text: "The longest time that a projection took to rebuild from its checkpoint or the first event. It rejects reads during a rebuild. It has no value if no projection was rebuilt.",
             applies: has_projections,
             measure: |facts| {
                 let all = facts.recording.observations.iter();
@@ -77,13 +77,13 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
     ],
     verdicts: &[VerdictDefinition {
         id: "projections-whole",
-        name: "Projections show every event",
+        name: "Projection completeness",
         applies: has_projections,
         check,
     }],
     charts: &[ChartDefinition {
         id: "projections",
-        title: "Events not shown yet",
+        title: "Projection backlog",
         unit: Unit::Count,
         applies: has_projections,
         lines,
@@ -209,7 +209,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
         let all = views.followers.iter().map(|own| behind(own, at));
         all.fold(0.0, f64::max)
     };
-    vec![Line::new("most", course.moments().map(most).collect())]
+    vec![Line::new("maximum", course.moments().map(most).collect())]
 }
 
 /// A projection that is behind at the end fails only if it has stalled. One that still makes progress has a backlog.
@@ -220,21 +220,21 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let behind = views.followers.iter();
     let behind = behind.filter(|own| (own.at(end) as usize) < wanted(own));
     let Some(own) = behind.clone().find(|own| own.has_stalled(to, end)) else {
-        let says = "Every projection shows all events of the measured window.".to_owned();
+        let says = "Every projection applied all events of the measurement window.".to_owned();
         let events = views.followers.iter().map(wanted).sum();
-        return Judgement::checked(events, "events for a projection", says, None)
+        return Judgement::checked(events, "events to project", says, None)
             .unless_unfinished(behind.count(), "projections")
             .of_final_state(facts);
     };
     let name = facts.plan.process_label(own.process);
     let (shown, wanted) = (own.at(end), wanted(own));
-    let says = format!("{name} shows {shown} of {wanted} events at the end of the run.");
+    let says = format!("{name} had stalled at event {shown} of {wanted} when the run ended.");
     let first = views.appended[own.store][shown as usize];
     let evidence = Evidence {
         at: first.as_secs(),
         requests: Vec::new(),
         processes: vec![own.process],
-        says: format!("The first that it does not show came at {first}."),
+        says: format!("The first unapplied event was appended at {first}."),
     };
     Judgement::failed(says, evidence).of_final_state(facts)
 }

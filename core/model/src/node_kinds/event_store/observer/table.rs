@@ -84,7 +84,7 @@ impl NodeTable for Balances {
         let row = |entity: &u32| self.row(*entity, known as u32);
         StateTable {
             title: "Entities".to_owned(),
-            help: "The entities to which something happened last, each with its last events, the newest first, and the balance after each. An event that does not add up is marked.".to_owned(),
+            help: "The most recently changed entities, each with its latest events, newest first. An event is highlighted if the balance changed by a different amount.".to_owned(),
             rows: shown.iter().map(row).collect(),
         }
     }
@@ -126,7 +126,7 @@ fn cell(change: &Change, before: i32) -> Cell {
     let wrong = if is_right {
         ""
     } else {
-        ", which does not add up"
+        ", which does not match the event"
     };
     Cell {
         text: format!("+{amount}"),
