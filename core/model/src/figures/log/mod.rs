@@ -118,9 +118,10 @@ impl Log {
 }
 
 impl Subscription {
-    /// The `count` partitions with the most lag, in their order. Ordinary queueing does not change the selection.
+    /// The `count` partitions with the most lag and redeliveries, in their order. Ordinary queueing does not change the selection.
     pub fn most_lagging(&self, count: usize) -> Vec<&Partition> {
-        let ranks = self.partitions.iter().map(|one| one.lag / SIGNIFICANT_LAG);
+        let rank = |one: &Partition| one.lag / SIGNIFICANT_LAG + one.attempts.saturating_sub(1);
+        let ranks = self.partitions.iter().map(rank);
         let kept = highest(ranks.collect(), count).into_iter();
         kept.map(|index| &self.partitions[index]).collect()
     }

@@ -124,6 +124,8 @@ fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
     );
     let stuck = at(&broker(std::slice::from_ref(&fails)), 9.0);
     assert!(stuck.status.contains("poison message"), "{stuck:?}");
+    let shown = stuck.most_lagging(1)[0];
+    assert!(shown.attempts >= 3 && shown.redelivered == 1, "{shown:?}");
     let limit = ("nodes.events.topics.jobs.deliveries", json!(2));
     let limited = at(&broker(&[fails, limit]), 9.0);
     assert!(

@@ -127,7 +127,7 @@ fn what_is_no_registry_is_refused() {
         (
             "workload.users.to",
             json!("registry"),
-            "it only lists processes",
+            "a registry only serves discovery lookups",
         ),
     ];
     for (path, value, expected) in cases {
