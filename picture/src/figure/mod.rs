@@ -2,6 +2,7 @@
 
 mod canvas;
 mod consensus;
+mod labels;
 mod log;
 mod queue;
 mod replicas;

@@ -22,7 +22,7 @@ pub mod saga;
 pub mod service;
 pub mod store;
 pub mod table;
-mod two_phase;
+pub(crate) mod two_phase;
 
 use netsplit_engine::observer::Observer;
 

@@ -9,3 +9,4 @@ mod states;
 mod tests;
 
 pub(super) use observer::ORDERS;
+pub(crate) use plan::Settings as LedgerSettings;

@@ -23,48 +23,48 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
     metrics: &[
         MetricDefinition {
             id: "order_p99",
-            name: "Order settled p99",
+            name: "p99 time to settle",
             unit: Unit::Seconds,
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "99 in 100 orders of the measured window were settled at most this long after the user had sent them: no ledger changed anything after that, and all agree.",
+            text: "99th percentile of the time from placing an order until its last ledger change, for consistent orders in the measured window.",
             applies: has_ledgers,
             measure: p99,
             note: no_note,
         },
         MetricDefinition {
             id: "phantoms",
-            name: "Phantom deductions",
+            name: "Leaked reservations",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Orders of the measured window for which a ledger still has something taken at the end of the run although another one refused.",
+            text: "Orders in the measured window that one ledger rejected while another still holds a reservation at the end of the run.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, Order::is_phantom)),
             note: no_note,
         },
         MetricDefinition {
             id: "phantoms_passing",
-            name: "Passing deductions",
+            name: "Compensated reservations",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Orders of the measured window for which a ledger took something and gave it back, because another one refused. Meanwhile others found less than there was.",
+            text: "Orders in the measured window for which one ledger made a reservation and released it because another ledger rejected the order.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, Order::is_passing)),
             note: no_note,
         },
         MetricDefinition {
             id: "orders_torn",
-            name: "Orders half done",
+            name: "Inconsistent orders",
             unit: Unit::Count,
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Orders of the measured window on which the ledgers do not agree at the end of the run: some have something taken for them, others have less or nothing. Orders with pending events do not count.",
+            text: "Orders in the measured window for which the ledgers hold different reservations at the end of the run. Orders with pending events are excluded.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, |order| !order.is_whole())),
             note: no_note,
@@ -72,7 +72,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
     ],
     verdicts: &[VerdictDefinition {
         id: "orders-whole",
-        name: "Each order is done or undone",
+        name: "Order consistency",
         applies: has_ledgers,
         check,
     }],
@@ -197,12 +197,12 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let done = done.filter(|order| order.is_whole() && order.0[0].taken > 0);
     let says = match torn.len() {
         0 => format!(
-            "Of {} orders {} are done and the others undone, and all ledgers agree.",
+            "The ledgers agree on every order (orders: {}, completed: {}); the rest were rejected or compensated.",
             orders.0.len(),
             done.count()
         ),
         count => format!(
-            "The ledgers do not agree on {count} of {} orders.",
+            "The ledgers disagree (inconsistent orders: {count} of {}).",
             orders.0.len()
         ),
     };
@@ -244,9 +244,9 @@ fn states(facts: &Facts<'_>, process: u32, own: &Settings, number: u32) -> Strin
 fn words(share: &Share) -> String {
     let at = share.at.as_secs();
     match (share.taken, share.is_refused, share.was_taken) {
-        (0, true, _) => format!("refused at {at:.3} s"),
-        (0, false, true) => format!("gave back at {at:.3} s"),
-        (0, false, false) => "has taken nothing".to_owned(),
-        (taken, ..) => format!("has {taken} taken since {at:.3} s"),
+        (0, true, _) => format!("rejected it at {at:.3} s"),
+        (0, false, true) => format!("released its reservation at {at:.3} s"),
+        (0, false, false) => "has no reservation".to_owned(),
+        (taken, ..) => format!("has had {taken} reserved since {at:.3} s"),
     }
 }

@@ -7,97 +7,97 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Takes something for each order that an event tells of, such as money or stock, and gives it back if the order fails. An order is a
-    /// client's request; all events that follow from it belong to it.
+    /// An event consumer that reserves stock or funds for each order and releases them on failure. An order is a client request
+    /// together with all events that it causes.
     pub struct Ledger {
-        /// States of an order, which begins in the first.
+        /// States of an order. The first is the initial state.
         states: Vec<String> = Vec::new(), @fixed;
-        /// Effects of events on an order.
+        /// State transitions that events trigger.
         transitions: Vec<Transition> = Vec::new(), @fixed;
-        /// In place of states and transitions, for the usual order: the topic of the events for which it takes one.
+        /// Shorthand for `states` and `transitions`: the topic whose events make a reservation.
         takes: Option<String> = None, @fixed;
-        /// With `takes`: the topic of the events without which the rule `state` takes nothing; none if left out.
+        /// With `takes` and the rule `state`: a topic whose event must also arrive before the reservation is made.
         confirms: Option<String> = None, @fixed;
-        /// With `takes`: the topics of the events for which it gives back what it took.
+        /// With `takes`: the topics whose events release the reservation.
         returns: Vec<String> = Vec::new(), @fixed;
-        /// How it treats events that come late, early or twice.
+        /// How late, early and duplicate events are handled.
         rule: Rule = Rule::Trust;
-        /// Share of the orders for which it has nothing to take.
+        /// Percentage of orders that are rejected, for example as out of stock.
         refuse: Share = Share(0.0), in 0.0..=1.0;
-        /// Events with which it tells what it did; none if left out.
+        /// Events that the ledger publishes about its changes. The default is none.
         tells: Option<Tells> = None, @fixed;
-        /// Time of work for an event.
+        /// Processing time per event.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
-        /// Time the disk takes to make changes durable; those that come meanwhile share the next time.
+        /// Time to flush changes to disk. Changes that arrive during a flush share the next one (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Events that it works on at once.
+        /// Number of threads.
         concurrency: u32 = 32, in 1.0..=100_000.0;
-        /// Events that may wait for a slot; without limit if left out.
+        /// Maximum number of queued events. The default is unbounded.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and drop policy.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price in dollars.
         price: Money = Money(100.0), in 0.0..=1e6;
     }
 }
 
 declare! {
-    /// The effect of an event on an order.
+    /// A state transition that an event triggers.
     pub struct Transition {
         /// Topic of the event.
         on: String, @fixed;
-        /// The guard: the states in which it may happen.
+        /// Guard: the states in which the transition is allowed.
         from: Vec<String>, @fixed;
-        /// The state after it, also if there was nothing to take.
+        /// The next state, even if the reservation is rejected.
         into: String, @fixed;
-        /// Its effect.
+        /// Side effect of the transition.
         does: Effect = Effect::Nothing, @fixed;
     }
 }
 
 choices! {
-    /// The effect of a transition, beside the change of state.
+    /// The side effect of a transition.
     pub enum Effect {
-        /// Nothing.
+        /// No side effect.
         Nothing = "nothing",
-        /// It takes one, or refuses.
+        /// Reserves one unit, or rejects the order.
         Take = "take",
-        /// It gives back one that was taken.
+        /// Releases one reserved unit.
         Return = "return",
     }
 }
 
 declare! {
-    /// Events with which a ledger tells what it did. They are written to its disk together with that, and a relay publishes them.
+    /// Events that a ledger publishes through a transactional outbox.
     pub struct Tells {
-        /// The broker that has the topics.
+        /// Broker that hosts the topics.
         to: String, @fixed;
-        /// Topic for what was taken; nothing is told if left out.
+        /// Topic for reservations. By default they are not published.
         taken: Option<String> = None, @fixed;
-        /// Topic for what was refused; nothing is told if left out.
+        /// Topic for rejections. By default they are not published.
         refused: Option<String> = None, @fixed;
-        /// Topic for what was given back; nothing is told if left out.
+        /// Topic for releases. By default they are not published.
         returned: Option<String> = None, @fixed;
-        /// Pause before the relay looks for new events, or tries again.
+        /// Polling and retry interval of the outbox relay.
         poll: Span = Span::from_millis(10), in 0.000_1..=3600.0;
     }
 }
 
 choices! {
-    /// How a ledger treats events that come late, early or twice.
+    /// How a ledger handles late, early and duplicate events.
     pub enum Rule {
-        /// It ignores guards: each event causes the first transition that is for it.
+        /// Ignores guards: every event triggers the first transition for its topic.
         Trust = "trust",
-        /// The same, but it knows events that come again.
+        /// Ignores guards, but discards duplicate events.
         Deduplicate = "deduplicate",
-        /// An event waits in a buffer until all of its order with lower sequence numbers have come, and then until its guard holds
-        /// (resequencer). Events are numbered as brokers accept them.
+        /// Resequencer: buffers an event until the order's earlier events have arrived and its guard holds. Brokers assign the sequence
+        /// numbers.
         Sequence = "sequence",
-        /// An event whose guard does not hold is dropped (idempotent and guarded).
+        /// Guarded state machine: discards an event whose guard does not hold.
         State = "state",
-        /// It keeps all events of an order, and replays them in their sequence when another comes (event sourcing).
+        /// Event sourcing: stores all events of an order and replays them in sequence whenever another arrives.
         Replay = "replay",
     }
 }

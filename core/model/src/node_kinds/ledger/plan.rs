@@ -17,7 +17,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, pool};
 
 /// The live values of a ledger.
 #[derive(Clone, Debug)]
-pub(super) struct Settings {
+pub(crate) struct Settings {
     /// The topic of each meaning.
     pub(super) topics: Vec<RequestKind>,
     /// Those of them that it subscribes to.
@@ -62,10 +62,10 @@ impl Ledger {
     /// The step that it leaves out for want of an event of the short form.
     fn without(&self, effect: Effect) -> Option<&'static str> {
         match effect {
-            Effect::Take => Some("it takes nothing"),
+            Effect::Take => Some("the ledger never makes a reservation"),
             Effect::Nothing => (self.rule == Rule::State)
-                .then_some("it waits for one before it takes anything, so it takes nothing"),
-            Effect::Return => Some("what it takes it keeps"),
+                .then_some("the ledger waits for this confirmation and never makes a reservation"),
+            Effect::Return => Some("the ledger never releases a reservation"),
         }
     }
 
@@ -73,13 +73,12 @@ impl Ledger {
     fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let declares = !self.states.is_empty() || !self.transitions.is_empty();
         if declares && self.usual().next().is_some() {
-            let problem = "found takes, confirms or returns beside states and transitions, allowed is one of the two forms";
+            let problem = "expected either `states` and `transitions` or the shorthand `takes`, `confirms` and `returns`, found both; keep one of the two forms";
             issues.add(path, problem);
         } else if declares {
             self.check_states(site, path, issues);
         } else if self.takes.is_none() {
-            let problem =
-                "found nothing that it takes for, allowed is takes, or states and transitions";
+            let problem = "expected `takes`, or `states` and `transitions`, found neither";
             issues.add(path, problem);
         }
         for (topic, _) in self.usual() {
@@ -104,7 +103,7 @@ impl NodeKind for Ledger {
             takes_events: true,
             calls_later: true,
             remembers_requests: true,
-            refuses_calls: Some("it listens to events"),
+            refuses_calls: Some("a ledger only consumes events"),
             ..Traits::default()
         }
     }
@@ -133,8 +132,8 @@ impl NodeKind for Ledger {
     /// Events that never come, and what it does not do for want of them.
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
         let missing = |topic: &str, so: &str, path: &Path| {
-            let problem = format!("no event of {topic} ever comes here: {so}");
-            let advice = format!("let {topic} have it among its subscribers");
+            let problem = format!("this ledger receives no {topic} events, so {so}");
+            let advice = format!("add the ledger to the subscribers of {topic}");
             (!site.hears_of(topic)).then(|| Notice::new(path, problem, advice))
         };
         let usual = self.usual();
@@ -142,7 +141,7 @@ impl NodeKind for Ledger {
         let declared = self.transitions.iter().enumerate();
         let declared = declared.filter_map(|(index, one)| {
             let path = path.child("transitions").child(&index.to_string());
-            missing(&one.on, "this transition never happens", &path)
+            missing(&one.on, "this transition never runs", &path)
         });
         usual.chain(declared).collect()
     }
@@ -157,7 +156,7 @@ impl NodeKind for Ledger {
             if tells.topics().next().is_none() {
                 issues.add(
                     &path,
-                    "found no topic, allowed are taken, refused and returned",
+                    "expected a topic for `taken`, `refused` or `returned`, found none",
                 );
             }
         }

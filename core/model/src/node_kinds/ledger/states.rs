@@ -101,13 +101,13 @@ impl<'a> States<'a> {
             let all = self.names.iter().copied();
             let known = listed(all.filter(|name| reachable & self.bit(name) != 0));
             return Some(format!(
-                "found a guard that can never hold: no events lead from {first} to {found}; allowed are {known}"
+                "expected a reachable state ({known}), found {found}; no events lead from {first} to {found}"
             ));
         }
         let mut before = self.transitions[..index].iter();
         let other = before.position(|one| one.on == on && one.from & bit != 0)?;
         Some(format!(
-            "found {found}, in which transition {other} is for the same event; allowed is one transition for an event in a state"
+            "expected one transition per event and state, found a second for state {found}; transition {other} is for the same event"
         ))
     }
 }
@@ -124,17 +124,14 @@ fn place(names: &[&str], name: &str) -> u8 {
 pub(super) fn check_name(what: &str, name: &str, known: &[&str], path: &Path, issues: &mut Issues) {
     if !known.contains(&name) {
         let (found, known) = (shorten(name), listed(known.iter().copied()));
-        let problem = format!("found the {what} \"{found}\", allowed is one of {known}");
+        let problem = format!("expected a known {what} ({known}), found \"{found}\"");
         issues.add(path, problem);
     }
 }
 
 fn check_length(found: usize, most: usize, path: &Path, issues: &mut Issues) {
     if found == 0 || found > most {
-        issues.add(
-            path,
-            format!("found a list of {found}, allowed are 1 to {most}"),
-        );
+        issues.add(path, format!("expected 1 to {most} items, found {found}"));
     }
 }
 
@@ -144,8 +141,7 @@ impl Transition {
         check_name("state", &self.into, states, &path.child("into"), issues);
         let path = path.child("from");
         if self.from.is_empty() {
-            let problem =
-                "found a guard that can never hold: it names no state; allowed is one at least";
+            let problem = "expected at least one state, found an empty list";
             issues.add(&path, problem);
         }
         for state in &self.from {
@@ -180,7 +176,7 @@ impl Ledger {
                 let found = shorten(name);
                 issues.add(
                     &states,
-                    format!("found {found} twice, allowed is each once"),
+                    format!("expected each state only once, found {found} twice"),
                 );
             }
         }

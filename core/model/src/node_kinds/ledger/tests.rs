@@ -144,17 +144,37 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
         (
             "transitions.0.into",
             json!("void"),
-            "transitions.1.from: found a guard that can never hold: no events lead from new to held; allowed are new, void",
+            "transitions.1.from: expected a reachable state (new, void), found held; no events lead from new to held",
         ),
         ("transitions.1.from", json!(["void"]), "from new to void"),
         ("transitions.1.from", json!([]), "it names no state"),
-        ("transitions.1.from", json!(["x"]), "from: found the state"),
-        ("transitions.1.into", json!("x"), "into: found the state"),
-        ("transitions.1.on", json!("x"), "on: found the topic"),
+        (
+            "transitions.1.from",
+            json!(["x"]),
+            "from: expected a known state",
+        ),
+        (
+            "transitions.1.into",
+            json!("x"),
+            "into: expected a known state",
+        ),
+        ("transitions.1.on", json!("x"), "on: expected a known topic"),
         ("transitions.1", again, "transition 0 is for the same event"),
-        ("transitions", json!([]), "transitions: found a list of 0"),
-        ("states", json!(many), "states: found a list of 33"),
-        ("states.1", json!("new"), "states: found new twice"),
+        (
+            "transitions",
+            json!([]),
+            "transitions: expected 1 to 100 items, found 0",
+        ),
+        (
+            "states",
+            json!(many),
+            "states: expected 1 to 32 items, found 33",
+        ),
+        (
+            "states.1",
+            json!("new"),
+            "states: expected each state only once, found new twice",
+        ),
         ("takes", json!("created"), "one of the two forms"),
     ] {
         let refused = runner::plan(&declared("state", &[(path, value)])).unwrap_err();

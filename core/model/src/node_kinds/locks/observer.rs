@@ -29,12 +29,12 @@ pub(in crate::node_kinds) const LOCKS: Observer = Observer {
 const METRICS: [MetricDefinition; 2] = [
     MetricDefinition {
         id: "lock_wait",
-        name: "Lock wait p99",
+        name: "p99 lock wait",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "99 in 100 locks that were granted in the measured window had been waited for at most this long, from the moment at which the lock service knew of it.",
+        text: "99th percentile of the time that a request waited at the lock service, for locks granted in the measured window.",
         applies: has_locks,
         measure: |facts| {
             let changes = changes(facts);
@@ -51,12 +51,12 @@ const METRICS: [MetricDefinition; 2] = [
     },
     MetricDefinition {
         id: "expired_leases",
-        name: "Leases that ran out",
+        name: "Expired leases",
         unit: Unit::Share,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Share of the leases that ended in the measured window whose owners had not given the lock back in time: they had crashed, or were slow.",
+        text: "Percentage of the leases that ended in the measured window by expiring, because the holder crashed or was too slow.",
         applies: has_locks,
         measure: |facts| {
             let ends = |wanted: &[LeaseChange]| {
@@ -110,17 +110,17 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
     if leases.clone().any(|change| change == LeaseChange::Expired)
         && !all.clone().any(is_transaction)
     {
-        let says = "A lease expired, so two owners may have overlapped. Only transactions at a database can show that, and this run has none.";
+        let says = "A lease expired, so two lock holders may have overlapped. Detecting an overlap needs database transactions, and this run has none.";
         return Judgement::inconclusive(says.to_owned());
     }
     let says = match (written, refused) {
-        (0, 0) => "Nobody wrote after somebody else had got the lock.".to_owned(),
+        (0, 0) => "No request wrote after losing its lock.".to_owned(),
         (0, _) => format!(
-            "Nobody wrote after somebody else had got the lock. Refused by their tokens: {}.",
+            "No request wrote after losing its lock. Writes rejected by fencing tokens: {}.",
             print(refused)
         ),
         (_, _) => format!(
-            "Writes under a lock that somebody else had got by then: {}.",
+            "Writes made after the lock had passed to another holder: {}.",
             print(written)
         ),
     };
@@ -131,9 +131,9 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
             requests: vec![request, newer],
             processes: vec![seen.process],
             says: if request == newer {
-                format!("Two calls of request {request} were at work at once: the older wrote under a lock that the newer had got since.")
+                format!("Two attempts of request {request} overlapped: the older attempt wrote after the lock had passed to the newer.")
             } else {
-                format!("Request {request} wrote under a lock that request {newer} had got since.")
+                format!("Request {request} wrote after its lock had passed to request {newer}.")
             },
         });
     Judgement::checked(leases.count(), "granted locks", says, evidence)
@@ -144,13 +144,13 @@ fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
         Observed::Lease {
             request,
             change: LeaseChange::Expired,
-        } => Some((format!("ends the lease of request {request}"), true)),
+        } => Some((format!("expires the lease of request {request}"), true)),
         Observed::Outdated {
             request,
             refused: false,
             ..
         } => Some((
-            format!("writes for request {request}, whose lock is somebody else's"),
+            format!("accepts a write from request {request}, which no longer holds the lock"),
             true,
         )),
         _ => None,

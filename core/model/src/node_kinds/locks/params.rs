@@ -7,22 +7,21 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Grants locks, one for each key, to the handlers of services: the step `locked` asks for one.
+    /// A distributed lock service with one lock per key. A handler acquires a lock with the `locked` step.
     pub struct Locks {
-        /// Time after which a lock expires if its owner does not give it back, by the clock here. Others get it then, whether the owner has
-        /// crashed or is only slow.
+        /// Lease duration, by the lock service's clock. An unreleased lock then expires, even if its holder is still running.
         lease: Span = Span::from_millis(5_000), in 0.001..=3600.0;
-        /// Time of work for a request.
+        /// Processing time per request.
         work: Distribution = Distribution::Constant(Span(200_000));
-        /// Requests that it works on at once; those that wait for a lock are not among them.
+        /// Number of threads. A request that waits for a lock does not hold one.
         concurrency: u32 = 64, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot; without limit if left out.
+        /// Maximum number of queued requests. The default is unbounded.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and drop policy.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price in dollars.
         price: Money = Money(100.0), in 0.0..=1e6;
     }
 }

@@ -25,7 +25,7 @@ impl NodeKind for Locks {
             grants_locks: true,
             keeps_writes: true,
             refuses_calls: Some(
-                "it only grants locks, which the handlers of a service ask for: {\"locked\": locks, \"do\": [steps]}",
+                "a lock service only grants locks; use the handler step {\"locked\": locks, \"do\": [steps]}",
             ),
             ..Traits::default()
         }

@@ -8,91 +8,87 @@ pub use netsplit_engine::protocols::saga::Moves;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Moves an amount of money step by step, and compensates the steps that are done where one fails.
-    ///
-    /// A write is such a saga, under the number of the client's request: asked again, the same saga answers. A
-    /// read asks how many sagas are under way, and is answered from memory.
+    /// A saga orchestrator or two-phase commit (2PC) coordinator that transfers money between participants. Each write starts a
+    /// transaction, and a retry joins the same transaction. A read returns the number of open transactions.
     pub struct Orchestrator {
-        /// Steps of a saga, in order: `{"debit": node}` takes the amount, `{"credit": node}` gives it, `{"action": node}` does something that
-        /// moves no money.
+        /// Steps in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and `{"action": node}` moves no
+        /// money.
         steps: Vec<SagaStep>, @fixed;
-        /// How all of them happen or none: compensated where one fails, or promised by all before any is done.
+        /// Protocol that makes the steps atomic.
         protocol: Protocol = Protocol::Saga, @fixed;
-        /// All steps of a saga are ordered at once, and compensated at once where one fails, instead of one after the other.
+        /// Runs all steps of a saga, and their compensations, in parallel instead of in sequence.
         at_once: bool = false, @fixed;
-        /// Processes of a coordinator of two-phase commit, which agree on its log by Raft: if the one that leads is gone, the next knows what was
-        /// decided.
+        /// Replicas of a 2PC coordinator. They share a Raft log, so a new leader knows every decision.
         copies: u32 = 1, in 1.0..=7.0, @fixed;
-        /// Participants among which the accounts are divided, by the remainder of their numbers, for two-phase commit. A step that names one of
-        /// them goes to the one that has its account: the key of the request for the first step, any account for the others.
+        /// Participants that share the accounts by modulo hashing (2PC only). A step that names a shard goes to the shard of its
+        /// account: the request's key for the first step, and a random account for the others.
         shards: Vec<String> = Vec::new(), @fixed;
-        /// Amount that each step takes or gives, in dollars.
+        /// Amount of each debit or credit, in dollars.
         amount: u32 = 100, in 1.0..=1_000_000.0;
-        /// Attempts of an action before the saga turns back.
+        /// Attempts per step before the transaction is compensated or aborted.
         attempts: u32 = 5, in 1.0..=100.0;
-        /// Attempts of a compensation before the saga is given up and left to a person; without limit if left out.
+        /// Attempts per compensation before the saga is abandoned. The default is unlimited.
         compensations: Option<u32> = None, in 1.0..=1000.0;
-        /// Wait for the answer to the first attempt; twice as long for each further one, and up to half more.
+        /// Timeout of the first attempt. It doubles with each retry, plus up to 50 % jitter.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// The longest such wait.
+        /// Maximum timeout of an attempt.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
-        /// Time from the beginning of a saga until it turns back, however far it is; without limit if left out.
+        /// Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline.
         limit: Option<Span> = None, in 0.001..=86_400.0;
-        /// Requests that it works on at once; one holds its slot until its saga has ended.
+        /// Number of threads. A request holds its thread until its transaction ends.
         concurrency: u32 = 256, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot; without limit if left out.
+        /// Maximum number of queued requests. The default is unbounded.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and drop policy.
         queueing: Queueing = defaults();
-        /// Time of work for a request, before its saga begins.
+        /// Processing time before a transaction starts.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time the disk takes to make the log of the sagas durable.
+        /// Time to flush the transaction log to disk.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zone the orchestrator is in, written `region/zone`.
+        /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price of the process a month.
+        /// Monthly price in dollars.
         price: Money = Money(50.0), in 0.0..=1e6;
     }
 }
 
 declare! {
-    /// Keeps accounts and carries out the orders of orchestrators, each once.
+    /// A service that keeps accounts and executes each command of an orchestrator or coordinator idempotently.
     pub struct Participant {
-        /// Number of accounts. The key of a request, modulo this, is its account.
+        /// Number of accounts. A request uses its key modulo this number.
         accounts: u32 = 100, in 1.0..=100_000.0, @fixed;
-        /// Balance of each account at the start, in dollars. A debit without cover is refused.
+        /// Initial balance of each account, in dollars. A debit that would overdraw the account is rejected.
         balance: u32 = 1_000_000, in 0.0..=1e9, @fixed;
-        /// Share of the sagas whose action it refuses though the account would allow it.
+        /// Percentage of steps that are rejected regardless of the balance.
         refuse: Share = Share(0.0), in 0.0..=1.0;
-        /// Time of work for an order, before what it does is made durable.
+        /// Processing time per command, before the disk write.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Service that it calls after that work, with a write, before it promises: if the call fails, it votes no. An abort does not undo what
-        /// the service did. Not for sagas.
+        /// Service that receives a write before the participant votes. If the call fails, the participant votes no. An abort does not
+        /// undo the call. Not supported for sagas.
         call: Option<String> = None, @fixed;
-        /// Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the
-        /// store returns. A call that fails is made again after the timeout of the coordinator; one without a timeout of its own waits for
-        /// ever for a host that was down. Not for sagas.
+        /// Store that holds the participant's log instead of its local disk. Votes and commits wait for the store, and recovery reads
+        /// from it. Failed calls are retried after the coordinator's timeout; without a call timeout, a call to a failed host waits
+        /// forever. Not supported for sagas.
         store: Option<String> = None, @fixed;
-        /// Time the disk takes to make what was done durable, unless it has a store.
+        /// Time to flush the log to disk, unless `store` is set.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zone the participant is in, written `region/zone`.
+        /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price of the process a month.
+        /// Monthly price in dollars.
         price: Money = Money(100.0), in 0.0..=1e6;
     }
 }
 
 choices! {
-    /// How all steps happen or none.
+    /// The protocol that makes the steps atomic.
     pub enum Protocol {
-        /// One step after the other; where one fails, those before it are compensated.
+        /// Saga: each step commits locally. If a step fails, the earlier steps are compensated.
         Saga = "saga",
-        /// All participants promise their steps and lock the accounts, then all carry them out (two-phase commit).
+        /// Two-phase commit (2PC): all participants lock their accounts and vote, and then all commit or abort.
         TwoPhase = "two-phase",
-        /// The same with a phase in between, in which all hear that everybody has promised: if the coordinator is gone, they settle it among
-        /// themselves (three-phase commit).
+        /// Three-phase commit (3PC): a pre-commit phase lets the participants decide without a failed coordinator.
         ThreePhase = "three-phase",
-        /// Two-phase commit in which a participant in doubt also asks the others, who may have heard the decision (cooperative termination).
+        /// 2PC with cooperative termination: a participant in doubt also asks its peers for the decision.
         Cooperative = "cooperative",
     }
 }

@@ -18,10 +18,10 @@ use crate::scenario::{Kind, Scenario};
 const STEPS: usize = 20;
 
 /// Why calls to participants have no policies.
-const REPEATS: &str = "an orchestrator repeats its orders by its own timeout and attempts";
+const REPEATS: &str = "an orchestrator retries commands using its own timeout and attempts";
 
 /// Why calls between participants have none.
-const SETTLES: &str = "participants settle what their coordinator has left, by its timeout";
+const SETTLES: &str = "participants run the termination protocol using the coordinator's timeout";
 
 impl NodeKind for Orchestrator {
     fn traits(&self) -> Traits {
@@ -59,10 +59,14 @@ impl NodeKind for Orchestrator {
     }
 
     fn detail(&self, processes: &str) -> String {
+        let steps = match self.steps.len() {
+            1 => "1 step".to_owned(),
+            count => format!("{count} steps"),
+        };
         match self.protocol {
-            Protocol::Saga => format!("orchestrator, {} steps", self.steps.len()),
+            Protocol::Saga => format!("orchestrator, {steps}"),
             Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
-                format!("{processes}coordinator, {} parts", self.steps.len())
+                format!("{processes}coordinator, {steps}")
             }
         }
     }
@@ -76,15 +80,14 @@ impl NodeKind for Orchestrator {
         if self.copies > 1 && self.protocol != Protocol::TwoPhase {
             let (found, protocol) = (self.copies, self.protocol.word());
             let problem = format!(
-                "found {found} for the protocol {protocol}, allowed is 1; only the protocol two-phase has copies"
+                "expected 1 with protocol {protocol}, found {found}; a replicated coordinator needs protocol two-phase"
             );
             issues.add(&path.child("copies"), problem);
         }
         for (name, is_set) in [("limit", self.limit.is_some()), ("at_once", self.at_once)] {
             if is_set && self.protocol != Protocol::Saga {
                 let protocol = self.protocol.word();
-                let problem =
-                    format!("found it for the protocol {protocol}, allowed is the protocol saga");
+                let problem = format!("`{name}` needs protocol saga; found {protocol}");
                 issues.add(&path.child(name), problem);
             }
         }
@@ -116,7 +119,7 @@ impl NodeKind for Orchestrator {
 impl NodeKind for Participant {
     fn traits(&self) -> Traits {
         Traits {
-            refuses_calls: Some("it takes orders from orchestrators only"),
+            refuses_calls: Some("a participant accepts commands only from orchestrators"),
             ..Traits::default()
         }
     }
@@ -197,9 +200,7 @@ impl Orchestrator {
         }
         if self.protocol != Protocol::TwoPhase {
             let protocol = self.protocol.word();
-            let problem = format!(
-                "found them for the protocol {protocol}, allowed is the protocol two-phase"
-            );
+            let problem = format!("`shards` needs protocol two-phase; found {protocol}");
             issues.add(path, problem);
         }
         let mut names = BTreeSet::new();
@@ -209,7 +210,10 @@ impl Orchestrator {
             if !names.insert(name.as_str()) {
                 issues.add(
                     &path,
-                    format!("found {} twice, allowed is each once", shorten(name)),
+                    format!(
+                        "expected each shard only once, found {} twice",
+                        shorten(name)
+                    ),
                 );
             }
         }
@@ -220,7 +224,7 @@ impl Orchestrator {
         {
             issues.add(
                 path,
-                "found none that a step names, allowed is one at least",
+                "expected at least one shard that a step names, found none",
             );
         }
     }
@@ -233,7 +237,7 @@ impl Orchestrator {
             let (own, participant, other) =
                 (self.protocol.word(), shorten(participant), shorten(other));
             let problem = format!(
-                "found {own}, but {other} orders from {participant} by another protocol; allowed is the same for both"
+                "expected the same protocol as {other}, which also uses {participant}, found {own}"
             );
             issues.add(path, problem);
         }
@@ -253,7 +257,7 @@ fn check_behind(site: Site<'_>, name: &str, kind: &str, path: &Path, issues: &mu
     check_kind(site.scenario, name, kind, path, issues);
     if orchestrators(site.scenario, site.name).any(|(_, own)| own.protocol == Protocol::Saga) {
         let problem =
-            "found it for the protocol saga, allowed are two-phase, cooperative and three-phase";
+            "expected protocol two-phase, cooperative or three-phase for this setting, found saga";
         issues.add(path, problem);
     }
 }
@@ -262,8 +266,9 @@ fn check_behind(site: Site<'_>, name: &str, kind: &str, path: &Path, issues: &mu
 fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
     if let Some(other) = site.callers_of(store).find(|name| *name != site.name) {
         let (found, other) = (shorten(store), shorten(other));
-        let problem =
-            format!("found {found}, which {other} calls too; allowed is a store of its own");
+        let problem = format!(
+            "expected a store that only this participant uses, found {found}, which {other} also calls"
+        );
         issues.add(path, problem);
     }
 }
@@ -286,10 +291,7 @@ fn orchestrators<'a>(
 fn check_steps(scenario: &Scenario, steps: &[SagaStep], path: &Path, issues: &mut Issues) {
     if steps.is_empty() || steps.len() > STEPS {
         let found = steps.len();
-        issues.add(
-            path,
-            format!("found a list of {found}, allowed are 2 to {STEPS} steps"),
-        );
+        issues.add(path, format!("expected 2 to {STEPS} steps, found {found}"));
         return;
     }
     for (index, step) in steps.iter().enumerate() {
@@ -302,7 +304,7 @@ fn check_steps(scenario: &Scenario, steps: &[SagaStep], path: &Path, issues: &mu
         issues.add(
             path,
             format!(
-                "found {debits} debits and {credits} credits, allowed are as many of each: a saga moves money and makes none"
+                "expected equal numbers of debits and credits, found {debits} and {credits}; a transfer must not create or destroy money"
             ),
         );
     }
@@ -316,17 +318,17 @@ fn check_kind(scenario: &Scenario, name: &str, kind: &str, path: &Path, issues: 
         .map(|(name, _)| name.as_str())
         .collect();
     let allowed = if known.is_empty() {
-        format!("allowed is a {kind}, but there is none")
+        format!("expected a {kind} (the scenario has none)")
     } else {
-        format!("allowed is a {kind}: {}", listed(known))
+        format!("expected a {kind} ({})", listed(known))
     };
     let found = shorten(name);
     match scenario.nodes.get(name) {
         Some(node) if node.kind.word() == kind => {}
         Some(other) => {
             let kind = other.kind.word();
-            issues.add(path, format!("found the {kind} {found}, {allowed}"));
+            issues.add(path, format!("{allowed}, found the {kind} {found}"));
         }
-        None => issues.add(path, format!("found \"{found}\", {allowed}")),
+        None => issues.add(path, format!("{allowed}, found \"{found}\"")),
     }
 }

@@ -237,7 +237,7 @@ fn state_tables_show_each_step() {
     let rows = &state_tables[0].rows;
     assert!(rows.len() <= 10);
     let texts = |row: usize| -> Vec<_> { rows[row].cells.iter().map(|cell| &*cell.text).collect() };
-    assert_eq!(texts(0), ["A", "\u{2026}", "turning back"]);
+    assert_eq!(texts(0), ["A", "\u{2026}", "compensating"]);
     assert_eq!(texts(rows.len() - 1), ["A", "A", "done"]);
     assert!(
         replay

@@ -25,4 +25,5 @@ mod stored;
 mod tests;
 
 pub(super) use observer::TRANSACTIONS;
-pub(super) use settings::{CoordinatorSettings, ParticipantSettings};
+pub(crate) use settings::CoordinatorSettings;
+pub(super) use settings::ParticipantSettings;

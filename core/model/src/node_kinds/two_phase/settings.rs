@@ -20,14 +20,14 @@ use crate::node_kinds::saga::settings::order_plan;
 
 /// The live values of a coordinator.
 #[derive(Clone, Debug)]
-pub(in crate::node_kinds) struct CoordinatorSettings {
+pub(crate) struct CoordinatorSettings {
     /// Index of its node: the upper half of the numbers of its transactions.
     pub(super) node: u16,
     pub(super) patience: Patience,
     /// Phases of a transaction.
-    pub(super) phases: Phases,
+    pub(crate) phases: Phases,
     /// Parts of a transaction.
-    pub(super) parts: Vec<OrderPlan>,
+    pub(crate) parts: Vec<OrderPlan>,
     /// Participants among which accounts are divided.
     pub(super) shards: Vec<OrderPlan>,
     /// Amount that each part takes or gives.

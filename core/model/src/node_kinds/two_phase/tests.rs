@@ -126,7 +126,7 @@ fn a_refusal_undoes_nothing_because_nothing_was_done() {
 fn a_participant_speaks_one_protocol() {
     let saga = json!({ "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] });
     let refused = transfers("1/s", &[("nodes.other", saga)]).unwrap_err();
-    let says = "found two-phase, but other orders from a by another protocol";
+    let says = "expected the same protocol as other, which also uses a, found two-phase";
     assert!(refused.contains(says), "{refused}");
 }
 
@@ -193,7 +193,7 @@ fn participants_have_no_policies_between_them() {
     let policies = ("calls.a->b", json!({ "timeout": "1s" }));
     let refused = transfers("1/s", &[three_phases(), policies]).unwrap_err();
     assert!(
-        refused.contains("participants settle what their coordinator has left"),
+        refused.contains("participants run the termination protocol"),
         "{refused}"
     );
 }
@@ -238,7 +238,7 @@ fn only_two_phase_commit_has_copies() {
     let saga = ("nodes.transfer.protocol", json!("saga"));
     let refused = transfers("1/s", &[saga, ("nodes.transfer.copies", json!(3))]).unwrap_err();
     assert!(
-        refused.contains("only the protocol two-phase has copies"),
+        refused.contains("a replicated coordinator needs protocol two-phase"),
         "{refused}"
     );
 }

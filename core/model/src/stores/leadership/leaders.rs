@@ -250,8 +250,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         } else {
             "Leaders".to_owned()
         },
-        definition: "When a replica led, as it saw that itself, when it stood for election, and when it was down. \
-                     Two may lead at once, in different terms: one of them does not know better."
+        definition: "Shows when each replica was a leader, a candidate or down. Two replicas can act as leader in different terms until the older leader learns of the newer term."
             .to_owned(),
         rows: rows(facts, group),
     }
@@ -309,7 +308,7 @@ impl Replica {
             Some((ReplicaRole::Follower, _)) => return None,
             Some((ReplicaRole::Leader, term)) => (format!("leader of {word} {term}"), Tone::Good),
             Some((ReplicaRole::PreCandidate, term)) => {
-                (format!("asks for votes after {word} {term}"), Tone::Busy)
+                (format!("pre-candidate in {word} {term}"), Tone::Busy)
             }
             Some((ReplicaRole::Candidate, term)) => {
                 (format!("candidate in {word} {term}"), Tone::Busy)

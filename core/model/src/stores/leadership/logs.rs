@@ -13,6 +13,7 @@ use netsplit_engine::vocabulary::{Observed, Status};
 use super::LogEntry;
 use super::replica_log::{ReplicaLog, ReplicaLogs};
 use super::words::term_of;
+use crate::figures::consensus::Consensus;
 
 /// So many indices are shown.
 const COLUMNS: u32 = 14;
@@ -22,7 +23,7 @@ const OPEN: u32 = 6;
 
 /// The replicas of a store, and where in a recording they were observed.
 #[derive(Clone, Debug)]
-struct Group {
+pub(crate) struct Group {
     /// The first process of the store.
     first: u32,
     /// Its word for the time of a leader.
@@ -69,7 +70,12 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
 }
 
 impl Group {
-    fn new(recording: &Recording, first: u32, replicas: u32, term: &'static str) -> Self {
+    pub(crate) fn new(
+        recording: &Recording,
+        first: u32,
+        replicas: u32,
+        term: &'static str,
+    ) -> Self {
         let mut group = Self {
             first,
             term,
@@ -208,6 +214,30 @@ impl Group {
     }
 }
 
+impl Group {
+    /// Adds the visible part of each log to a figure.
+    pub(crate) fn fill(&self, moment: &Moment<'_>, figure: &mut Consensus) {
+        let (recording, at) = (moment.recording, moment.at);
+        let head = |replica| self.head(recording, replica, at);
+        let heads: Vec<_> = (0..self.places.len()).map(head).collect();
+        let first = self.first_column(recording, &heads, at);
+        let mut focus = heads.iter().map(|head| head.applied).max().unwrap_or(0);
+        for (replica, (member, head)) in figure.members.iter_mut().zip(heads).enumerate() {
+            let runs = moment.status(self.first + replica as u32) == Status::Up;
+            let tail = self.tail(recording, replica, at, first - 1);
+            for (index, entry) in (first..first + COLUMNS).zip(tail.entries) {
+                let tone = cell(self, at, index, entry, (head, runs)).tone;
+                if tone == Tone::Bad {
+                    focus = focus.min(index);
+                }
+                member.log.push((entry.term, tone));
+            }
+            (member.last_index, member.commit_index) = (head.last, head.applied);
+        }
+        (figure.first_index, figure.focus_index) = (first, focus);
+    }
+}
+
 impl Tail {
     fn get(&self, index: u32) -> Option<LogEntry> {
         let place = index.checked_sub(self.before + 1)?;
@@ -240,9 +270,7 @@ impl NodeTable for Group {
         }
         StateTable {
             title: "Logs".to_owned(),
-            help: "A row is the log of a replica, a column an index, a cell the value that the entry writes, \
-                   or a dot for none. Entries of one term look alike. Good: the replica knows that it is \
-                   committed. Busy: it does not. Bad: another entry was committed in its place."
+            help: "Each row is a replica's log and each column an index. A cell shows the value written, or a dot for an entry without a write. Entries of the same term share a shade. Green entries are committed, amber entries are not known to be committed, and red entries conflict with a committed entry."
                 .to_owned(),
             rows,
         }
@@ -275,7 +303,7 @@ fn cell(
     let (tone, known) = match other {
         Some(other) => {
             let says = format!(
-                "but entry {index} of {} {} was committed in its place: {}",
+                "but conflicts with committed entry {index} of {} {}: {}",
                 group.term,
                 other.term,
                 other.says()
@@ -284,7 +312,7 @@ fn cell(
         }
         None if index <= head.applied => (Tone::Good, "committed".to_owned()),
         None if runs => (Tone::Busy, "not known to be committed".to_owned()),
-        None => (Tone::Plain, "on its disk".to_owned()),
+        None => (Tone::Plain, "stored on disk".to_owned()),
     };
     Cell {
         text: match entry.value {

@@ -14,6 +14,7 @@ mod tests;
 mod words;
 
 pub(super) use invariants::InvariantChecker;
+pub(crate) use logs::Group;
 pub use netsplit_engine::protocols::LogEntry;
 pub(super) use promises::judge;
 pub use replica_log::{ReplicaLog, ReplicaLogs};
@@ -48,24 +49,24 @@ pub(super) const LEADERSHIP: Observer = Observer {
 const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
         id: "leaderless",
-        name: "Without a leader",
+        name: "Time without a leader",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Time of the measured window in which no replica of a store could lead it: regarded itself as the leader, ran and, where replicas elect it, could exchange messages with a quorum that runs, itself included. Of several stores the longest.",
+        text: "Time in the measured window without a running leader. An elected leader counts only while it can reach a quorum. With several stores, the longest time is shown.",
         applies: has_leader,
         measure: |facts| longest(facts, Leaderless::in_all),
         note: no_note,
     },
     MetricDefinition {
         id: "first_leader",
-        name: "First leader after",
+        name: "Time to first leader",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Time from the beginning of the measured window until a replica of a store led it for the first time; the whole window if none did. Of several stores the longest.",
+        text: "Time from the start of the measured window until the store has a leader, or the whole window if it never does. With several stores, the longest time is shown.",
         applies: has_leader,
         measure: |facts| longest(facts, Leaderless::at_first),
         note: no_note,
@@ -77,7 +78,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Terms, or ballots of Multi-Paxos, that the replicas of stores began in the whole run; each is an election, won or not, or a leader that was appointed.",
+        text: "Number of terms (ballots in Multi-Paxos) started during the run. Each election attempt or leader appointment starts a term.",
         applies: has_leader,
         measure: leaders::terms,
         note: no_note,

@@ -21,19 +21,19 @@ use super::invariants::{Finding, InvariantChecker};
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "election-safety",
-        name: "At most one leader per term",
+        name: "Election safety",
         applies: has_groups,
         check: |facts| judge(facts, |_, _| true, InvariantChecker::election_safety),
     },
     VerdictDefinition {
         id: "leader-completeness",
-        name: "Leaders have what is committed",
+        name: "Leader completeness",
         applies: has_groups,
         check: |facts| judge(facts, |_, _| true, InvariantChecker::leader_completeness),
     },
     VerdictDefinition {
         id: "state-machine-safety",
-        name: "Replicas carry out the same",
+        name: "State machine safety",
         applies: has_groups,
         check: |facts| judge(facts, |_, _| true, InvariantChecker::state_machine_safety),
     },
@@ -93,7 +93,7 @@ fn judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
             at: broken.at.as_secs(),
             requests: Vec::new(),
             says: format!(
-                "At {:.3} s {}.",
+                "At {:.3} s, {}.",
                 broken.at.as_secs(),
                 broken.how.says(&names)
             ),

@@ -96,6 +96,6 @@ fn what_conflicts_with_a_committed_entry_is_shown_as_such() {
     assert!(!bad.is_empty());
     assert!(
         bad.iter()
-            .all(|cell| cell.says.contains("was committed in its place"))
+            .all(|cell| cell.says.contains("conflicts with committed entry"))
     );
 }

@@ -32,7 +32,9 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
             let term = format!("{word} {term}");
             Some(tell_role(facts.recording, observation, role, &term))
         }
-        Observed::Truncated { after } => Some((format!("drops its entries after {after}"), false)),
+        Observed::Truncated { after } => {
+            Some((format!("truncates its log after index {after}"), false))
+        }
         _ => None,
     }
 }
@@ -44,16 +46,13 @@ fn tell_role(
     term: &str,
 ) -> (String, bool) {
     match role {
-        ReplicaRole::Leader => (format!("is elected: leads {term}"), false),
-        ReplicaRole::Candidate => (format!("stands for election in {term}"), false),
-        ReplicaRole::PreCandidate => (
-            format!("asks whether it would be elected after {term}"),
-            false,
-        ),
+        ReplicaRole::Leader => (format!("becomes leader of {term}"), false),
+        ReplicaRole::Candidate => (format!("starts an election in {term}"), false),
+        ReplicaRole::PreCandidate => (format!("starts a pre-vote in {term}"), false),
         ReplicaRole::Follower if led_before(recording, observation) => {
-            (format!("steps down: follows in {term}"), true)
+            (format!("steps down to follower in {term}"), true)
         }
-        ReplicaRole::Follower => (format!("follows in {term}"), false),
+        ReplicaRole::Follower => (format!("is a follower in {term}"), false),
     }
 }
 

@@ -56,7 +56,7 @@ impl StoreMode for MultiPaxos {
     /// Quorums of other sizes make use of an even number.
     fn weaknesses(&self) -> Vec<Weakness> {
         let stale = (self.reads == Reads::Causal).then(|| {
-            let why = "any replica answers reads with what it has so far: users see what they have seen before, and not all that others have written";
+            let why = "causal reads reflect a client's own session, but can miss recent writes by other clients";
             let fix = [("replication.reads", json!("leader"))];
             Weakness::new(Promise::Fresh, why, &fix)
         });
@@ -71,8 +71,8 @@ impl StoreMode for MultiPaxos {
         let (election, commit) = self.quorums();
         for (name, found) in [("commit_quorum", commit), ("election_quorum", election)] {
             if found > replicas {
-                let allowed = format!("allowed is 1 to {replicas}, the number of replicas");
-                issues.add(&path.child(name), format!("found {found}, {allowed}"));
+                let allowed = format!("expected 1 to {replicas} (the number of replicas)");
+                issues.add(&path.child(name), format!("{allowed}, found {found}"));
             }
         }
         if election + commit <= replicas {
@@ -80,7 +80,7 @@ impl StoreMode for MultiPaxos {
             issues.add(
                 &path.child("election_quorum"),
                 format!(
-                    "found {election}, allowed is {least} or more: with a commit quorum of {commit} of {replicas}, fewer might elect a leader that lacks what was confirmed"
+                    "expected at least {least}, found {election}; the election quorum must overlap the commit quorum of {commit} out of {replicas}"
                 ),
             );
         }

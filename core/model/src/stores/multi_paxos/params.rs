@@ -4,34 +4,34 @@ use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// A log that a quorum agrees on: a leader runs phase one of Paxos once, and then only phase two for each write.
+    /// Multi-Paxos: a leader runs the prepare phase once, and then only the accept phase for each write.
     pub struct MultiPaxos {
-        /// Number of processes that keep the data.
+        /// Number of replicas.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Replicas that must have a write on disk before it is confirmed, the leader included; more than half if left out.
+        /// Write quorum: replicas, including the leader, that must store a write before it is acknowledged. The default is a majority.
         commit_quorum: Option<u32> = None, in 1.0..=9.0, @fixed;
-        /// Replicas that must promise to follow before one leads. With the commit quorum they are more than there are, so that both
-        /// always meet; as few as that allows if left out.
+        /// Promises needed to become leader. The two quorums must add up to more than the number of replicas. The default is the
+        /// smallest such size.
         election_quorum: Option<u32> = None, in 1.0..=9.0, @fixed;
-        /// The shortest time without word from a leader before a replica stands for election.
+        /// Minimum time without a message from the leader before a follower starts an election.
         election_timeout: Span = Span::from_millis(150), in 0.001..=60.0, @fixed;
-        /// The longest time is longer by this; the spread makes duels rare.
+        /// Maximum random time added to each election timeout, so that candidates rarely compete.
         election_spread: Span = Span::from_millis(150), in 0.0..=60.0, @fixed;
-        /// Time between two heartbeats of a leader.
+        /// Interval between the leader's heartbeats.
         heartbeat: Span = Span::from_millis(50), in 0.000_1..=60.0, @fixed;
-        /// The most entries in one message.
+        /// Maximum number of log entries per message.
         batch: u32 = 64, in 1.0..=10_000.0, @fixed;
-        /// Replicas that answer reads.
+        /// Read mode: which replicas serve reads.
         reads: Reads = Reads::Leader, @fixed;
     }
 }
 
 choices! {
-    /// Replicas that answer reads.
+    /// Which replicas serve reads.
     pub enum Reads {
-        /// The leader, after a commit quorum has confirmed that it still leads.
+        /// The leader, after confirming its leadership with a write quorum.
         Leader = "leader",
-        /// Any replica that has all that the user has written or read. So nobody sees an effect without its cause.
+        /// Any replica that has applied everything the client has read or written (causal consistency).
         Causal = "causal",
     }
 }

@@ -66,12 +66,12 @@ fn quorums_that_do_not_meet_are_refused_with_what_is_allowed() {
         (
             json!({ "commit_quorum": 2, "election_quorum": 3 }),
             "election_quorum",
-            "found 3, allowed is 4 or more",
+            "expected at least 4, found 3",
         ),
         (
             json!({ "commit_quorum": 6 }),
             "commit_quorum",
-            "found 6, allowed is 1 to 5",
+            "expected 1 to 5 (the number of replicas), found 6",
         ),
     ] {
         let mut replication = json!({ "mode": "multi-paxos", "replicas": 5 });

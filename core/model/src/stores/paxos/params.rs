@@ -4,19 +4,17 @@ use netsplit_base::params::declare;
 use netsplit_base::time::Span;
 
 declare! {
-    /// A log that a majority agrees on, entry by entry and without a leader: a process that has a request proposes it.
+    /// Leaderless Paxos: a majority agrees on each log slot, and any process that receives a request proposes it.
     pub struct Paxos {
-        /// Number of acceptors: the processes that vote on values and keep the data.
+        /// Number of acceptors, which vote on values and store the data.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Processes beside them that have no vote and propose what callers ask; without any, the replicas do that themselves.
-        /// Their zones follow on those of the replicas.
+        /// Number of dedicated, non-voting proposers. With 0, the acceptors propose. Proposers continue the replicas' zone assignment.
         proposers: u32 = 0, in 0.0..=9.0, @fixed;
-        /// The longest time that a proposer waits after another one was faster. It draws anew each time; without a wait, two that
-        /// propose at once may stop each other for ever.
+        /// Maximum random wait before a preempted proposer retries. Without backoff, competing proposers can livelock.
         backoff: Span = Span::from_millis(100), in 0.0..=60.0;
-        /// Time that a proposer waits for a majority before it begins another ballot.
+        /// Time that a proposer waits for a majority before it starts a new ballot.
         timeout: Span = Span::from_millis(500), in 0.001..=60.0;
-        /// The most requests that are decided together.
+        /// Maximum number of requests per log slot.
         batch: u32 = 64, in 1.0..=10_000.0;
     }
 }

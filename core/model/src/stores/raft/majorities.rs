@@ -131,7 +131,7 @@ pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
 pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
     let splits = facts.get::<Splits>();
     let Some(split) = splits.0.first() else {
-        let says = "At no moment could two majorities decide without a replica in common.";
+        let says = "Any two majorities overlapped throughout the run.";
         let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
         let changes = seen
             .filter(|seen| seen.at > Instant::ZERO && matches!(seen.what, Observed::Configured(_)));
@@ -146,11 +146,11 @@ pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
         let topology = &facts.plan.shape.topology;
         let names = names(side).map(|process| &*topology.processes[process as usize].label);
         let names = names.collect::<Vec<_>>().join(", ");
-        format!("{names} by members {}", members.says())
+        format!("{names} with members {}", members.says())
     });
     let [one, other] = told;
     let says = format!(
-        "At {:.3} s two majorities could decide without each other: {one}; {other}.",
+        "At {:.3} s, two disjoint majorities could each commit: {one}; {other}.",
         split.from.as_secs()
     );
     let evidence = Evidence {
@@ -172,8 +172,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         StateTimeline {
         id: format!("members-{}", group.name),
         title: format!("Members of {}", group.label),
-        definition: "The members that a replica goes by, committed or not. While two lists hold, a decision needs a majority of each. \
-                     A leader also knows who learns: who gets the log and has no vote."
+        definition: "The configuration that each replica uses, committed or not. During joint consensus, a decision needs a majority of both member lists. A leader also tracks learners, which receive the log but do not vote."
             .to_owned(),
         rows: rows(facts, group),
     }

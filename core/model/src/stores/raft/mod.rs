@@ -60,15 +60,15 @@ impl StoreMode for Raft {
 
     fn weaknesses(&self) -> Vec<Weakness> {
         let why = match self.reads {
-            Reads::LeaderLocal => Some(
-                "a leader answers reads from its own state, which is old where another one has been elected meanwhile",
-            ),
+            Reads::LeaderLocal => {
+                Some("the leader serves reads locally, so a deposed leader can return stale values")
+            }
             Reads::ReadIndex => None,
-            Reads::Any => Some(
-                "any replica answers reads with what it has so far, which may be less than was confirmed",
-            ),
+            Reads::Any => {
+                Some("any replica serves reads, so a lagging replica can return stale values")
+            }
             Reads::Causal => Some(
-                "any replica answers reads with what it has so far: users see what they have seen before, and not all that others have written",
+                "causal reads reflect a client's own session, but can miss recent writes by other clients",
             ),
         };
         let local = why.map(|why| {
@@ -86,14 +86,14 @@ impl StoreMode for Raft {
         for number in &self.members {
             let replica = *number as u32;
             let allowed = if replica >= self.replicas {
-                format!("are the numbers of the replicas: 1 to {}", self.replicas)
+                format!("a replica number from 1 to {}", self.replicas)
             } else if before.contains(replica) {
-                "is each number once".to_owned()
+                "each replica number only once".to_owned()
             } else {
                 before = before.with(replica);
                 continue;
             };
-            let problem = format!("found {}, allowed {allowed}", number.word());
+            let problem = format!("expected {allowed}, found {}", number.word());
             issues.add(&path.child("members"), problem);
         }
     }

@@ -15,12 +15,12 @@ use crate::stores::leadership::{InvariantChecker, judge};
 pub(in crate::stores) const RAFT: Observer = Observer {
     metrics: &[MetricDefinition {
         id: "two_majorities",
-        name: "Two majorities for",
+        name: "Split-brain time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Time of the whole run in which the replicas of a group that went by one list of members were a majority of it, and those that went by another list a majority of that. Each could elect a leader and commit writes.",
+        text: "Time during which two disjoint sets of replicas each formed a majority of their own configuration. Both sets could elect a leader and commit writes.",
         applies: majorities::is_there,
         measure: majorities::split_time,
         note: no_note,
@@ -28,13 +28,13 @@ pub(in crate::stores) const RAFT: Observer = Observer {
     verdicts: &[
         VerdictDefinition {
             id: "log-matching",
-            name: "Logs match",
+            name: "Log matching",
             applies: |plan| groups(plan).next().is_some(),
             check: |facts| judge(facts, is_group, InvariantChecker::log_matching),
         },
         VerdictDefinition {
             id: "one-majority",
-            name: "One majority",
+            name: "Majority overlap",
             applies: majorities::is_there,
             check: majorities::one_majority,
         },

@@ -4,84 +4,84 @@ use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// A log that a majority agrees on: a leader orders the writes, and answers once a majority has them on disk.
+    /// Raft consensus: a leader orders the writes and acknowledges each one once a majority has it on disk.
     pub struct Raft {
-        /// Number of processes that keep the data.
+        /// Number of replicas.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// The shortest time without word from a leader before a follower stands for election.
+        /// Minimum time without a message from the leader before a follower starts an election.
         election_timeout: Span = Span::from_millis(150), in 0.001..=60.0, @fixed;
-        /// The longest time is longer by this; the spread makes split votes rare.
+        /// Maximum random time added to each election timeout, so that candidates rarely compete.
         election_spread: Span = Span::from_millis(150), in 0.0..=60.0, @fixed;
-        /// Time between two heartbeats of a leader.
+        /// Interval between the leader's heartbeats.
         heartbeat: Span = Span::from_millis(50), in 0.000_1..=60.0, @fixed;
-        /// Ask a majority before raising the term, so that a replica behind a partition deposes nobody.
+        /// A replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader.
         pre_vote: bool = false, @fixed;
-        /// A leader that does not hear from a majority steps down.
+        /// The leader steps down if it does not hear from a majority.
         check_quorum: bool = false, @fixed;
-        /// Replicas that answer reads, and what makes sure of the answer.
+        /// Read mode: which replicas serve reads, and with which guarantee.
         reads: Reads = Reads::ReadIndex, @fixed;
-        /// The most entries in one message.
+        /// Maximum number of log entries per message.
         batch: u32 = 64, in 1.0..=10_000.0, @fixed;
-        /// Entries that may be on their way to a follower without an answer; beyond that, new ones wait and then go together.
+        /// Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch.
         in_flight: u32 = 256, in 1.0..=10_000.0, @fixed;
-        /// Members among the processes, by number; all if none is named. The others are spare. A change in the middle of a run
-        /// is carried out by the leader.
+        /// Voting members, by replica number. The default is all replicas. Changing the list during a run starts a membership change.
         members: Vec<Number> = Vec::new();
-        /// How the group goes from one list of members to the next.
+        /// Reconfiguration method for membership changes.
         transition: Change = Change::Joint, @fixed;
-        /// New members get the log first, and a vote when they have nearly all of it.
+        /// New members join as non-voting learners until they have almost caught up.
         learners: bool = true, @fixed;
-        /// Entries after which a replica keeps its state in place of the log before it, or more if the state is larger than that; never if left out.
+        /// Log compaction: the number of entries between snapshots, or the number of keys if that is larger. The default is no
+        /// snapshots.
         snapshot_after: Option<u32> = None, in 10.0..=1_000_000.0, @fixed;
     }
 }
 
 choices! {
-    /// The number of a process.
+    /// A replica number.
     pub enum Number {
-        /// The first.
+        /// Replica 1.
         One = "1",
-        /// The second.
+        /// Replica 2.
         Two = "2",
-        /// The third.
+        /// Replica 3.
         Three = "3",
-        /// The fourth.
+        /// Replica 4.
         Four = "4",
-        /// The fifth.
+        /// Replica 5.
         Five = "5",
-        /// The sixth.
+        /// Replica 6.
         Six = "6",
-        /// The seventh.
+        /// Replica 7.
         Seven = "7",
-        /// The eighth.
+        /// Replica 8.
         Eight = "8",
-        /// The ninth.
+        /// Replica 9.
         Nine = "9",
     }
 }
 
 choices! {
-    /// How a group goes from one list of members to the next.
+    /// The reconfiguration method for membership changes.
     pub enum Change {
-        /// For a while it takes a majority of the old list and one of the new.
+        /// Joint consensus: during the change, decisions need a majority of both the old and the new members.
         Joint = "joint",
-        /// One replica joins or leaves at a time.
+        /// Single-server changes: one replica joins or leaves at a time.
         OneByOne = "one-by-one",
-        /// At once: some replicas go by the old list and some by the new. Not safe.
+        /// A direct switch, which is unsafe because the old and new majorities may not overlap.
         Direct = "direct",
     }
 }
 
 choices! {
-    /// Replicas that answer reads, and what makes sure of the answer.
+    /// Which replicas serve reads, and with which guarantee.
     pub enum Reads {
-        /// The leader at once, from its own state: stale where another leader has been elected meanwhile.
+        /// The leader reads its local state. A deposed leader can return stale values.
         LeaderLocal = "leader-local",
-        /// The leader, after a majority has confirmed that it still leads: one round trip more.
+        /// The leader first confirms its leadership with a majority. Reads are linearizable and take an extra round trip.
         ReadIndex = "read-index",
-        /// Any replica, with what it has so far.
+        /// Any replica reads its local state, which may be stale.
         Any = "any",
-        /// Any replica that has all that the user has written or read. So nobody sees an effect without its cause.
+        /// Any replica that has applied everything the client has read or written (causal consistency).
         Causal = "causal",
     }
 }

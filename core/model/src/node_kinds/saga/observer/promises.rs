@@ -18,19 +18,19 @@ use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "all-or-compensated",
-        name: "All or compensated",
+        name: "Saga atomicity",
         applies: Plan::has_sagas,
         check: |facts| all_or_compensated(facts.plan, &facts.get::<All>().0),
     },
     VerdictDefinition {
         id: "money-conserved",
-        name: "Money is conserved",
+        name: "Conservation of money",
         applies: Plan::has_sagas,
         check: |facts| money_conserved(facts.plan, &facts.get::<All>().0),
     },
     VerdictDefinition {
         id: "nothing-stuck",
-        name: "Nothing is stuck",
+        name: "Saga termination",
         applies: Plan::has_sagas,
         check: |facts| {
             nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0).of_final_state(facts)
@@ -57,7 +57,7 @@ fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
         .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
     let says = match torn.len() {
         0 => format!(
-            "Of {} sagas {} ended: {} with all of their steps, {} with none left.",
+            "Sagas: {} started, {} finished ({} completed, {} compensated).",
             sagas.len(),
             sagas.iter().filter(|saga| saga.outcome().is_some()).count(),
             sagas
@@ -67,7 +67,7 @@ fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
             compensated.count()
         ),
         count => format!(
-            "{count} of {} sagas were left with some of their steps done and others not.",
+            "Some steps were neither completed nor compensated (sagas affected: {count} of {}).",
             sagas.len()
         ),
     };
@@ -79,7 +79,7 @@ fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
             .map(|step| participant_label(plan, saga, step))
             .collect();
         let says = format!(
-            "Of the saga of request {} only what {} did is left.",
+            "The saga of request {} took effect only at {}.",
             saga.request(),
             done.join(", ")
         );
@@ -99,18 +99,18 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     let (waiting, wrong) = (sum(&under_way), sum(&over));
     let first = over.iter().find(|saga| saga.moved() != 0);
     let balance = format!(
-        "{} were on all accounts at the start, {} are at the end, and sagas under way hold {}",
+        "The accounts held {} at the start and {} at the end, and open sagas hold {}",
         dollars(opened),
         dollars(opened + waiting + wrong),
         dollars(-waiting)
     );
     let says = match first {
         None => format!("{balance}."),
-        Some(_) => format!("{balance}: {} are on no account.", dollars(-wrong)),
+        Some(_) => format!("{balance}: {} is unaccounted for.", dollars(-wrong)),
     };
     let evidence = first.map(|saga| {
         let says = format!(
-            "Nobody works on the saga of request {} any more, and {} of it are on no account.",
+            "The saga of request {} has stopped, leaving {} unaccounted for.",
             saga.request(),
             dollars(-saga.moved())
         );
@@ -138,11 +138,11 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
     let under_way = sagas.iter().filter(|saga| saga.is_under_way()).count();
     let says = match stuck.len() {
         0 => format!(
-            "None of {} sagas was given up, and none of the {under_way} under way at the end has waited for longer than all attempts of an action take.",
+            "No saga was abandoned or stalled for longer than all attempts of a step take (started: {}, still open: {under_way}).",
             sagas.len()
         ),
         count => format!(
-            "{count} of {} sagas are stuck half-way: given up, or without progress for longer than all attempts of an action take.",
+            "Stuck sagas: {count} of {}. A saga is stuck if it was abandoned, or stalled for longer than all attempts of a step take.",
             sagas.len()
         ),
     };
@@ -152,7 +152,7 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
         });
         let (request, since) = (saga.request(), saga.progress.as_secs());
         let says = if saga.given_up {
-            format!("The saga of request {request} was given up at {since:.3} s: {whom} had not confirmed that its step is compensated.")
+            format!("The saga of request {request} was abandoned at {since:.3} s: {whom} had not confirmed its compensation.")
         } else {
             format!("The saga of request {request} has been waiting for {whom} since {since:.3} s.")
         };
@@ -290,7 +290,7 @@ mod tests {
         let verdict = all_or_compensated(&plan(), &sagas);
         assert_eq!(
             verdict.says,
-            "Of 4 sagas 3 ended: 2 with all of their steps, 1 with none left."
+            "Sagas: 4 started, 3 finished (2 completed, 1 compensated)."
         );
         let evidence = all_or_compensated(&plan(), &[given_up(turning_back())]).evidence;
         let evidence = evidence.expect("what is wrong is shown");
@@ -300,7 +300,7 @@ mod tests {
         );
         assert_eq!(
             evidence.says,
-            "Of the saga of request 7 only what a did is left."
+            "The saga of request 7 took effect only at a."
         );
     }
 
@@ -311,13 +311,13 @@ mod tests {
         assert_eq!(verdict.holds, Holds::Yes);
         assert_eq!(
             verdict.says,
-            "$60,000 were on all accounts at the start, $59,900 are at the end, and sagas under way hold $100."
+            "The accounts held $60,000 at the start and $59,900 at the end, and open sagas hold $100."
         );
         let verdict = money_conserved(&plan(), &[given_up(turning_back())]);
         assert_eq!(verdict.holds, Holds::No);
         assert_eq!(
             verdict.says,
-            "$60,000 were on all accounts at the start, $59,900 are at the end, and sagas under way hold $0: $100 are on no account."
+            "The accounts held $60,000 at the start and $59,900 at the end, and open sagas hold $0: $100 is unaccounted for."
         );
     }
 

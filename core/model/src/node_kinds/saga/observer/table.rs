@@ -34,8 +34,7 @@ impl NodeTable for Orchestrator {
         let row = |saga: &Saga| saga_row(moment, saga);
         StateTable {
             title: "Sagas".to_owned(),
-            help: "A row is a saga, a cell a step: A its action is done, R it was refused, C it is compensated, \
-                   dots it is under way. What has not ended comes first, the oldest on top; then what ended last."
+            help: "Each row is a saga and each cell a step: A applied, R rejected, C compensated, dots in progress. Open sagas come first, oldest on top, followed by the most recently finished."
                 .to_owned(),
             rows: shown(own).iter().map(row).collect(),
         }
@@ -63,7 +62,7 @@ fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> C
             Tone::Plain,
         ),
         Some((Effect::Refused, at)) => {
-            ("R", format!("refused at {:.3} s", at.as_secs()), Tone::Bad)
+            ("R", format!("rejected at {:.3} s", at.as_secs()), Tone::Bad)
         }
         Some((Effect::Acted, at)) if saga.given_up => (
             "A",
@@ -72,7 +71,7 @@ fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> C
         ),
         Some((Effect::Acted, at)) => ("A", format!("done at {:.3} s", at.as_secs()), Tone::Good),
         None if awaited => ("\u{2026}", "not confirmed yet".to_owned(), Tone::Busy),
-        None => ("", "not begun".to_owned(), Tone::Plain),
+        None => ("", "not started".to_owned(), Tone::Plain),
     };
     Cell {
         text: text.to_owned(),
@@ -86,25 +85,27 @@ fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> C
 fn end(saga: &Saga) -> Cell {
     let since = saga.progress.as_secs();
     let (text, says, tone) = match saga.phase {
-        Phase::Ended(SagaOutcome::Completed) => {
-            ("done", format!("completed at {since:.3} s"), Tone::Good)
-        }
+        Phase::Ended(SagaOutcome::Completed) => (
+            "completed",
+            format!("completed at {since:.3} s"),
+            Tone::Good,
+        ),
         Phase::Ended(SagaOutcome::Compensated) => (
-            "undone",
+            "compensated",
             format!("compensated at {since:.3} s"),
             Tone::Plain,
         ),
         Phase::Acting { .. } | Phase::Compensating { .. } if saga.given_up => {
-            ("given up", format!("given up at {since:.3} s"), Tone::Bad)
+            ("abandoned", format!("abandoned at {since:.3} s"), Tone::Bad)
         }
         Phase::Acting { .. } => (
-            "going on",
-            format!("no news since {since:.3} s"),
+            "running",
+            format!("no progress since {since:.3} s"),
             Tone::Busy,
         ),
         Phase::Compensating { .. } => (
-            "turning back",
-            format!("no news since {since:.3} s"),
+            "compensating",
+            format!("no progress since {since:.3} s"),
             Tone::Busy,
         ),
     };

@@ -10,11 +10,11 @@ pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, 
         return None;
     };
     let (verb, bad) = match change {
-        SagaChange::Phase(Phase::Acting { step: 0 }) => ("begins", false),
+        SagaChange::Phase(Phase::Acting { step: 0 }) => ("starts", false),
         SagaChange::Phase(Phase::Compensating { .. }) => ("compensates", true),
         SagaChange::Phase(Phase::Ended(SagaOutcome::Completed)) => ("has completed", false),
         SagaChange::Phase(Phase::Ended(SagaOutcome::Compensated)) => ("has compensated", false),
-        SagaChange::GivenUp => ("gives up", true),
+        SagaChange::GivenUp => ("abandons", true),
         SagaChange::Phase(Phase::Acting { .. }) | SagaChange::Step { .. } => return None,
     };
     let request = saga as u32;

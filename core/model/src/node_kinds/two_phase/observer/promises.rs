@@ -13,13 +13,13 @@ use super::{All, has_transactions};
 pub(super) const VERDICTS: [VerdictDefinition; 2] = [
     VerdictDefinition {
         id: "atomic",
-        name: "All or nothing",
+        name: "Atomicity",
         applies: has_transactions,
         check: |facts| atomic(facts.plan, &facts.get::<All>().0),
     },
     VerdictDefinition {
         id: "nobody-in-doubt",
-        name: "Nobody is left in doubt",
+        name: "Resolution of in-doubt transactions",
         applies: has_transactions,
         check: nobody_in_doubt,
     },
@@ -39,7 +39,7 @@ fn loss(plan: &Plan, one: &Transaction) -> Option<Evidence> {
     let mut parts = one.parts.iter();
     let (at, participant) = parts.find_map(|part| Some((part.lost?, part.participant)))?;
     let says = format!(
-        "The transaction of request {} is committed, but {} has lost its part: its store did not return what it had confirmed.",
+        "The transaction of request {} committed, but {} has lost its part: its store lost an acknowledged write.",
         one.request(),
         label(plan, participant)
     );
@@ -50,13 +50,15 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
     let mut losses = all.iter().filter_map(|one| loss(plan, one));
     if let Some(first) = losses.next() {
         let (count, all) = (losses.count() + 1, all.len());
-        let says = format!("A part that was committed is lost in {count} of {all} transactions.");
+        let says = format!(
+            "A participant lost a committed write (transactions affected: {count} of {all})."
+        );
         return Judgement::failed(says, first);
     }
     let torn = all.iter().find(|one| is_torn(one));
     let decided = |decision| all.iter().filter(move |one| one.decision == Some(decision));
     let says = format!(
-        "Of {} transactions {} were carried out by all participants, and {} by none; {} are undecided.",
+        "Transactions: {} started, {} committed, {} aborted, {} undecided.",
         all.len(),
         decided(Decision::Committed).count(),
         decided(Decision::Aborted).count(),
@@ -67,7 +69,7 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
         let done = one.parts.iter().filter(is_done);
         let names: Vec<_> = done.map(|part| label(plan, part.participant)).collect();
         let says = format!(
-            "Of the transaction of request {} only {} carried out its part.",
+            "The transaction of request {} committed only at {}.",
             one.request(),
             names.join(", ")
         );
@@ -98,15 +100,16 @@ fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
         .filter_map(|one| Some((one, in_doubt(one)?)))
         .collect();
     let says = match left.len() {
-        0 => "At the end no participant has waited for a decision for longer than the timeout."
+        0 => "At the end of the run, no participant has been in doubt for longer than the timeout."
             .to_owned(),
+        1 => "1 transaction is still in doubt and holds locks at the end of the run.".to_owned(),
         count => {
-            format!("{count} transactions are in doubt at the end, and their accounts locked.")
+            format!("{count} transactions are still in doubt and hold locks at the end of the run.")
         }
     };
     let evidence = left.first().map(|(one, since)| {
         let says = format!(
-            "The transaction of request {} has been in doubt since {:.3} s: only {} knows the decision.",
+            "The transaction of request {} has been in doubt since {:.3} s, waiting for the decision of {}.",
             one.request(),
             since.as_secs(),
             label(facts.plan, one.process)

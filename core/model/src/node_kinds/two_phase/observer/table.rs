@@ -46,8 +46,7 @@ impl NodeTable for Transactions {
         own.truncate(ROWS);
         StateTable {
             title: "Transactions".to_owned(),
-            help: "A row is a transaction, a cell a part: P it is promised and its account locked, R it is ready, because everybody has \
-                   promised, C it is carried out, A it is forgotten, L it is lost. What is in doubt comes first, the oldest on top; then what began last."
+            help: "Each row is a transaction and each cell a participant: P prepared and locked, R pre-committed (3PC), C committed, A aborted, L lost. In-doubt transactions come first, oldest on top, followed by the most recent."
                 .to_owned(),
             rows: own.iter().map(|one| row(moment, one)).collect(),
         }
@@ -73,23 +72,23 @@ fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
     let at = |at: Instant| format!("{:.3} s", at.as_secs());
     let (text, says, tone) = match (part.end, part.ready.or(part.promised)) {
         (Some((Turn::Committed, when)), _) => {
-            ("C", format!("carried out at {}", at(when)), Tone::Good)
+            ("C", format!("committed at {}", at(when)), Tone::Good)
         }
         (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => {
-            ("A", format!("forgotten at {}", at(when)), Tone::Plain)
+            ("A", format!("aborted at {}", at(when)), Tone::Plain)
         }
         (None, Some(when)) if part.ready.is_some() => (
             "R",
-            format!("ready since {}: everybody has promised", at(when)),
+            format!("pre-committed at {}: all participants voted yes", at(when)),
             Tone::Busy,
         ),
         (None, Some(when)) => (
             "P",
-            format!("promised at {}, and its account is locked", at(when)),
+            format!("prepared at {}; its account is locked", at(when)),
             Tone::Busy,
         ),
         (None, None) if part.lost.is_some() => ("L", "lost by its store".to_owned(), Tone::Bad),
-        (None, None) => ("", "not promised".to_owned(), Tone::Plain),
+        (None, None) => ("", "not prepared".to_owned(), Tone::Plain),
     };
     Cell {
         text: text.to_owned(),
@@ -101,8 +100,8 @@ fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
 
 fn decision(one: &Transaction) -> Cell {
     let (text, says, tone) = match one.decision {
-        Some(Decision::Committed) => ("committed", "to be carried out", Tone::Good),
-        Some(Decision::Aborted) => ("aborted", "to be forgotten", Tone::Plain),
+        Some(Decision::Committed) => ("committed", "the coordinator decided to commit", Tone::Good),
+        Some(Decision::Aborted) => ("aborted", "the coordinator decided to abort", Tone::Plain),
         None => ("open", "not decided", Tone::Busy),
     };
     Cell {

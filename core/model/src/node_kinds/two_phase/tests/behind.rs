@@ -134,8 +134,8 @@ fn one_record_of_a_part_is_enough_to_carry_it_out() {
 #[test]
 fn what_a_participant_cannot_stand_on_is_refused() {
     for (path, name, says) in [
-        ("nodes.a.store", "db", "found db, which b calls too"),
-        ("nodes.a.store", "b", "allowed is a store: db"),
+        ("nodes.a.store", "db", "found db, which b also calls"),
+        ("nodes.a.store", "b", "expected a store (db)"),
         ("nodes.a.call", "x", "a service, but there is none"),
         ("nodes.transfer.protocol", "saga", "for the protocol saga"),
     ] {

@@ -235,8 +235,8 @@ impl InvariantChecker {
             broken: self.two_leaders.clone(),
             cases: (self.leaders.len(), "elected leaders"),
             says: format!(
-                "{} led, each term at most one replica.",
-                counted(self.leaders.len(), "term was", "terms were")
+                "{} a leader, and no term had two.",
+                counted(self.leaders.len(), "term had", "terms had")
             ),
         }
     }
@@ -246,7 +246,7 @@ impl InvariantChecker {
         Finding {
             broken: self.mismatch.clone(),
             cases: (self.originals.len(), "log entries"),
-            says: format!("{entries} the same in every log that has them, and so is all before."),
+            says: format!("{entries} identical in all logs, including all preceding entries."),
         }
     }
 
@@ -255,7 +255,7 @@ impl InvariantChecker {
             broken: self.incomplete.clone(),
             cases: (self.elections as usize, "elected leaders"),
             says: format!(
-                "in {} the new leader had all that was committed before.",
+                "in {}, the new leader had every committed entry.",
                 counted(self.elections as usize, "election", "elections")
             ),
         }
@@ -267,8 +267,7 @@ impl InvariantChecker {
             broken: self.differs.clone(),
             cases: (self.committed.len(), "committed entries"),
             says: format!(
-                "{entries} carried out, the same at each index on all of {} replicas.",
-                self.agreed.len()
+                "{entries} applied, and no replica applied a different entry at the same index."
             ),
         }
     }
@@ -283,16 +282,18 @@ impl How {
     pub(super) fn says(&self, names: &[&str]) -> String {
         let (one, other) = (names[0], names[1]);
         match self {
-            Self::TwoLeaders { term } => format!("{other} leads term {term}, and so did {one}"),
+            Self::TwoLeaders { term } => {
+                format!("{other} becomes a second leader of term {term}, after {one}")
+            }
             Self::Mismatch { index, term } => format!(
-                "{other} gets an entry of term {term} at index {index} that is not, or does not follow, what {one} got there"
+                "{other} appends an entry of term {term} at index {index}, but that entry or its predecessor differs from the log of {one}"
             ),
             Self::Incomplete {
                 term,
                 index,
                 missing,
             } => format!(
-                "{one} leads term {term} without entry {index} of term {} ({}), which {other} carried out",
+                "{one} becomes leader of term {term} without entry {index} of term {} ({}), which {other} has applied",
                 missing.term,
                 missing.says()
             ),
@@ -301,11 +302,11 @@ impl How {
                 first,
                 other: entry,
             } => {
-                let says = entry.map_or("nothing".to_owned(), |entry| {
+                let says = entry.map_or("no entry".to_owned(), |entry| {
                     format!("{} of term {}", entry.says(), entry.term)
                 });
                 format!(
-                    "{other} carries out {says} at index {index}, where {one} carried out {} of term {}",
+                    "{other} applies {says} at index {index}, where {one} applied {} of term {}",
                     first.says(),
                     first.term
                 )

@@ -51,7 +51,7 @@ pub(super) struct Breach {
 
 /// The decrees of a store.
 #[derive(Clone, Debug)]
-pub(super) struct Decrees {
+pub(crate) struct Decrees {
     pub(super) first: u32,
     acceptors: u32,
     /// By their numbers from 1.
@@ -91,7 +91,7 @@ impl Decree {
 
 impl Decrees {
     /// Of a store with so many acceptors, from the first process on.
-    pub(super) fn new(first: u32, acceptors: u32) -> Self {
+    pub(crate) fn new(first: u32, acceptors: u32) -> Self {
         Self {
             first,
             acceptors,
@@ -110,8 +110,14 @@ impl Decrees {
         self.all.get((decree as usize).checked_sub(1)?)
     }
 
+    /// The ballot in which the value of a decree was chosen, if that has happened by an instant.
+    pub(crate) fn chosen_by(&self, decree: u32, at: Instant) -> Option<BallotId> {
+        let chosen = self.get(decree)?.chosen.as_ref()?;
+        (chosen.at <= at).then_some(chosen.ballot)
+    }
+
     /// Goes on by what was observed next.
-    pub(super) fn take(&mut self, seen: &Observation) {
+    pub(crate) fn take(&mut self, seen: &Observation) {
         let Observed::Decree {
             decree,
             ballot,

@@ -15,14 +15,15 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::consensus::paxos::Parameters;
 
-use decrees::{Decree, Decrees};
+use decrees::Decree;
+pub(crate) use decrees::Decrees;
 
 /// Stores without a leader that agree all the same.
 pub(in crate::stores) const PAXOS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "one-value",
-        name: "One value decided",
+        name: "Paxos agreement",
         applies: is_there,
         check: promises::one_value,
     }],
@@ -34,12 +35,12 @@ pub(in crate::stores) const PAXOS: Observer = Observer {
 const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
         id: "ballots",
-        name: "Ballots a decree",
+        name: "Ballots per slot",
         unit: Unit::Times,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Ballots that proposers began for a decree until its value was chosen: the mean of all decrees whose first ballot began in the measured window. One is enough if nobody interferes; a decree without a value counts with the ballots that it had.",
+        text: "Mean number of ballots until a value was chosen, over the log slots started in the measured window. Without contention it is 1. An undecided slot counts its ballots so far.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);
@@ -50,12 +51,12 @@ const METRICS: [MetricDefinition; 3] = [
     },
     MetricDefinition {
         id: "contested",
-        name: "Contested decrees",
+        name: "Contested slots",
         unit: Unit::Share,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Share of the decrees, of those whose first ballot began in the measured window, for which a second proposer began a ballot before a value was chosen.",
+        text: "Percentage of the log slots started in the measured window in which a second proposer started a ballot before a value was chosen.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);
@@ -66,12 +67,12 @@ const METRICS: [MetricDefinition; 3] = [
     },
     MetricDefinition {
         id: "longest_decree",
-        name: "Longest decree",
+        name: "Longest time to decide",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The longest time from the first ballot of a decree, begun in the measured window, until a majority had accepted one value in one ballot. A decree without a value counts with the time until the run ends.",
+        text: "Longest time from a log slot's first ballot until its value was chosen. An undecided slot counts until the end of the run.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);

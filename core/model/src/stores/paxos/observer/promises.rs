@@ -38,7 +38,7 @@ pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
 fn holds(store: &Decrees) -> String {
     let chosen = store.all().filter(|decree| decree.chosen.is_some());
     format!(
-        "of {} decrees {} have a value, each the only one that was ever chosen, and somebody had proposed it.",
+        "each decided slot has exactly one chosen value, which was proposed (slots: {}, decided: {}).",
         store.all().count(),
         chosen.count()
     )
@@ -49,22 +49,20 @@ fn evidence_of(plan: &Plan, store: &Decrees, breach: &Breach) -> Evidence {
     let (decree, value) = (breach.decree, value_says(breach.value));
     let how = match &breach.how {
         How::Changed { first } => format!(
-            "{name} completes a majority for {value} as decree {decree}, and a majority had accepted {} before, in {}",
+            "{name} completes a majority for {value} in slot {decree}, but {} was already chosen in {}",
             value_says(first.value),
             ballot_says(plan, store.first, first.ballot)
         ),
         How::Invented => {
-            format!("{name} accepts {value} as decree {decree}, and nobody had proposed it")
+            format!("{name} accepts {value} in slot {decree}, but no proposer proposed it")
         }
         How::Believed { chosen: None } => {
-            format!(
-                "{name} believes that {value} is decree {decree}, and no majority has accepted that"
-            )
+            format!("{name} learns {value} for slot {decree}, but no majority has accepted it")
         }
         How::Believed {
             chosen: Some(chosen),
         } => format!(
-            "{name} believes that {value} is decree {decree}, and a majority has accepted {}",
+            "{name} learns {value} for slot {decree}, but a majority has accepted {}",
             value_says(chosen.value)
         ),
     };

@@ -51,11 +51,11 @@ impl NodeTable for Store {
         let columns = last.saturating_sub(DECREES - 1).max(1)..=last;
         let heads = columns.clone().map(|decree| Cell {
             text: decree.to_string(),
-            says: format!("decree {decree}"),
+            says: format!("slot {decree}"),
             ..Cell::default()
         });
         let mut rows = vec![StateTableRow {
-            label: "decree".to_owned(),
+            label: "slot".to_owned(),
             cells: heads.collect(),
         }];
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
@@ -72,10 +72,8 @@ impl NodeTable for Store {
             }
         }));
         StateTable {
-            title: "Decrees".to_owned(),
-            help: "A row is a process, a column a decree, a cell the value that the process has accepted, or the round of the \
-                   ballot that it has promised and accepted nothing in. Good: a majority has accepted that value, and it is \
-                   chosen. Busy: nothing is chosen yet."
+            title: "Log slots".to_owned(),
+            help: "Each row is a process and each column a log slot. A cell shows the accepted value, or the promised ballot in parentheses. Green marks the chosen value; amber means that no value is chosen yet."
                 .to_owned(),
             rows,
         }
@@ -123,7 +121,7 @@ impl Store {
         let accepted = part
             .accepted
             .map(|(ballot, value)| format!("accepted {} in {}", value_says(value), says(ballot)));
-        let knows = part.knows.then(|| "knows what was chosen".to_owned());
+        let knows = part.knows.then(|| "learned the chosen value".to_owned());
         let all: Vec<_> = [promised, accepted, knows].into_iter().flatten().collect();
         if all.is_empty() {
             return Cell::default();
@@ -141,7 +139,7 @@ impl Store {
         };
         Cell {
             text,
-            says: format!("decree {decree}: {}", all.join(", ")),
+            says: format!("slot {decree}: {}", all.join(", ")),
             group: value.map_or(0, |value| value.proposed.0),
             tone,
         }

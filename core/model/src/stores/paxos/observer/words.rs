@@ -19,18 +19,21 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
     let first = facts.plan.shape.topology.nodes[node as usize].first;
     let ballot = ballot_says(facts.plan, first, ballot);
     let says = match change {
-        DecreeChange::Begun => format!("begins {ballot} for decree {decree}"),
+        DecreeChange::Begun => format!("starts {ballot} for slot {decree}"),
         DecreeChange::Promised => {
-            format!("promises {ballot} for decree {decree}: it takes part in no lower one")
+            format!("promises {ballot} for slot {decree} and will reject lower ballots")
         }
         DecreeChange::Accepted(value) => {
             format!(
-                "accepts {} as decree {decree}, in {ballot}",
+                "accepts {} for slot {decree} in {ballot}",
                 value_says(value)
             )
         }
         DecreeChange::Learned(value) => {
-            format!("knows that {} is decree {decree}", value_says(value))
+            format!(
+                "learns that {} was chosen for slot {decree}",
+                value_says(value)
+            )
         }
     };
     Some((says, false))
@@ -46,7 +49,7 @@ pub(super) fn ballot_says(plan: &Plan, first: u32, ballot: BallotId) -> String {
 /// A value in a few words.
 pub(super) fn value_says(value: DecreeValue) -> String {
     match value.writes {
-        0 => "a value that writes nothing".to_owned(),
+        0 => "a no-op".to_owned(),
         writes => format!("the write of {writes}"),
     }
 }

@@ -97,11 +97,11 @@ fn members_are_named_once_and_are_there() {
     for (members, problem) in [
         (
             json!(["1", "2", "2"]),
-            "found 2, allowed is each number once",
+            "expected each replica number only once, found 2",
         ),
         (
             json!(["1", "6"]),
-            "found 6, allowed are the numbers of the replicas: 1 to 5",
+            "expected a replica number from 1 to 5, found 6",
         ),
     ] {
         document

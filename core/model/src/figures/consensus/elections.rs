@@ -1,0 +1,243 @@
+//! An index of the roles, votes and election timers of a Raft or Multi-Paxos store.
+//!
+//! Timers are not recorded. The trace shows every event that resets one, and a replica that becomes a candidate shows that it fired.
+
+use std::ops::Range;
+
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::vocabulary::{GroupMembers, MessageKind, Observed, ReplicaRole};
+
+use super::{ends, fraction};
+
+/// The state of a replica from an instant on.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct State {
+    since: Instant,
+    /// `None` while it is down.
+    pub(super) role: Option<ReplicaRole>,
+    pub(super) term: u32,
+    pub(super) members: GroupMembers,
+    /// The last term that it led.
+    led: Option<u32>,
+    /// The last election in which it was a candidate, and since when.
+    stood: Option<(usize, Instant)>,
+}
+
+/// A timeout that made a replica a candidate, or a candidate's request that reached another replica.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Ballot {
+    pub(super) at: Instant,
+    pub(super) voter: u32,
+    pub(super) candidate: u32,
+    /// When the candidate started.
+    pub(super) started: Instant,
+    pub(super) granted: bool,
+}
+
+/// A Raft term, or the competing Multi-Paxos ballots of one round.
+#[derive(Debug)]
+pub(super) struct Election {
+    pub(super) round: u32,
+    pub(super) started: Instant,
+    pub(super) ballots: Vec<Ballot>,
+    pub(super) winner: Option<(u32, Instant)>,
+}
+
+#[derive(Debug)]
+pub(super) struct Elections {
+    /// By replica.
+    states: Vec<Vec<State>>,
+    /// By replica: each restart of its timer, and whether the timer had fired.
+    resets: Vec<Vec<(Instant, bool)>>,
+    /// In the order in which they started.
+    all: Vec<Election>,
+}
+
+impl Elections {
+    /// `per_round` is the number of terms that compete in one election.
+    pub(super) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        processes: &Range<u32>,
+        per_round: u32,
+    ) -> Self {
+        let start = State {
+            since: Instant::ZERO,
+            role: Some(ReplicaRole::Follower),
+            term: 0,
+            members: GroupMembers::first(processes.len() as u32),
+            led: None,
+            stood: None,
+        };
+        let mut own = Self {
+            states: vec![vec![start]; processes.len()],
+            resets: vec![vec![(Instant::ZERO, false)]; processes.len()],
+            all: Vec::new(),
+        };
+        // By round: the position of its election.
+        let mut rounds = Vec::new();
+        for seen in &recording.observations {
+            if processes.contains(&seen.process) {
+                let replica = seen.process - processes.start;
+                own.observe(seen.at, replica, seen.what, (per_round, &mut rounds));
+            }
+        }
+        own.read_trace(plan, recording, processes);
+        for resets in &mut own.resets {
+            sort::by_key(resets, |(at, fired)| (*at, !fired));
+        }
+        own
+    }
+
+    fn observe(
+        &mut self,
+        at: Instant,
+        replica: u32,
+        what: Observed,
+        (per_round, rounds): (u32, &mut Vec<Option<usize>>),
+    ) {
+        let before = self.state(replica, Instant::NEVER);
+        let mut state = State {
+            since: at,
+            ..before
+        };
+        match what {
+            Observed::Became { role, term } => (state.role, state.term) = (Some(role), term),
+            Observed::Crashed { .. } => state.role = None,
+            Observed::Configured(members) => state.members = members,
+            _ => return,
+        }
+        let resets = &mut self.resets[replica as usize];
+        match (before.role, state.role) {
+            _ if !matches!(what, Observed::Became { .. }) => {}
+            (_, Some(ReplicaRole::Candidate)) => {
+                resets.push((at, before.role != Some(ReplicaRole::PreCandidate)));
+                let round = state.term / per_round;
+                rounds.resize(rounds.len().max(round as usize + 1), None);
+                let election = *rounds[round as usize].get_or_insert(self.all.len());
+                self.stand(election, round, replica, at);
+                state.stood = Some((election, at));
+            }
+            (_, Some(ReplicaRole::Leader)) => {
+                state.led = Some(state.term);
+                if let Some((election, _)) = state.stood {
+                    self.all[election].winner = Some((replica, at));
+                }
+            }
+            (None | Some(ReplicaRole::Leader), _) => resets.push((at, false)),
+            _ => {}
+        }
+        self.states[replica as usize].push(state);
+    }
+
+    fn stand(&mut self, election: usize, round: u32, candidate: u32, at: Instant) {
+        if election == self.all.len() {
+            self.all.push(Election {
+                round,
+                started: at,
+                ballots: Vec::new(),
+                winner: None,
+            });
+        }
+        self.all[election].ballots.push(Ballot {
+            at,
+            voter: candidate,
+            candidate,
+            started: at,
+            granted: true,
+        });
+    }
+
+    fn read_trace(&mut self, plan: &Plan, recording: &Recording, processes: &Range<u32>) {
+        use MessageKind as Kind;
+        // By voter and candidate: the unanswered request, as positions of the election and of the ballot.
+        let mut asked = vec![None; processes.len() * processes.len()];
+        let pair =
+            |voter: u32, candidate: u32| voter as usize * processes.len() + candidate as usize;
+        for entry in &recording.entries {
+            let (What::Sent { link, kind, .. }
+            | What::Lost { link, kind, .. }
+            | What::Received { link, kind, .. }) = entry.what
+            else {
+                continue;
+            };
+            let Some((from, to)) = ends(plan, processes, link) else {
+                continue;
+            };
+            let (at, arrived) = (entry.at, matches!(entry.what, What::Received { .. }));
+            match (kind, arrived) {
+                (Kind::Heartbeat | Kind::Entries | Kind::Accept | Kind::Snapshot, true)
+                    if self.state(from, at).led == Some(self.state(to, at).term) =>
+                {
+                    self.resets[to as usize].push((at, false));
+                }
+                (Kind::PreVote, false) if matches!(entry.what, What::Sent { .. }) => {
+                    self.resets[from as usize].push((at, true));
+                }
+                (Kind::PreVote, true) => asked[pair(to, from)] = None,
+                (Kind::Vote | Kind::Prepare, true) => {
+                    asked[pair(to, from)] = self.request(from, to, at);
+                }
+                (Kind::Granted | Kind::Promise, false) => {
+                    if let Some((election, ballot)) = asked[pair(from, to)].take() {
+                        let ballot: &mut Ballot = &mut self.all[election].ballots[ballot];
+                        ballot.granted = true;
+                        self.resets[from as usize].push((ballot.at, false));
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Notes a request for a vote. It belongs to the candidate's last election that the voter has heard of by then.
+    fn request(&mut self, candidate: u32, voter: u32, at: Instant) -> Option<(usize, usize)> {
+        let term = self.state(voter, at).term;
+        let states = &self.states[candidate as usize];
+        let known = states.partition_point(|state| state.since <= at && state.term <= term);
+        let (election, started) = states[known.checked_sub(1)?].stood?;
+        let ballots = &mut self.all[election].ballots;
+        ballots.push(Ballot {
+            at,
+            voter,
+            candidate,
+            started,
+            granted: false,
+        });
+        Some((election, ballots.len() - 1))
+    }
+
+    pub(super) fn state(&self, replica: u32, at: Instant) -> State {
+        let states = &self.states[replica as usize];
+        states[states.partition_point(|state| state.since <= at) - 1]
+    }
+
+    /// The fraction of a timer that is left: of its real timeout if it fires, and else of the longest.
+    pub(super) fn timer(&self, replica: u32, at: Instant, max: Span) -> Option<f64> {
+        let resets = &self.resets[replica as usize];
+        let next = resets.partition_point(|(reset, _)| *reset <= at);
+        let started = resets[next - 1].0;
+        let deadline = match resets.get(next) {
+            Some((fires, true)) => *fires,
+            _ => started + max,
+        };
+        (at < deadline).then(|| 1.0 - fraction(started, deadline, at))
+    }
+
+    /// The last election that has started.
+    pub(super) fn last(&self, at: Instant) -> Option<&Election> {
+        self.all[..self.all.partition_point(|one| one.started <= at)].last()
+    }
+}
+
+impl Election {
+    /// The candidate that has a replica's vote. In Multi-Paxos a later promise replaces an earlier one.
+    pub(super) fn choice(&self, voter: u32, at: Instant) -> Option<u32> {
+        let ballots = self.ballots.iter();
+        let cast = ballots.filter(|one| one.voter == voter && one.granted && one.at <= at);
+        cast.max_by_key(|one| one.at).map(|one| one.candidate)
+    }
+}

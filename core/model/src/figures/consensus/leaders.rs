@@ -1,0 +1,365 @@
+//! The figure of a store that elects a leader: Raft or Multi-Paxos.
+
+use std::ops::Range;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{GroupMembers, ReplicaRole};
+use netsplit_machines::consensus::{multi_paxos, raft};
+
+use super::elections::{Election, Elections};
+use super::{Caption, Consensus, Event, Member, Timeline, elapsed, ends, fraction, joined, outage};
+use crate::figures::{Body, Source};
+use crate::stores::leadership::Group;
+
+/// An election stays the main subject for this long after it has started.
+const RECENT: Span = Span::from_millis(300);
+
+/// A follower that lacks more entries than this is catching up.
+const MAX_LAG: u32 = 30;
+
+#[derive(Debug)]
+pub(super) struct Leaders {
+    processes: Range<u32>,
+    /// The election and commit quorums of Multi-Paxos; `None` for Raft.
+    quorums: Option<(u32, u32)>,
+    max_timeout: Span,
+    /// False if the trace is sampled, so that votes and timers are unknown.
+    is_traced: bool,
+    elections: Elections,
+    logs: Group,
+}
+
+/// The store at an instant. Sets of replicas are bit masks.
+struct View<'a> {
+    store: &'a Leaders,
+    at: Instant,
+    /// By replica: the running replicas that it can exchange messages with, itself included.
+    reach: Vec<u16>,
+}
+
+impl Leaders {
+    pub(super) fn new(plan: &Plan, recording: &Recording, node: usize) -> Self {
+        let processes = plan.shape.topology.nodes[node].processes();
+        let settings = &plan.settings[0].nodes[node];
+        let paxos = settings.machine_as::<multi_paxos::Parameters>();
+        let raft = settings.machine_as::<raft::Parameters>();
+        let max_timeout = raft.map(|own| own.election_max);
+        let per_round = paxos.map_or(1, |own| own.replicas);
+        Self {
+            quorums: paxos.map(|own| (own.election_quorum, own.commit_quorum)),
+            max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |own| own.election_max),
+            is_traced: plan.tracing.share >= 1.0,
+            elections: Elections::new(plan, recording, &processes, per_round),
+            logs: Group::new(recording, processes.start, processes.len() as u32, "term"),
+            processes,
+        }
+    }
+}
+
+impl Source for Leaders {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let view = View::new(self, moment);
+        let mut figure = Consensus::default();
+        figure
+            .members
+            .extend(view.all().map(|one| view.member(one)));
+        self.logs.fill(moment, &mut figure);
+        let election = self.elections.last(moment.at);
+        if let Some(election) = election {
+            figure.timeline = view.timeline(election);
+            for (member, replica) in figure.members.iter_mut().zip(0..) {
+                member.vote = view.vote(election, replica);
+            }
+        }
+        let leaders = view.with_role(ReplicaRole::Leader);
+        let is_recent = election.is_some_and(|one| moment.at.since(one.started) < RECENT);
+        figure.is_voting = election.is_some() && (is_recent || leaders == 0);
+        figure.caption = match (leaders.count_ones(), election) {
+            (0, Some(election)) if view.with_role(ReplicaRole::Candidate) != 0 => {
+                view.contest(election)
+            }
+            (0, _) => view.leaderless(),
+            (1, _) => view.led(leaders.trailing_zeros(), &figure.members),
+            _ => view.rivals(leaders),
+        };
+        figure.finish(moment, &self.processes)
+    }
+}
+
+impl<'a> View<'a> {
+    fn new(store: &'a Leaders, moment: &Moment<'_>) -> Self {
+        let mut view = Self {
+            store,
+            at: moment.at,
+            reach: Vec::new(),
+        };
+        let up = view.set(|one| outage(moment.status(store.processes.start + one)).is_none());
+        view.reach = view.all().map(|one| up * (up >> one & 1)).collect();
+        for (link, condition) in (0..).zip(&moment.conditions.links) {
+            let cut = ends(moment.plan, &store.processes, link).filter(|_| condition.cut);
+            if let Some((from, to)) = cut {
+                view.reach[from as usize] &= !(1 << to);
+                view.reach[to as usize] &= !(1 << from);
+            }
+        }
+        view
+    }
+
+    fn all(&self) -> Range<u32> {
+        0..self.store.processes.len() as u32
+    }
+
+    fn set(&self, includes: impl Fn(u32) -> bool) -> u16 {
+        let included = self.all().filter(|one| includes(*one));
+        included.fold(0, |set, one| set | 1 << one)
+    }
+
+    fn with_role(&self, role: ReplicaRole) -> u16 {
+        let has = |one| self.store.elections.state(one, self.at).role == Some(role);
+        self.set(|one| has(one) && self.reach[one as usize] != 0)
+    }
+
+    fn members(&self, replica: u32) -> GroupMembers {
+        self.store.elections.state(replica, self.at).members
+    }
+
+    /// The sizes of the election quorum and the commit quorum, as a replica knows them.
+    fn quorums(&self, replica: u32) -> (u32, u32) {
+        let majority = self.members(replica).members.count_ones() / 2 + 1;
+        self.store.quorums.unwrap_or((majority, majority))
+    }
+
+    fn commits(&self, leader: u32, with: u16) -> bool {
+        match self.store.quorums {
+            Some((_, commit)) => with.count_ones() >= commit,
+            None => self.members(leader).is_decided_by(with),
+        }
+    }
+
+    fn term(&self, replica: u32) -> String {
+        let term = self.store.elections.state(replica, self.at).term;
+        let word = self.store.quorums.map_or("term", |_| "ballot");
+        format!("{word} {term}")
+    }
+
+    fn member(&self, replica: u32) -> Member {
+        let elections = &self.store.elections;
+        let state = elections.state(replica, self.at);
+        let has_vote = (state.members.members | state.members.outgoing) >> replica & 1 == 1;
+        let (role, tone) = match state.role {
+            Some(ReplicaRole::Leader) => ("leader", Tone::Good),
+            Some(ReplicaRole::Follower) if has_vote => ("follower", Tone::Plain),
+            Some(ReplicaRole::Follower) => ("non-voter", Tone::Plain),
+            Some(role) => (role.word(), Tone::Busy),
+            None => ("down", Tone::Bad),
+        };
+        let has_timer = self.store.is_traced && has_vote && tone != Tone::Good;
+        let timer = elections.timer(replica, self.at, self.store.max_timeout);
+        Member {
+            name: name(replica),
+            role: role.to_owned(),
+            term: self.term(replica),
+            tone,
+            timer: timer.filter(|_| has_timer),
+            ..Member::default()
+        }
+    }
+
+    fn supporters(&self, election: &Election, candidate: u32) -> u16 {
+        self.set(|voter| election.choice(voter, self.at) == Some(candidate))
+    }
+
+    fn vote(&self, election: &Election, replica: u32) -> String {
+        let winner = election.winner.filter(|(_, at)| *at <= self.at);
+        let (verb, noun) = match self.store.quorums {
+            Some(_) => ("promised", "promises"),
+            None => ("voted for", "votes"),
+        };
+        match election.choice(replica, self.at) {
+            _ if winner.is_some_and(|(winner, _)| winner == replica) => "elected".to_owned(),
+            _ if !self.store.is_traced => "not traced".to_owned(),
+            Some(choice) if choice == replica => {
+                let votes = self.supporters(election, replica).count_ones();
+                format!("{votes} of {} {noun}", self.quorums(replica).0)
+            }
+            Some(choice) => format!("{verb} {}", name(choice)),
+            None => "did not vote".to_owned(),
+        }
+    }
+
+    /// Each timeout, each granted request, and the first request that reached a candidate.
+    fn timeline(&self, election: &Election) -> Timeline {
+        let is_shown = |index: &usize| {
+            let one = election.ballots[*index];
+            let mut earlier = election.ballots[..*index].iter();
+            one.granted
+                || !earlier.any(|other| other.voter == one.voter && other.candidate != other.voter)
+        };
+        // A request that a partition has held back would squeeze all others into one point.
+        let limit = election.started + self.store.max_timeout;
+        let shown = (0..election.ballots.len()).filter(is_shown);
+        let shown = shown.map(|index| election.ballots[index]);
+        let shown: Vec<_> = shown.filter(|one| one.at <= limit).collect();
+        let end = shown
+            .iter()
+            .fold(election.started, |end, one| end.max(one.at));
+        let x = |at| fraction(election.started, end, at);
+        let events = shown.iter().filter(|one| one.at <= self.at).map(|one| {
+            let is_timeout = one.voter == one.candidate;
+            let (label, tone) = match (is_timeout, one.granted) {
+                (true, _) => ("timeout", Tone::Busy),
+                (false, true) => ("granted", Tone::Good),
+                (false, false) => ("denied", Tone::Bad),
+            };
+            Event {
+                row: one.voter,
+                x: x(one.at),
+                cause: (!is_timeout).then(|| (one.candidate, x(one.started))),
+                label: label.to_owned(),
+                tone,
+            }
+        });
+        let (duration, start) = (elapsed(election.started, end), election.started.as_secs());
+        let title = match self.store.quorums {
+            Some(_) => "Phase 1".to_owned(),
+            None => format!("Term {} election", election.round),
+        };
+        Timeline {
+            title: format!("{title}: {duration} from {start:.3} s"),
+            events: events.collect(),
+        }
+    }
+
+    fn contest(&self, election: &Election) -> Caption {
+        let candidates = self.set(|one| election.choice(one, self.at) == Some(one));
+        let undecided = self.set(|one| election.choice(one, self.at).is_none());
+        let needed = self.quorums(election.ballots[0].candidate).0;
+        let can_win = self.set(|one| {
+            let open = undecided & self.reach[one as usize] & self.members(one).members;
+            let votes = self.supporters(election, one) | open;
+            candidates >> one & 1 == 1 && votes.count_ones() >= needed
+        });
+        let reach = self.reach.iter().map(|set| set.count_ones()).max();
+        let (names, term) = (names(candidates), election.round);
+        let (tone, headline, reason) = if reach < Some(needed) {
+            let reach = reach.unwrap_or(0);
+            let reason = format!(
+                "An election needs {needed} replicas, but a candidate can reach at most {reach}."
+            );
+            (
+                Tone::Bad,
+                "No leader: no election quorum".to_owned(),
+                reason,
+            )
+        } else if self.store.quorums.is_some() {
+            let reason = format!(
+                "{names} timed out and sent prepare. A leader needs {needed} of {} promises.",
+                self.reach.len()
+            );
+            (Tone::Busy, "Phase 1: electing a leader".to_owned(), reason)
+        } else if can_win == 0 && candidates.count_ones() > 1 {
+            let timeouts = election
+                .ballots
+                .iter()
+                .filter(|one| one.voter == one.candidate);
+            let last = timeouts.map(|one| one.at).rfind(|at| *at <= self.at);
+            let reason = format!(
+                "{names} timed out within {}, before any vote request reached them. Each voted for itself, so none can get {needed} votes.",
+                elapsed(election.started, last.unwrap_or(self.at))
+            );
+            (Tone::Bad, format!("Split vote in term {term}"), reason)
+        } else {
+            let reason = format!(
+                "{names} timed out and requested votes. Each replica votes once per term; a leader needs {needed} of {} votes.",
+                self.members(election.ballots[0].candidate)
+                    .members
+                    .count_ones()
+            );
+            (Tone::Busy, format!("Election in term {term}"), reason)
+        };
+        Caption::new(tone, headline, reason)
+    }
+
+    fn leaderless(&self) -> Caption {
+        let reason = if self.with_role(ReplicaRole::PreCandidate) == 0 {
+            "No heartbeats reset the election timers. The first replica to time out starts an election."
+        } else {
+            "A replica has timed out. With pre-vote, it starts an election only if a majority would vote for it."
+        };
+        Caption::new(Tone::Busy, "No leader".to_owned(), reason.to_owned())
+    }
+
+    fn led(&self, leader: u32, members: &[Member]) -> Caption {
+        let headline = format!("{} is the leader of {}", name(leader), self.term(leader));
+        let (reach, needed) = (self.reach[leader as usize], self.quorums(leader).1);
+        let committed = members[leader as usize].commit_index;
+        let lag = |one: u32| committed.saturating_sub(members[one as usize].last_index);
+        let behind = reach & self.set(|one| lag(one) > MAX_LAG);
+        let (tone, reason) = if !self.commits(leader, reach) {
+            (Tone::Bad, self.quorum_of(leader))
+        } else if self.commits(leader, reach & !behind) {
+            let reason = format!(
+                "An entry commits when {needed} of {} replicas have it. The leader's messages reset the election timers.",
+                self.members(leader).members.count_ones()
+            );
+            (Tone::Good, reason)
+        } else {
+            let follower = behind.trailing_zeros();
+            let reason = format!(
+                "No new entry can commit: the quorum needs {}, which is still {} committed entries behind.",
+                name(follower),
+                lag(follower)
+            );
+            (Tone::Bad, reason)
+        };
+        Caption::new(tone, headline, reason)
+    }
+
+    fn rivals(&self, leaders: u16) -> Caption {
+        let active = leaders & self.set(|one| self.commits(one, self.reach[one as usize]));
+        let first = self.reach[active.trailing_zeros() as usize % self.reach.len()];
+        let (tone, headline) = if active & !first == 0 {
+            (Tone::Busy, "both act as leader")
+        } else {
+            (Tone::Bad, "both commit: split brain")
+        };
+        let all = self.all().filter(|one| leaders >> one & 1 == 1);
+        let reasons: Vec<_> = all.map(|one| self.quorum_of(one)).collect();
+        let headline = match leaders.count_ones() {
+            2 => format!("{} {headline}", names(leaders)),
+            count => format!("{count} replicas act as leader"),
+        };
+        Caption::new(tone, headline, reasons.join(" "))
+    }
+
+    fn quorum_of(&self, leader: u32) -> String {
+        let (reach, members) = (self.reach[leader as usize], self.members(leader));
+        let count = |set: u16| format!("{} of {}", (reach & set).count_ones(), set.count_ones());
+        let reached = match members.outgoing {
+            0 => count(members.members),
+            old => format!("{} old and {} new", count(old), count(members.members)),
+        };
+        let can = if self.commits(leader, reach) {
+            "can"
+        } else {
+            "cannot"
+        };
+        format!(
+            "{} reaches {reached} members and {can} commit.",
+            name(leader)
+        )
+    }
+}
+
+fn name(replica: u32) -> String {
+    format!("R{}", replica + 1)
+}
+
+fn names(set: u16) -> String {
+    let included = (0..u16::BITS).filter(|one| set >> one & 1 == 1);
+    joined(&included.map(name).collect::<Vec<_>>())
+}

@@ -1,0 +1,261 @@
+//! The consensus figure: the replicas of a Raft, Multi-Paxos or Paxos store, their messages, the last election and their logs.
+
+mod ballots;
+mod elections;
+mod leaders;
+#[cfg(test)]
+mod tests;
+
+use std::ops::Range;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{MessageKind, Status};
+use netsplit_machines::consensus::{multi_paxos, paxos, raft};
+use serde::{Deserialize, Serialize};
+
+use super::{Body, Family, Source, Subject};
+
+pub(super) const FAMILY: Family = Family {
+    word: "consensus",
+    subjects,
+    prepare,
+};
+
+/// The maximum number of messages in flight that a figure holds.
+const MAX_MESSAGES: usize = 40;
+
+/// The state of the consensus figure.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Consensus {
+    /// What is happening, and why.
+    pub caption: Caption,
+    /// The processes of the store.
+    pub members: Vec<Member>,
+    /// Messages in flight between them.
+    pub messages: Vec<Message>,
+    /// Pairs of members that a network partition separates.
+    pub partitioned: Vec<(u32, u32)>,
+    /// The last election, or the last ballots of Paxos.
+    pub timeline: Timeline,
+    /// True if the timeline explains this instant better than the logs do.
+    pub is_voting: bool,
+    /// The index of the first entry in [`Member::log`]; 0 if the protocol has no leader's log.
+    pub first_index: u32,
+    /// The log index to keep in view: the first conflict, or else the highest commit index.
+    pub focus_index: u32,
+}
+
+/// A figure's explanation of an instant.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Caption {
+    /// What is happening, in a few words.
+    pub headline: String,
+    /// Why, in one or two sentences.
+    pub reason: String,
+    /// Whether that is good.
+    pub tone: Tone,
+}
+
+/// A replica, acceptor or proposer.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Member {
+    /// A short name: `R1`.
+    pub name: String,
+    /// Its role, or `down`.
+    pub role: String,
+    /// Its term or ballot.
+    pub term: String,
+    /// Good for a leader, busy for a candidate, bad while it is down.
+    pub tone: Tone,
+    /// True for a Paxos proposer without a vote.
+    pub is_proposer: bool,
+    /// The fraction of its election timeout that is left. A timer that is reset before it fires counts down from the longest timeout.
+    pub timer: Option<f64>,
+    /// Its part in the timeline: `voted for R2`.
+    pub vote: String,
+    /// Entries from [`Consensus::first_index`] on: the term, and whether the entry is committed, pending or in conflict.
+    pub log: Vec<(u32, Tone)>,
+    /// The last index of its log.
+    pub last_index: u32,
+    /// Its commit index.
+    pub commit_index: u32,
+}
+
+/// A message in flight.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Message {
+    /// The sender, among the members.
+    pub from: u32,
+    /// The receiver.
+    pub to: u32,
+    /// The fraction of the way that it has travelled.
+    pub progress: f64,
+    /// Its name in the protocol.
+    pub label: String,
+    /// Good for a vote, bad for a rejection.
+    pub tone: Tone,
+}
+
+/// The events of a vote, with one row per member.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Timeline {
+    /// What it shows, and its duration.
+    pub title: String,
+    /// The events so far.
+    pub events: Vec<Event>,
+}
+
+/// A timeout, the start of a ballot, or a request that reached a member.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Event {
+    /// The member.
+    pub row: u32,
+    /// Its position in time, from 0 to 1.
+    pub x: f64,
+    /// The row and position of the event that caused it.
+    pub cause: Option<(u32, f64)>,
+    /// What happened.
+    pub label: String,
+    /// Whether that is good.
+    pub tone: Tone,
+}
+
+impl Caption {
+    pub(super) fn new(tone: Tone, headline: String, reason: String) -> Self {
+        Self {
+            headline,
+            reason,
+            tone,
+        }
+    }
+
+    pub(super) fn description(&self) -> String {
+        format!("{}. {}", self.headline, self.reason)
+    }
+}
+
+impl Consensus {
+    /// Adds the state of the network and the processes, and describes the figure.
+    fn finish(mut self, moment: &Moment<'_>, processes: &Range<u32>) -> (Body, String) {
+        let links = &moment.plan.shape.topology.links;
+        for flight in &moment.state.flights {
+            let ends = ends(moment.plan, processes, flight.link);
+            let is_shown = flight.arrives > moment.at && self.messages.len() < MAX_MESSAGES;
+            if let Some((from, to)) = ends.filter(|_| is_shown) {
+                let (label, tone) = message_label(flight.kind);
+                self.messages.push(Message {
+                    from,
+                    to,
+                    progress: fraction(flight.sent, flight.arrives, moment.at),
+                    label: label.to_owned(),
+                    tone,
+                });
+            }
+        }
+        for link in (0..links.len()).filter(|link| moment.conditions.links[*link].cut) {
+            if let Some((from, to)) = ends(moment.plan, processes, link as u32) {
+                let pair = (from.min(to), from.max(to));
+                if !self.partitioned.contains(&pair) {
+                    self.partitioned.push(pair);
+                }
+            }
+        }
+        for (member, process) in self.members.iter_mut().zip(processes.clone()) {
+            if let Some(status) = outage(moment.status(process)) {
+                status.clone_into(&mut member.role);
+                (member.tone, member.timer) = (Tone::Bad, None);
+            }
+        }
+        let description = self.caption.description();
+        (Body::Consensus(self), description)
+    }
+}
+
+fn subjects(plan: &Plan) -> Vec<Subject> {
+    let nodes = plan.shape.topology.nodes.iter();
+    let subjects = (0..).zip(nodes).filter_map(|(index, node)| {
+        let settings = &plan.settings[0].nodes[index as usize];
+        let protocol = (settings.machine_as::<raft::Parameters>().map(|_| "Raft"))
+            .or(settings.machine_as::<paxos::Parameters>().map(|_| "Paxos"))
+            .or((settings.machine_as::<multi_paxos::Parameters>()).map(|_| "Multi-Paxos"))?;
+        Some(Subject {
+            name: node.name.clone(),
+            title: format!("{protocol}: {}", node.label),
+            index,
+        })
+    });
+    subjects.collect()
+}
+
+fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
+    let node = subject.index as usize;
+    let processes = plan.shape.topology.nodes[node].processes();
+    match plan.settings[0].nodes[node].machine_as::<paxos::Parameters>() {
+        Some(own) => Box::new(ballots::Ballots::new(recording, processes, own.acceptors)),
+        None => Box::new(leaders::Leaders::new(plan, recording, node)),
+    }
+}
+
+/// The sender and receiver of a link between two different processes of the store, counted from its first process.
+fn ends(plan: &Plan, processes: &Range<u32>, link: u32) -> Option<(u32, u32)> {
+    let link = &plan.shape.topology.links[link as usize];
+    let is_inside = processes.contains(&link.from) && processes.contains(&link.to);
+    (is_inside && link.from != link.to)
+        .then(|| (link.from - processes.start, link.to - processes.start))
+}
+
+fn message_label(kind: MessageKind) -> (&'static str, Tone) {
+    match kind {
+        MessageKind::PreVote => ("PreVote", Tone::Busy),
+        MessageKind::Vote => ("RequestVote", Tone::Busy),
+        MessageKind::Prepare => ("prepare", Tone::Busy),
+        MessageKind::Granted => ("vote", Tone::Good),
+        MessageKind::Promise => ("promise", Tone::Good),
+        MessageKind::Denied => ("vote denied", Tone::Bad),
+        MessageKind::Mismatch | MessageKind::Overtaken => ("reject", Tone::Bad),
+        MessageKind::Entries => ("AppendEntries", Tone::Plain),
+        MessageKind::Acknowledge => ("ack", Tone::Plain),
+        other => (other.word(), Tone::Plain),
+    }
+}
+
+/// The word for a process that does not run.
+pub(super) fn outage(status: Status) -> Option<&'static str> {
+    match status {
+        Status::Up | Status::Starting => None,
+        Status::Paused => Some("paused"),
+        Status::Crashed | Status::HostDown => Some("down"),
+    }
+}
+
+/// The position of an instant in a time range, from 0 to 1.
+pub(super) fn fraction(from: Instant, to: Instant, at: Instant) -> f64 {
+    (at.since(from).0 as f64 / to.since(from).0.max(1) as f64).min(1.0)
+}
+
+/// `A`, `A and B`, or `A, B and C`.
+pub(super) fn joined(names: &[String]) -> String {
+    match names {
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        _ => names.concat(),
+    }
+}
+
+/// The time between two instants, as text.
+pub(super) fn elapsed(from: Instant, to: Instant) -> String {
+    match to.since(from).as_millis() {
+        millis @ ..10.0 => format!("{millis:.1} ms"),
+        millis @ ..1000.0 => format!("{millis:.0} ms"),
+        millis => format!("{:.1} s", millis / 1000.0),
+    }
+}

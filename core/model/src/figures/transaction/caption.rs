@@ -1,0 +1,152 @@
+//! Explains the state of a transaction in words.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_machines::transactions::two_phase::Phases;
+
+use super::index::{Index, Record};
+use super::state::State;
+use super::{Lane, Protocol};
+use crate::figures::consensus::{Caption, joined};
+
+/// A transaction at an instant.
+struct View<'a> {
+    record: &'a Record,
+    lanes: &'a [Lane],
+    at: Instant,
+    outcome: Tone,
+}
+
+/// A tone, a headline and a reason.
+type Words = (Tone, &'static str, String);
+
+pub(super) fn of(index: &Index, record: &Record, lanes: &[Lane], at: Instant) -> Caption {
+    let view = View {
+        record,
+        lanes,
+        at,
+        outcome: index.outcome(record, at),
+    };
+    let (tone, headline, reason) = match index.protocol {
+        Protocol::Commit(phases) if view.outcome == Tone::Busy => view.open_commit(phases),
+        Protocol::Commit(_) => view.ended_commit(),
+        Protocol::Orchestration | Protocol::Choreography => view.saga(index.protocol),
+    };
+    Caption::new(tone, headline.to_owned(), reason)
+}
+
+impl View<'_> {
+    /// The names of the participants that are in one of these states; empty if none is.
+    fn names(&self, states: &[Option<State>]) -> String {
+        let mut names = Vec::new();
+        for (process, lane) in self.record.lanes.iter().zip(self.lanes) {
+            let state = self.record.state(*process, self.at);
+            if self.record.participants.contains(process) && states.contains(&state) {
+                names.push(match &*lane.fault {
+                    "" => lane.name.clone(),
+                    fault => format!("{} ({fault})", lane.name),
+                });
+            }
+        }
+        joined(&names)
+    }
+
+    fn has(&self, state: State) -> bool {
+        self.record.has(state, self.at)
+    }
+
+    fn open_commit(&self, phases: Phases) -> Words {
+        let locked = self.names(&[Some(State::Prepared), Some(State::PreCommitted)]);
+        let (silent, coordinator) = (self.names(&[None]), &self.lanes[0]);
+        let fault = &coordinator.fault;
+        if !fault.is_empty() && !locked.is_empty() {
+            return if phases == Phases::Three {
+                let reason = format!(
+                    "{locked} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants decide without it."
+                );
+                (Tone::Busy, "In doubt: waiting for a timeout", reason)
+            } else {
+                let reason = format!(
+                    "{locked} voted yes and may neither commit nor abort alone. The coordinator decides, and it is {fault}, so the locks stay held."
+                );
+                (Tone::Bad, "Blocked: in doubt, holding locks", reason)
+            };
+        }
+        let (headline, reason) = if self.has(State::DecidedCommit) {
+            (
+                "Commit phase",
+                format!(
+                    "The coordinator has logged the commit. Locks stay held until the decision reaches {locked}."
+                ),
+            )
+        } else if self.has(State::DecidedAbort) {
+            (
+                "Aborting",
+                format!(
+                    "The coordinator has aborted. Locks stay held until the decision reaches {locked}."
+                ),
+            )
+        } else if !coordinator.outages.is_empty() {
+            ("Recovery", "The coordinator was interrupted before it logged a decision. Participants in doubt have to ask for the outcome.".to_owned())
+        } else if self.has(State::PreCommitted) {
+            (
+                "Pre-commit phase",
+                "All participants voted yes. The coordinator tells them so before it commits."
+                    .to_owned(),
+            )
+        } else if silent.is_empty() {
+            (
+                "Prepare phase",
+                format!(
+                    "{locked} voted yes and must hold the locks until the coordinator decides."
+                ),
+            )
+        } else {
+            (
+                "Prepare phase",
+                format!(
+                    "The coordinator needs a yes vote from every participant, and is waiting for {silent}."
+                ),
+            )
+        };
+        (Tone::Busy, headline, reason)
+    }
+
+    fn ended_commit(&self) -> Words {
+        let committed = self.names(&[Some(State::Committed)]);
+        let (no, silent) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
+        let (headline, reason) = match self.outcome {
+            Tone::Good => ("Committed", format!("Every participant voted yes, so {committed} committed and released the locks.")),
+            Tone::Bad if self.has(State::Lost) => ("Atomicity violated", "The transaction committed, but a participant's store has lost its record.".to_owned()),
+            Tone::Bad => ("Atomicity violated", format!("{committed} committed, but {} aborted.", self.names(&[Some(State::Aborted)]))),
+            _ if !no.is_empty() => ("Aborted", format!("{no} voted no, and a single no vote aborts the transaction.")),
+            _ if !silent.is_empty() => ("Aborted", format!("{silent} did not vote yes in time, and a commit needs every vote.")),
+            _ => ("Aborted", "No commit was decided in time, so the participants rolled back and released the locks.".to_owned()),
+        };
+        (self.outcome, headline, reason)
+    }
+
+    fn saga(&self, protocol: Protocol) -> Words {
+        let (done, pending) = (self.names(&[Some(State::Done)]), self.names(&[None]));
+        let refused = self.names(&[Some(State::Refused)]);
+        let cause = if refused.is_empty() {
+            "A step timed out".to_owned()
+        } else {
+            format!("{refused} rejected its step")
+        };
+        let (fault, is_orchestrated) = (&self.lanes[0].fault, protocol == Protocol::Orchestration);
+        let (headline, reason) = match self.outcome {
+            Tone::Good => ("Saga completed", format!("{done} each committed a local transaction. No lock was held between the steps.")),
+            Tone::Plain => ("Saga compensated", format!("{cause}, and no committed step is left in effect.")),
+            Tone::Bad => ("Saga abandoned", "The compensation ran out of attempts. An operator has to repair the remaining steps.".to_owned()),
+            Tone::Busy if is_orchestrated && !fault.is_empty() => ("Saga suspended", format!("The orchestrator is {fault}. It resumes the saga from its log when it is back.")),
+            Tone::Busy if self.has(State::Compensating) => ("Saga compensating", format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
+            Tone::Busy if !refused.is_empty() && !done.is_empty() => ("Saga partly applied", format!("{cause}, so the committed step of {done} still has to be compensated.")),
+            Tone::Busy if pending.is_empty() => ("Saga in progress", "Every participant has acted. The outcome is not settled yet.".to_owned()),
+            Tone::Busy if done.is_empty() => ("Saga in progress", format!("The saga is waiting for {pending}.")),
+            Tone::Busy if is_orchestrated => ("Saga partly applied", format!("{done} committed, and other requests can see the change. The saga is waiting for {pending}.")),
+            Tone::Busy => ("Saga partly applied", format!("{done} committed, but {pending} did not act on the order yet. No coordinator tracks the missing step.")),
+        };
+        (self.outcome, headline, reason)
+    }
+}
