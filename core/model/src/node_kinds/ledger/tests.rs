@@ -147,7 +147,11 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
             "transitions.1.from: expected a reachable state (new, void), found held; no events lead from new to held",
         ),
         ("transitions.1.from", json!(["void"]), "from new to void"),
-        ("transitions.1.from", json!([]), "it names no state"),
+        (
+            "transitions.1.from",
+            json!([]),
+            "expected at least one state",
+        ),
         (
             "transitions.1.from",
             json!(["x"]),

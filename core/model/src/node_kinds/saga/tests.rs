@@ -238,7 +238,7 @@ fn state_tables_show_each_step() {
     assert!(rows.len() <= 10);
     let texts = |row: usize| -> Vec<_> { rows[row].cells.iter().map(|cell| &*cell.text).collect() };
     assert_eq!(texts(0), ["A", "\u{2026}", "compensating"]);
-    assert_eq!(texts(rows.len() - 1), ["A", "A", "done"]);
+    assert_eq!(texts(rows.len() - 1), ["A", "A", "completed"]);
     assert!(
         replay
             .state_tables(Instant(3_100_000_000), node("a"))

@@ -92,10 +92,10 @@ fn a_table_and_the_log_say_what_was_promised_and_accepted() {
     );
     let log = replay.log(Instant::from_secs(3.0), 200);
     for words in [
-        "begins ballot",
+        "starts ballot",
         "promises ballot",
         "accepts the write of",
-        "knows that",
+        "learns that",
     ] {
         assert!(log.iter().any(|line| line.says.contains(words)), "{words}");
     }

@@ -136,8 +136,8 @@ fn what_a_participant_cannot_stand_on_is_refused() {
     for (path, name, says) in [
         ("nodes.a.store", "db", "found db, which b also calls"),
         ("nodes.a.store", "b", "expected a store (db)"),
-        ("nodes.a.call", "x", "a service, but there is none"),
-        ("nodes.transfer.protocol", "saga", "for the protocol saga"),
+        ("nodes.a.call", "x", "a service (the scenario has none)"),
+        ("nodes.transfer.protocol", "saga", "found saga"),
     ] {
         let refused = stored("1/s", &single(), &[(path, json!(name))]).unwrap_err();
         assert!(refused.contains(says), "{refused}");

@@ -226,10 +226,13 @@ fn a_breach_is_told_in_the_names_of_its_processes() {
         other,
     };
     for (how, parts) in [
-        (How::TwoLeaders { term: 3 }, ["y leads term 3", "so did x"]),
+        (
+            How::TwoLeaders { term: 3 },
+            ["y becomes a second leader of term 3", "after x"],
+        ),
         (
             How::Mismatch { index: 2, term: 3 },
-            ["y gets an entry of term 3 at index 2", "what x got"],
+            ["y appends an entry of term 3 at index 2", "the log of x"],
         ),
         (
             How::Incomplete {
@@ -237,16 +240,13 @@ fn a_breach_is_told_in_the_names_of_its_processes() {
                 index: 2,
                 missing: first,
             },
-            ["x leads term 3 without entry 2 of term 1", "y carried out"],
+            [
+                "x becomes leader of term 3 without entry 2 of term 1",
+                "y has applied",
+            ],
         ),
-        (
-            differs(None),
-            ["y carries out nothing at index 2", "where x"],
-        ),
-        (
-            differs(Some(first)),
-            ["y carries out", "of term 1 at index 2"],
-        ),
+        (differs(None), ["y applies no entry at index 2", "where x"]),
+        (differs(Some(first)), ["y applies", "of term 1 at index 2"]),
     ] {
         let says = how.says(&["x", "y"]);
         assert!(parts.iter().all(|part| says.contains(part)), "{says}");
