@@ -17,6 +17,9 @@ use crate::node_kinds::two_phase::CoordinatorSettings;
 /// A transaction that stays open gives way to newer ones after this time.
 const MAX_FEATURED: Span = Span(10 * SECOND);
 
+/// The same for an order, which stays open for ever once an event is lost.
+const MAX_FEATURED_ORDER: Span = Span(2 * SECOND);
+
 /// Of the retries of a message, the first few and the last are kept.
 const MAX_RETRIES: usize = 3;
 
@@ -270,14 +273,16 @@ impl Index {
 
     /// The oldest featured transaction that is open, or else the latest.
     pub(super) fn featured(&self, at: Instant) -> Option<&Record> {
+        let max = match self.protocol {
+            Protocol::Choreography => MAX_FEATURED_ORDER,
+            Protocol::Commit(_) | Protocol::Orchestration => MAX_FEATURED,
+        };
         let record = |position: &usize| &self.records[*position];
         let started = self
             .featured
             .partition_point(|one| record(one).started <= at);
         let latest = self.featured[..started].iter().rev().map(record);
-        let recent = latest
-            .clone()
-            .take_while(|one| at.since(one.started) < MAX_FEATURED);
+        let recent = latest.clone().take_while(|one| at.since(one.started) < max);
         let open = recent.filter(|one| one.ended > at).last();
         open.or(latest.clone().next())
     }
