@@ -15,6 +15,7 @@ pub mod single;
 
 pub use mode::StoreMode;
 
+use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Observer;
 use serde_json::json;
 
@@ -44,6 +45,12 @@ pub fn of(replication: &Replication) -> &dyn StoreMode {
     }
 }
 
+/// A count with its noun: `1 write`, `2 writes`.
+pub(crate) fn counted(count: u32, singular: &str, plural: &str) -> String {
+    let noun = if count == 1 { singular } else { plural };
+    format!("{} {noun}", Unit::Count.print(f64::from(count)))
+}
+
 /// More than half of so many replicas.
 fn majority(replicas: u32) -> u32 {
     replicas / 2 + 1
@@ -60,9 +67,9 @@ fn even_majority(replicas: u32) -> Option<String> {
     let needed = majority(replicas);
     let spare = replicas - needed;
     match replicas {
-        2 => Some("two replicas need each other: one failure stops both, so they are up less often than one".to_owned()),
+        2 => Some("a majority of two replicas is both of them, so one failure stops the store and availability is lower than with a single replica".to_owned()),
         even if even % 2 == 0 => Some(format!(
-            "{even} replicas need {needed} to agree: they bear no more than {spare}, as {} do",
+            "{even} replicas need a majority of {needed}, so their fault tolerance ({spare}) is no better than that of {} replicas",
             even - 1
         )),
         _ => None,

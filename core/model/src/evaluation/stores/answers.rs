@@ -52,7 +52,8 @@ pub(super) fn if_reads_have_values(
     {
         return check(facts);
     }
-    let says = "Some reads reach no store, so they return no value that a session guarantee could be checked on.";
+    let says =
+        "Some reads reach no store, so they return no value on which to check session guarantees.";
     Judgement::inconclusive(says.to_owned())
 }
 

@@ -18,11 +18,12 @@ use netsplit_engine::recording::StoreCall;
 
 use super::promises;
 use super::staleness::{Read, is_read, reads};
+use crate::stores::counted;
 
 /// Judged where a store promises a bound.
 pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
     id: "bounded-staleness",
-    name: "Reads behind by a bound at most",
+    name: "Bounded staleness",
     applies: |plan| bounds(plan).next().is_some() || plan.wants("bounded-staleness"),
     check,
 };
@@ -43,13 +44,13 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let mut bounds = bounds(facts.plan).peekable();
     if bounds.peek().is_none() {
         return Judgement::inconclusive(
-            "No store promises a bound: a leader with followers does where `reads` are `bounded`."
+            "No store guarantees bounded staleness; use mode `leader-follower` with `reads` set to `bounded`."
                 .to_owned(),
         );
     }
     let found =
         bounds.find_map(|(store, bound, versions)| first_late(facts, store, bound, versions));
-    let says = "No read was further behind than its store's bound.";
+    let says = "No read exceeded its store's staleness bound.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     let calls = self::bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
     let reads = calls.filter(|call| is_read(call)).count();
@@ -71,15 +72,15 @@ fn first_late(
     };
     let late: Vec<_> = asked.zip(&judged).filter(late).collect();
     let (call, read) = late.first()?;
-    let or = versions.map(|most| format!(" or {most} versions"));
+    let or = versions.map(|most| format!(" or a version lag of {most}"));
     let or = or.unwrap_or_default();
     let says = format!(
-        "{} reads were behind by more than {bound}{or}; the first, at {:.3} s, returned a value of key {} that had been out of date for {:.3} s, and missed {} writes.",
-        late.len(),
+        "{} exceeded the staleness bound of {bound}{or}. At {:.3} s, a read of key {} returned a value that was {:.3} s out of date and missed {}.",
+        counted(late.len() as u32, "read", "reads"),
         call.invoked.as_secs(),
         call.key,
         read.outdated.as_secs(),
-        read.behind
+        counted(read.behind, "write", "writes")
     );
     Some(Evidence {
         at: call.invoked.as_secs(),

@@ -23,11 +23,12 @@ use netsplit_engine::vocabulary::written_by;
 use super::answers::if_reads_have_values;
 use super::has_promise;
 use super::sessions::{Turn, Turns};
+use crate::stores::counted;
 
 /// Judged where a store promises it or an objective asks for it.
 pub(super) const CAUSAL_READS: VerdictDefinition = VerdictDefinition {
     id: "causal-reads",
-    name: "No effect without its cause",
+    name: "Causal consistency",
     applies: |plan| {
         has_promise(
             plan,
@@ -198,13 +199,13 @@ fn gaps(operations: &[ClientRequest], turns: &[Turn]) -> (u32, Vec<Gap>) {
 }
 
 /// Why nothing can be said of sessions.
-pub(super) const NOBODY_CAME_BACK: &str = "No user came back: in an open loop each request comes from somebody new, unless it has `users`.";
+pub(super) const NOBODY_CAME_BACK: &str = "No user sent a second request. In an open-loop workload every request comes from a new user; set `users` to model sessions.";
 
 fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     let writes = operations.iter().filter(|own| own.kind.mutates()).count();
     if writes > WRITES {
         return Judgement::inconclusive(format!(
-            "{writes} writes are too many to tell what happened before what: {WRITES} can be compared."
+            "The run has too many writes to check causal order: {writes}, and the limit is {WRITES}."
         ));
     }
     let (judged, gaps) = gaps(operations, turns);
@@ -215,14 +216,14 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
         return Judgement::checked(
             judged as usize,
             "reads",
-            "No user saw something without what had happened before it.".to_owned(),
+            "No user saw an effect without its cause.".to_owned(),
             None,
         );
     };
     let own = &operations[first.read as usize];
     let says = format!(
-        "{} times; first at {:.3} s: a user reads key {} in request {} and does not get the write of request {}, nor a later one, although it had happened before something that the user had seen.",
-        gaps.len(),
+        "Found {}. At {:.3} s, a read of key {} (request {}) missed the write of request {}, although the user had already seen an effect of that write.",
+        counted(gaps.len() as u32, "violation", "violations"),
         own.arrived.as_secs(),
         own.key,
         first.read,

@@ -98,7 +98,7 @@ impl Known<'_> {
             }
             if self.steps / STEPS > self.operations.len() {
                 return Judgement::inconclusive(format!(
-                    "Stale reads depend on too many authors: {STEPS} for each request can be compared."
+                    "The stale reads have too many dependencies to check: the limit is {STEPS} steps per request."
                 ));
             }
         }
@@ -106,11 +106,11 @@ impl Known<'_> {
             return Judgement::inconclusive(NOBODY_CAME_BACK.to_owned());
         }
         let says = format!(
-            "Whoever saw a write also saw what its author had {} before.",
+            "Every user who saw a write also saw the values that its author had {} earlier.",
             self.done()
         );
         let cases = if self.of_writes {
-            "confirmed writes"
+            "acknowledged writes"
         } else {
             "reads of a written value"
         };
@@ -177,7 +177,7 @@ impl Known<'_> {
         let own = self.request(read);
         let (at, key, done) = (own.arrived.as_secs(), own.key, self.done());
         let says = format!(
-            "First at {at:.3} s: a user had {done} key {key} in request {cause} before the write of request {write}. Somebody sees that write in request {seen}, and then an older value of key {key} in request {read}."
+            "A user had {done} key {key} (request {cause}) before making a write (request {write}). A reader saw that write (request {seen}), but at {at:.3} s got an older value of key {key} (request {read})."
         );
         let evidence = Evidence {
             at,

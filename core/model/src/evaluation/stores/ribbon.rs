@@ -23,8 +23,8 @@ pub(super) const RIBBON: TimelineDefinition = TimelineDefinition {
             .filter(|verdict| (verdict.applies)(facts.plan));
         vec![StateTimeline {
             id: "guarantees".to_owned(),
-            title: "Guarantees".to_owned(),
-            definition: "Until when each promise of the stores to their users held: up to the first request that shows a violation. A promise that could not be judged has no bar.".to_owned(),
+            title: "Consistency guarantees".to_owned(),
+            definition: "Each bar shows how long a consistency guarantee held, up to the first request that violated it. Inconclusive checks have no bar.".to_owned(),
             rows: judged.map(|verdict| row(facts, verdict)).collect(),
         }]
     },
@@ -46,7 +46,7 @@ fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
         Holds::Undecided => return Vec::new(),
     };
     let held = (0.0, broken, "held".to_owned(), Tone::Good);
-    let after = (broken, end, format!("broken at {broken:.3} s"), Tone::Bad);
+    let after = (broken, end, format!("violated at {broken:.3} s"), Tone::Bad);
     let spans = [held, after].into_iter().filter(|(from, to, ..)| from < to);
     let spans = spans.map(|(from, to, says, tone)| StateTimelineSpan {
         from,

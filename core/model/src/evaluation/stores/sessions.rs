@@ -21,11 +21,12 @@ use netsplit_engine::vocabulary::{Verb, written_by};
 
 use super::answers::if_reads_have_values;
 use super::{SESSIONS, has_promise};
+use crate::stores::counted;
 
 /// Judged where a store promises it or an objective asks for it: hardly any store promises it to users who change replicas.
 pub(super) const READ_YOUR_WRITES: VerdictDefinition = VerdictDefinition {
     id: "read-your-writes",
-    name: "Users see their own writes",
+    name: "Read-your-writes consistency",
     applies: |plan| {
         let kept = [
             ReadPromise::OwnWrites,
@@ -41,7 +42,7 @@ pub(super) const READ_YOUR_WRITES: VerdictDefinition = VerdictDefinition {
 /// The same.
 pub(super) const MONOTONIC_READS: VerdictDefinition = VerdictDefinition {
     id: "monotonic-reads",
-    name: "Nobody reads backwards",
+    name: "Monotonic reads",
     applies: |plan| has_promise(plan, "monotonic-reads", &SESSIONS),
     check: |facts| if_reads_have_values(facts, |facts| facts.get::<Sessions>().judge(Verb::Read)),
 };
@@ -217,7 +218,7 @@ impl Sessions {
 
     fn judge(&self, verb: Verb) -> Judgement {
         if self.after_writes + self.after_reads == 0 {
-            return Judgement::inconclusive("No user read a key again: in an open loop each request comes from somebody new, unless it has `users`.".to_owned());
+            return Judgement::inconclusive("No user read a key twice. In an open-loop workload every request comes from a new user; set `users` to model sessions.".to_owned());
         }
         let broken: Vec<_> = self.back.iter().filter(|step| step.verb == verb).collect();
         let Some(first) = broken.first() else {
@@ -225,23 +226,23 @@ impl Sessions {
                 Verb::Read => (
                     self.after_reads,
                     "repeated reads of a key by one user",
-                    "No user read something older than before.",
+                    "No user read an older value after a newer value.",
                 ),
                 Verb::Write | Verb::CompareAndSet | Verb::Event => (
                     self.after_writes,
                     "reads of a key by a user who wrote it",
-                    "Every user who read a key again saw their own write, or a later one.",
+                    "Every user who read a key after writing it saw that write or a later write.",
                 ),
             };
             return Judgement::checked(count, cases, says.to_owned(), None);
         };
         let what = match verb {
             Verb::Read => "had read a newer value",
-            Verb::Write | Verb::CompareAndSet | Verb::Event => "had written it",
+            Verb::Write | Verb::CompareAndSet | Verb::Event => "had written a newer value",
         };
         let says = format!(
-            "{} times; first at {:.3} s: a user reads key {} in request {}, which {what} in request {}, and gets an older value.",
-            broken.len(),
+            "Found {}. At {:.3} s, a read of key {} (request {}) returned an old value, although the same user {what} in request {}.",
+            counted(broken.len() as u32, "violation", "violations"),
             first.at.as_secs(),
             first.key,
             first.read,

@@ -23,3 +23,4 @@ mod timer;
 mod transfers;
 
 pub(super) use observer::ROUTERS;
+pub(crate) use settings::RouterSettings;

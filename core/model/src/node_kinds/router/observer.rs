@@ -18,6 +18,7 @@ use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, Verb};
 
 use super::settings::RouterSettings;
+use crate::stores::counted;
 
 /// Routers.
 pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
@@ -25,7 +26,7 @@ pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
     verdicts: &promises::VERDICTS,
     charts: &[ChartDefinition {
         id: "shards",
-        title: "Calls to each shard",
+        title: "Calls per shard",
         unit: Unit::PerSecond,
         applies: has_routers,
         lines,
@@ -38,24 +39,24 @@ pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
 const METRICS: [MetricDefinition; 4] = [
     MetricDefinition {
         id: "busiest_shard",
-        name: "Busiest shard",
+        name: "Shard load skew",
         unit: Unit::Times,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Calls of clients' requests to the busiest shard in the measured window, as a multiple of the mean of all shards that had any. The copying of keys does not count.",
+        text: "Calls to the busiest shard in the measured window, as a multiple of the mean over all shards that received calls. Migration writes are excluded.",
         applies: has_routers,
         measure: busiest,
         note: no_note,
     },
     MetricDefinition {
         id: "largest_shard",
-        name: "Largest shard",
+        name: "Shard size skew",
         unit: Unit::Times,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Keys of the shard that is to have most of them at the end, as a multiple of the mean of all in use.",
+        text: "Keys assigned to the largest shard at the end of the run, as a multiple of the mean over all active shards.",
         applies: has_routers,
         measure: largest,
         note: no_note,
@@ -67,19 +68,19 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Share of all keys that were copied to another shard in the whole run, each counted once.",
+        text: "Percentage of keys that migrated to another shard during the run. Each key counts once.",
         applies: has_routers,
         measure: moved,
         note: no_note,
     },
     MetricDefinition {
         id: "rebalancing",
-        name: "Rebalancing",
+        name: "Rebalancing time",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Time in which some key was not yet at the shard where it should be; until the end of the run if that never came.",
+        text: "Total time during which at least one key had not yet migrated to its assigned shard. An unfinished migration counts until the end of the run.",
         applies: has_routers,
         measure: |facts| Some(unsettled(facts).as_secs()),
         note: no_note,
@@ -244,7 +245,10 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
     };
     is_end.then(|| {
         (
-            format!("has all keys where they should be, after {} moves", moved()),
+            format!(
+                "finishes rebalancing, with {} so far",
+                counted(moved() as u32, "key migration", "key migrations")
+            ),
             false,
         )
     })

@@ -5,57 +5,60 @@ use netsplit_base::params::{Bytes, Money, Rate, choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// Divides keys among stores, its shards, and passes each request on to the one that has its key. If the division changes in the
-    /// middle of a run, keys move: each is copied while requests for it wait.
+    /// A shard router: partitions keys among stores and forwards each request to the shard that owns its key. If the placement changes
+    /// during a run, keys migrate, and requests for a key wait while it is copied.
     pub struct Router {
-        /// The stores, in order.
+        /// The stores that act as shards, in order.
         shards: Vec<String>, @fixed;
-        /// Number of shards in use, the first ones. If left out, as many as there are ranges, or all.
+        /// The number of active shards, counted from the start of `shards`. The default is one per key range, or else all of them.
         active: Option<u32> = None, in 1.0..=50.0;
-        /// How keys are divided.
+        /// Partitioning strategy: how keys are assigned to shards.
         by: Division = Division::Ring;
-        /// Points of each shard on the ring (virtual nodes): the more, the more equal are the shares.
+        /// Virtual nodes per shard on the hash ring. More virtual nodes spread keys more evenly.
         points: u32 = 100, in 1.0..=1000.0;
-        /// The most keys of a shard on the ring, as a multiple of the mean (bounded loads); no bound if left out.
+        /// Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset.
         bound: Option<f64> = None, in 1.0..=100.0;
-        /// Borders of the ranges, if keys are divided by them: the first key of each shard in use but the first. Equal ranges if empty.
+        /// Split points for range partitioning: the first key of every active shard except the first shard. If empty, the ranges are
+        /// equal.
         borders: Vec<u32> = Vec::new();
-        /// Number of keys, from 0 on. A request for any other key is told that it does not exist.
+        /// The number of keys, numbered from 0. A request for any other key fails as not found.
         keys: u32 = 1000, in 1.0..=100_000.0, @fixed;
-        /// Keys that begin to move a second, while there are any that must; fewer if `bandwidth` does not carry so many.
+        /// Migration rate: keys that start to migrate per second. `bandwidth` can limit it further.
         pace: Rate = Rate(100.0), in 0.1..=1e5;
-        /// Bytes a second for all keys that move, which are sent one after the other; without limit if left out.
+        /// Migration bandwidth in bytes per second. Keys are transferred one at a time. Unlimited if unset.
         bandwidth: Option<Bytes> = None, in 1e3..=1e12;
-        /// Size of the data of a key. With `bandwidth` it says how long a key is on its way, while requests for it wait.
+        /// The size of one key's data. With `bandwidth`, it determines how long a key's requests wait during its migration.
         key_size: Bytes = Bytes(1_000_000), in 1.0..=1e10;
-        /// Types of requests that are for no single key, such as a search: they ask every shard that has keys.
+        /// Scatter-gather: request types, such as searches, that query every shard that owns keys.
         everywhere: Vec<String> = Vec::new(), @fixed;
-        /// Types of requests for a key and its neighbours, such as a list: one shard has them by ranges, else every shard is asked.
+        /// Range scans: request types that read adjacent keys. They query one shard with range partitioning, and every shard otherwise.
         neighbours: Vec<String> = Vec::new(), @fixed;
-        /// Types of requests that read or write their key and a second one in a transaction: both or neither. The router locks them until
-        /// their shards have answered, so its calls should have timeouts. Shards need compare-and-set, and no other caller.
+        /// Cross-shard transactions: request types that read or write two keys atomically. The router locks both keys until the shards
+        /// respond, so give its calls timeouts. Shards must support compare-and-set and have no other callers.
         pairs: Vec<String> = Vec::new(), @fixed;
-        /// Distance from the key of such a request to its second key; after the last key comes the first. Half of all keys if left out.
+        /// The offset from the first key of a cross-shard transaction to its second key, wrapping around. The default is half of
+        /// `keys`.
         distance: Option<u32> = None, in 1.0..=99_999.0, @fixed;
-        /// Time the disk takes to note where a key is, or that a transaction is committed.
+        /// The time that the router's disk takes to log a migration or a commit.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zone of the router, written `region/zone`.
+        /// The router's zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// The monthly price.
         price: Money = Money(50.0), in 0.0..=1e6;
     }
 }
 
 choices! {
-    /// How keys are divided among shards.
+    /// Partitioning strategy: how keys are assigned to shards.
     pub enum Division {
-        /// By the remainder of the key: another number of shards moves nearly all.
+        /// Modulo hashing: the key modulo the number of shards. Changing that number moves most keys.
         Modulo = "modulo",
-        /// By the next point on a ring (consistent hashing): a new shard takes its share, and no other key moves.
+        /// Consistent hashing: each key belongs to the next virtual node on a hash ring. A new shard takes over its share, and no other
+        /// key moves.
         Ring = "ring",
-        /// By ranges of keys: neighbours stay together.
+        /// Range partitioning: adjacent keys stay on the same shard.
         Range = "range",
-        /// On a ring of the shards in the router's own region: no data leaves it.
+        /// Geo-partitioning: consistent hashing over the shards in the router's own region, so that data never leaves it.
         Region = "region",
     }
 }

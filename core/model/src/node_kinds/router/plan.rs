@@ -10,6 +10,7 @@ use super::params::{Division, Router};
 use super::settings::{RouterSettings, region};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::Deed;
+use crate::stores::counted;
 
 /// The most shards of a router.
 const SHARDS: usize = 50;
@@ -20,7 +21,7 @@ impl NodeKind for Router {
             is_store: true,
             keeps_writes: true,
             pairs_keys: !self.pairs.is_empty(),
-            cannot_compare: Some("it passes on reads and writes only"),
+            cannot_compare: Some("routers do not support compare-and-set; call a store directly"),
             ..Traits::default()
         }
     }
@@ -30,7 +31,16 @@ impl NodeKind for Router {
     }
 
     fn detail(&self, _: &str) -> String {
-        format!("{} shards by {}", self.in_use(), self.by.word())
+        let strategy = match self.by {
+            Division::Modulo => "modulo hashing",
+            Division::Ring => "hash ring",
+            Division::Range => "key ranges",
+            Division::Region => "regional ring",
+        };
+        format!(
+            "{}, {strategy}",
+            counted(self.in_use() as u32, "shard", "shards")
+        )
     }
 
     fn callees(&self, _: Site<'_>) -> Vec<String> {
@@ -55,8 +65,9 @@ impl NodeKind for Router {
         }
         if self.by == Division::Region && issues.is_empty() && !self.has_shard_at_home(site) {
             let home = shorten(region(&self.zone));
-            let problem =
-                format!("found no shard in use that is in {home}, allowed is one at least");
+            let problem = format!(
+                "expected at least one active shard in the router's region, {home}, found none"
+            );
             issues.add(&path.child("by"), problem);
         }
     }
@@ -105,7 +116,7 @@ impl Router {
         if found == 0 || found > SHARDS {
             issues.add(
                 path,
-                format!("found a list of {found}, allowed are 1 to {SHARDS} stores"),
+                format!("expected 1 to {SHARDS} stores, found {found}"),
             );
         }
         let names: Vec<_> = self.shards.iter().map(String::as_str).collect();
@@ -117,13 +128,13 @@ impl Router {
                 let name = shorten(name);
                 issues.add(
                     &path,
-                    format!("found {name}, which keeps no keys, allowed is a store"),
+                    format!("expected a store, found {name}, which is another kind of node"),
                 );
             }
             if names[..place].contains(name) {
                 issues.add(
                     &path,
-                    format!("found {} twice, allowed is each once", shorten(name)),
+                    format!("expected each shard once, found {} twice", shorten(name)),
                 );
             }
         }
@@ -133,8 +144,7 @@ impl Router {
         let shards = self.shards.len();
         let active = self.in_use();
         if active > shards {
-            let problem =
-                format!("found {active}, allowed are 1 to {shards}, as many as there are shards");
+            let problem = format!("expected 1 to {shards} (the number of shards), found {active}");
             issues.add(&path.child("active"), problem);
         }
         if !self.has_borders() {
@@ -144,7 +154,7 @@ impl Router {
         let found = self.borders.len();
         if found + 1 != active {
             let problem = format!(
-                "found {found} for {active} shards in use, allowed is one less than shards"
+                "expected one split point fewer than the number of active shards ({active}), found {found}"
             );
             issues.add(&path, problem);
         }
@@ -153,7 +163,7 @@ impl Router {
             let keys = self.keys;
             issues.add(
                 &path,
-                format!("found keys out of order, allowed are rising ones between 0 and {keys}"),
+                format!("expected ascending split points between 0 and {keys}, found a value that is out of order or out of range"),
             );
         }
     }
@@ -163,7 +173,7 @@ impl Router {
             let name = shorten(name);
             issues.add(
                 path,
-                format!("found {name}, which is in `{field}` too, allowed is one of the two lists"),
+                format!("expected a request type that is not in `{field}`, found {name}; remove it from one of the two lists"),
             );
         }
     }
@@ -173,10 +183,10 @@ impl Router {
         if most == 0 {
             issues.add(
                 &path.child("keys"),
-                "found 1, allowed are 2 or more with `pairs`",
+                "expected at least 2 keys with `pairs`, found 1",
             );
         } else if let Some(found) = self.distance.filter(|found| *found > most) {
-            let problem = format!("found {found}, allowed are 1 to {most}, less than `keys`");
+            let problem = format!("expected 1 to {most} (less than `keys`), found {found}");
             issues.add(&path.child("distance"), problem);
         }
     }
@@ -188,7 +198,7 @@ impl Router {
                 .is_some_and(|traits| traits.cannot_compare.is_some())
             {
                 let problem = format!(
-                    "found {}, which has no compare-and-set, allowed with `pairs` is a store that has, such as a single one or Raft",
+                    "expected a store that supports compare-and-set, which `pairs` needs, found {}; use mode `single` or `raft`",
                     shorten(name)
                 );
                 issues.add(&path.child(&place.to_string()), problem);
@@ -213,7 +223,7 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
         let (found, known) = (shorten(name), listed(types.keys().map(String::as_str)));
         issues.add(
             path,
-            format!("found \"{found}\", allowed are the names in `requests`: {known}"),
+            format!("expected a request type from `requests` ({known}), found \"{found}\""),
         );
     }
 }
@@ -226,7 +236,7 @@ fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
         let found = shorten(name);
         issues.add(
             path,
-            format!("found {found}, which writes, allowed are types that read"),
+            format!("expected a request type that only reads, found {found}, which writes"),
         );
     }
 }

@@ -15,21 +15,21 @@ use crate::node_kinds::contract::Resolver;
 
 /// The live values of a router.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct RouterSettings {
+pub(crate) struct RouterSettings {
     /// The route to each shard.
-    pub(super) routes: Vec<u16>,
+    pub(crate) routes: Vec<u16>,
     /// Places in that list of those that get keys.
-    pub(super) in_use: Vec<u16>,
+    pub(crate) in_use: Vec<u16>,
     /// Number of keys.
-    pub(super) keys: u32,
+    pub(crate) keys: u32,
     /// Time between two keys that begin to move.
     pub(super) gap: Span,
     /// Time to send the data of one key.
     pub(super) transfer: Span,
     /// Distance between the keys of a transaction, if there are transactions.
     distance: Option<u32>,
-    by: Division,
-    points: u32,
+    pub(crate) by: Division,
+    pub(crate) points: u32,
     bound: Option<f64>,
     borders: Vec<u32>,
 }
@@ -67,7 +67,7 @@ impl RouterSettings {
     }
 
     /// The shard of each key. Another salt is another ring.
-    pub(super) fn places(&self, salt: u64) -> Vec<u16> {
+    pub(crate) fn places(&self, salt: u64) -> Vec<u16> {
         let placement = match self.by {
             Division::Modulo => Placement::Modulo,
             Division::Range => Placement::Ranges(self.borders.clone()),
@@ -81,7 +81,7 @@ impl RouterSettings {
     }
 
     /// The node at a place in the list of shards.
-    pub(super) fn shard<'a>(&self, plan: &'a Plan, place: u16) -> &'a NodeShape {
+    pub(crate) fn shard<'a>(&self, plan: &'a Plan, place: u16) -> &'a NodeShape {
         let route = &plan.shape.routes[self.routes[place as usize] as usize];
         &plan.shape.topology.nodes[route.to as usize]
     }

@@ -103,7 +103,7 @@ fn data_leaves_its_region_unless_it_is_kept_there() {
     let run = shards(std::slice::from_ref(&abroad)).unwrap();
     let (holds, says) = verdict(&run, "data-at-home");
     assert_eq!(holds, Holds::No);
-    assert!(says.contains("at two, which is in us"), "{says}");
+    assert!(says.contains("to two, in region us"), "{says}");
     let kept = [abroad, ("nodes.router.by", json!("region"))];
     check(&shards(&kept).unwrap(), "region");
     let nowhere = [
@@ -111,10 +111,7 @@ fn data_leaves_its_region_unless_it_is_kept_there() {
         ("nodes.router.by", json!("region")),
     ];
     let refused = shards(&nowhere).expect_err("there is no shard in asia");
-    assert!(
-        refused.contains("found no shard in use that is in asia"),
-        "{refused}"
-    );
+    assert!(refused.contains("region, asia, found none"), "{refused}");
 }
 
 /// Two routers of the same shards, of which one has not heard of the new one.
@@ -134,7 +131,7 @@ fn routers_that_disagree_are_found_out() {
     let run = shards(&changes).unwrap();
     let (holds, says) = verdict(&run, "one-shard-a-key");
     assert_eq!(holds, Holds::No);
-    assert!(says.contains("and had not moved"), "{says}");
+    assert!(says.contains("and had not migrated"), "{says}");
 }
 
 #[test]
@@ -143,7 +140,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.shards",
             json!([]),
-            "found a list of 0, allowed are 1 to 50 stores",
+            "expected 1 to 50 stores, found 0",
         ),
         (
             "nodes.router.shards",
@@ -158,32 +155,32 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.active",
             json!(5),
-            "found 5, allowed are 1 to 4",
+            "expected 1 to 4 (the number of shards), found 5",
         ),
         (
             "nodes.router.borders",
             json!([5]),
-            "found 1 for 3 shards in use",
+            "active shards (3), found 1",
         ),
         (
             "nodes.router.borders",
             json!([9, 5]),
-            "found keys out of order",
+            "expected ascending split points",
         ),
         (
             "nodes.router.borders",
             json!([5, 600]),
-            "found keys out of order",
+            "expected ascending split points",
         ),
         (
             "nodes.router.everywhere",
             json!(["buy"]),
-            "found buy, which writes",
+            "only reads, found buy",
         ),
         (
             "nodes.router.everywhere",
             json!(["find"]),
-            "found \"find\", allowed are the names",
+            "), found \"find\"",
         ),
     ] {
         // Only ranges have borders.

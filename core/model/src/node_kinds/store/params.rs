@@ -8,28 +8,28 @@ use crate::scenario::{Accepts, Queueing, Replication, defaults};
 use crate::stores::single::params::{Durability, Single};
 
 declare! {
-    /// Keeps keys and values, replicated as it says.
+    /// A key-value store, optionally replicated.
     pub struct Store {
-        /// How the data is replicated.
+        /// The replication mode and its settings.
         replication: Replication = Replication::Single(Single { durability: Durability::Fsync, idempotency: None }), @fixed;
-        /// Requests that one process works on at once.
+        /// Threads: the number of requests that each process serves at once.
         concurrency: u32 = 32, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot in one process; without limit if left out.
+        /// Queue limit: the number of requests that may wait for a thread in each process. Unbounded if unset.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// The queue discipline and load shedding policy.
         queueing: Queueing = defaults();
-        /// Limits the connections to one process, and says what each costs; without limit, and free, if left out.
+        /// The connection limit of each process, and the cost of a connection. If unset, connections are unlimited and free.
         connections: Option<Accepts> = None;
-        /// Time of work for a read.
+        /// The service time of a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time of work for a write, before it is made durable.
+        /// The service time of a write, excluding fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time the disk takes to make writes durable.
+        /// The time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zones of the processes, in turn, each written `region/zone`. A failover monitor spans the zones of the replicas and is
-        /// lost only with a majority of them, unless an entry after those of the replicas places it.
+        /// Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones and
+        /// fails only with a majority of them, unless an extra entry gives it a zone of its own.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
-        /// Price of one process a month.
+        /// The monthly price of one process.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }

@@ -68,10 +68,10 @@ impl NodeKind for Store {
         let lag = stores::of(&self.replication).lag();
         let notice = |lag| {
             let problem = format!(
-                "no write reaches another replica: each waits for {lag}, and the run is over after {duration}"
+                "no write reaches another replica, because the replication lag is {lag} and the run ends after {duration}"
             );
             let path = path.child("replication").child("lag");
-            Notice::new(&path, problem, "let writes wait less, or the run be longer")
+            Notice::new(&path, problem, "reduce `lag` or increase `duration`")
         };
         lag.filter(|lag| *lag >= duration)
             .map(notice)

@@ -57,14 +57,18 @@ impl StoreMode for LeaderFollower {
     fn check(&self, path: &Path, issues: &mut Issues) {
         if self.versions.is_some() && self.reads != Reads::Bounded {
             let reads = self.reads.word();
-            let problem = format!("found it where `reads` is {reads}, allowed is bounded");
+            let problem = format!(
+                "expected `reads` to be bounded when `versions` is set, found {reads}; set `reads` to bounded or remove `versions`"
+            );
             issues.add(&path.child("versions"), problem);
         }
         let (timeout, heartbeat) = (self.timeout, self.heartbeat);
         if timeout < heartbeat + heartbeat {
             issues.add(
                 &path.child("timeout"),
-                format!("found {timeout}, allowed is twice the heartbeat of {heartbeat} or more"),
+                format!(
+                    "expected at least twice the heartbeat interval of {heartbeat}, found {timeout}"
+                ),
             );
         }
     }
@@ -72,16 +76,16 @@ impl StoreMode for LeaderFollower {
     fn weaknesses(&self) -> Vec<Weakness> {
         let stale = (self.reads != Reads::Leader).then(|| {
             let why = match self.reads {
-                Reads::Leader | Reads::Any => "any replica answers reads with what it has so far, which may be less than was confirmed",
-                Reads::OwnWrites | Reads::Causal => "any replica answers reads with what it has so far: users see what they have seen before, and not all that others have written",
-                Reads::Bounded => "replicas answer reads although they know that they are behind, if only by so much",
+                Reads::Leader | Reads::Any => "followers serve reads, so a read can miss an acknowledged write",
+                Reads::OwnWrites | Reads::Causal => "followers serve reads with session guarantees only, so a read can miss other users' writes",
+                Reads::Bounded => "followers serve reads that may be stale, up to the staleness bound",
             };
             let fix = [("replication.reads", json!("leader"))];
             Weakness::new(Promise::Fresh, why, &fix)
         });
         let lossy = self.acknowledge == Acknowledge::Async || !self.fencing;
         let lost = lossy.then(|| {
-            let why = "a failover may lose writes that were confirmed: those that no follower had yet, or that an old leader still took";
+            let why = "a failover can lose acknowledged writes that no follower had received, or that the old leader accepted during a split brain";
             let fix = [
                 ("replication.acknowledge", json!("semi-sync")),
                 ("replication.fencing", json!(true)),

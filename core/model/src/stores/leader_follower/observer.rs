@@ -21,7 +21,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("lag", "longest")),
-        text: "99 in 100 times that a follower carried out an entry of its leader's log, of those that the leader carried out in the measured window, it did so at most this long after the leader. What it has not carried out when the run ends counts with the time until then; what happened while it was down does not count.",
+        text: "The p99 delay between the leader applying a log entry in the measured window and a follower applying it. Entries that are still unapplied count until the end of the run; entries written while a follower was down are excluded.",
         applies: is_there,
         measure: |facts| {
             let (from, to) = facts.window();
@@ -35,7 +35,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
     }],
     charts: &[ChartDefinition {
         id: "lag",
-        title: "Followers behind by",
+        title: "Replication lag",
         unit: Unit::Seconds,
         applies: is_there,
         lines,

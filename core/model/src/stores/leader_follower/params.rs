@@ -4,61 +4,65 @@ use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// One replica takes all writes and sends its log to the others. A monitor appoints another when it is silent for too long.
+    /// Leader-follower replication: the leader accepts all writes and ships its log to the followers. A failover monitor promotes a
+    /// follower if the leader stops responding.
     pub struct LeaderFollower {
-        /// Replicas, the leader included.
+        /// The number of replicas, including the leader.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Replicas that must have a write on disk before it is confirmed. They decide which writes a failover may lose.
+        /// Replication mode: which replicas must store a write on disk before it is acknowledged. This decides which writes a failover
+        /// can lose.
         acknowledge: Acknowledge = Acknowledge::Async;
-        /// Time that an entry of the log waits before it is sent to the followers: entries that wait are lost with the leader.
+        /// Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the
+        /// leader fails.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Replicas that answer reads: only the leader, or any replica that may. One that may not refers to the leader.
+        /// Which replicas may serve reads. A replica that may not serve a read redirects it to the leader.
         reads: Reads = Reads::Leader;
-        /// Time that a replica waits for what a session has seen before it refers to the leader, with reads of own writes or
-        /// causal ones.
+        /// With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects to
+        /// the leader.
         wait: Span = Span::ZERO, in 0.0..=60.0;
-        /// Time that a replica may be behind and answer all the same, with bounded reads. It asks the leader with each heartbeat,
-        /// so a bound below that leaves most reads to the leader.
+        /// Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each
+        /// heartbeat, so a shorter bound sends most reads to the leader.
         bound: Span = Span::from_millis(500), in 0.001..=3600.0;
-        /// Confirmed writes that a replica may lack and answer all the same, with bounded reads; any number if left out. Further writes wait
-        /// until it has caught up, or has been silent for the bound.
+        /// With `bounded` reads, how many acknowledged writes a follower may lack and still serve reads; unlimited if unset. Further
+        /// writes block until the follower catches up or has been unresponsive for `bound`.
         versions: Option<u32> = None, in 0.0..=1_000_000.0, @fixed;
-        /// Time between two questions of the monitor to all replicas.
+        /// The interval at which the failover monitor probes the replicas.
         heartbeat: Span = Span::from_millis(200), in 0.001..=60.0;
-        /// Time that the leader may be silent before the monitor appoints the replica with the longest log that it hears of.
+        /// Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest
+        /// log.
         timeout: Span = Span::from_millis(2_000), in 0.002..=3600.0;
-        /// Leaders hold a lease: one that the monitor has not answered for the timeout stops by itself. Without it, an old
-        /// leader that only the monitor cannot reach takes writes beside the new one.
+        /// Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader
+        /// keeps accepting writes beside its successor (split brain).
         fencing: bool = false;
     }
 }
 
 choices! {
-    /// Replicas that must have a write on disk before it is confirmed.
+    /// Which replicas must store a write on disk before it is acknowledged.
     pub enum Acknowledge {
-        /// The leader alone.
+        /// Asynchronous: only the leader.
         Async = "async",
-        /// The leader and one follower, unless the monitor hears of none.
+        /// Semi-synchronous: the leader and one follower, unless the monitor can reach no follower.
         SemiSync = "semi-sync",
-        /// The leader and all followers that the monitor hears of.
+        /// Synchronous: the leader and every follower that the monitor can reach.
         Sync = "sync",
     }
 }
 
 choices! {
-    /// Replicas that answer reads.
+    /// Which replicas may serve reads.
     pub enum Reads {
-        /// The leader.
+        /// Only the leader.
         Leader = "leader",
-        /// Any replica, with what it has so far.
+        /// Any replica, even if its data is stale.
         Any = "any",
-        /// Any replica that has all that the user has written: the answer to a write names its place in the log, and the user's
-        /// next reads do, too.
+        /// Read-your-writes: any replica that has applied all of the user's writes. The client tracks the log position of its last
+        /// write.
         OwnWrites = "own-writes",
-        /// Any replica that has all that the user has written or read. So nobody sees an effect without its cause, unless a failover loses
-        /// confirmed writes.
+        /// Causal consistency: any replica that has applied every write that the user has made or seen. A failover that loses
+        /// acknowledged writes can still violate it.
         Causal = "causal",
-        /// Any replica that knows that it is behind by no more than a bound.
+        /// Bounded staleness: any replica whose lag is within `bound`.
         Bounded = "bounded",
     }
 }

@@ -174,5 +174,8 @@ fn a_timeout_below_two_heartbeats_is_refused() {
     });
     let refused = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
     let says = refused.to_string();
-    assert!(says.contains("twice the heartbeat of 200ms"), "{says}");
+    assert!(
+        says.contains("twice the heartbeat interval of 200ms"),
+        "{says}"
+    );
 }

@@ -33,8 +33,7 @@ impl StoreMode for MultiLeader {
 
     fn cannot_compare(&self) -> Option<&'static str> {
         Some(
-            "found a store of mode multi-leader, allowed are single, raft and leader-follower: another replica may take a write of \
-             the key at the same time",
+            "multi-leader stores do not support compare-and-set, because another replica can accept a concurrent write; use mode `single`, `raft` or `leader-follower`",
         )
     }
 
@@ -43,9 +42,7 @@ impl StoreMode for MultiLeader {
         if !allowed.contains(&self.conflicts) {
             let (found, data) = (self.conflicts.word(), self.data.word());
             let allowed = listed(allowed.map(Conflicts::word));
-            let problem = format!(
-                "found {found}, which cannot merge a {data}; allowed for this `data` are {allowed}"
-            );
+            let problem = format!("expected one of {allowed} for a {data}, found {found}");
             issues.add(&path.child("conflicts"), problem);
         }
     }
@@ -54,12 +51,11 @@ impl StoreMode for MultiLeader {
         // No parameter of this mode mends the first: it is its price.
         let odd = (self.replicas | 1).max(3);
         let other = [("replication", json!({ "mode": "raft", "replicas": odd }))];
-        let why = "a read sees what its own replica has so far: writes elsewhere come later";
+        let why = "each replica serves reads locally, so a read can miss recent writes from other replicas";
         let late = Weakness::new(Promise::Fresh, why, &other);
         let loses = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);
         let lost = loses.then(|| {
-            let why =
-                "of two writes that have not seen each other one is dropped, and nobody is told";
+            let why = "conflict resolution can silently discard one of two concurrent writes";
             let keeps = match self.data {
                 Data::Register => Conflicts::Siblings,
                 Data::Counter | Data::Set => Conflicts::Crdt,

@@ -4,58 +4,60 @@ use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// Every replica takes writes at once and sends them to the others later, such as one in each data centre.
+    /// Multi-leader replication: every replica accepts writes and replicates them asynchronously, typically with one replica per data
+    /// centre.
     pub struct MultiLeader {
-        /// Replicas, each of which takes writes.
+        /// The number of replicas. Each accepts writes.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Type of the content of keys.
+        /// The data type of each key.
         data: Data = Data::Register, @fixed;
-        /// Resolution of conflicts: two writes of a key conflict if neither replica had the other write when it took its own.
+        /// Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write.
         conflicts: Conflicts = Conflicts::LastWriteWins, @fixed;
-        /// Timestamps exceed all that their replica has seen, whatever its clock says. Without it, a write by a clock that is behind
-        /// may lose to an older one.
+        /// Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without them, clock skew can make a
+        /// newer write lose to an older write.
         hybrid_clock: bool = false, @fixed;
-        /// A replica shows a write only after all that the writer's replica had shown before it.
+        /// Causal delivery: a replica exposes a write only after all writes that the originating replica had already exposed.
         causal: bool = false, @fixed;
-        /// Users see their own writes and never less than before, whichever replica they turn to: a read says what its user has seen of the
-        /// key, and waits for it. Timestamps are hybrid then.
+        /// Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user
+        /// has seen. Implies hybrid logical clocks.
         sessions: bool = false, @fixed;
-        /// Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and
-        /// read, and those that they depend on. Whoever reads it waits for them from then on.
+        /// Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait
+        /// for those versions. This gives all four session guarantees.
         dependencies: bool = false, @fixed;
-        /// Time that a read waits for what its user has seen before the replica refuses it, with sessions.
+        /// With `sessions`, how long a read waits for a missing version before it fails.
         wait: Span = Span::from_millis(1_000), in 0.0..=60.0;
-        /// Time that a write waits before it is sent to the other replicas.
+        /// Replication lag: how long a replica holds a write before sending it to the other replicas.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Time after which a replica tells the others again which writes it has, and gets those that it lacks (anti-entropy).
+        /// Anti-entropy interval: how often a replica tells the others which writes it has and fetches missing writes.
         exchange: Span = Span::from_millis(1_000), in 0.001..=3600.0;
     }
 }
 
 choices! {
-    /// Resolution of conflicts.
+    /// Conflict resolution for concurrent writes.
     pub enum Conflicts {
-        /// The one with the later timestamp counts; the other is gone, and nobody is told.
+        /// Last write wins (LWW): keeps the write with the later timestamp and silently discards the other.
         LastWriteWins = "last-write-wins",
-        /// Both count, told apart by version vectors, until somebody writes where both are. A read shows the newer one.
+        /// Keeps both writes as siblings, tracked by version vectors, until a later write replaces them. A read returns the newer
+        /// sibling.
         Siblings = "siblings",
-        /// A key is a set: each write adds its value, and none is ever removed (a CRDT). A read shows the newest.
+        /// Treats the key as a grow-only set (a CRDT) to which each write adds its value. A read returns the newest value.
         Union = "union",
-        /// The application merges both counters or sets: it takes the larger count, and every item that either has.
+        /// Application merge: takes the larger of two counters, or the union of two sets.
         Merge = "merge",
-        /// The updates of both counters or sets count. Where one adds an item and the other removes it, the addition wins.
+        /// A CRDT that keeps the updates of both counters or sets. An addition wins over a concurrent removal.
         Crdt = "crdt",
     }
 }
 
 choices! {
-    /// Type of the content of keys.
+    /// The data type of each key.
     pub enum Data {
-        /// A value, which each write replaces.
+        /// A single value, which each write replaces.
         Register = "register",
-        /// A number, to which each write adds one.
+        /// A counter, which each write increments by one.
         Counter = "counter",
-        /// Up to eight items, such as a shopping cart. A write adds one of them, or removes it if it is there.
+        /// A set of up to eight items, such as a shopping cart. A write adds an item, or removes it if it is present.
         Set = "set",
     }
 }

@@ -84,7 +84,7 @@ fn a_replica_that_was_down_catches_up() {
     assert!((0.02..0.5).contains(&caught_up), "{caught_up}");
     let away = store(&json!({ "exchange": "1h" }), &crash);
     let says = &verdict(&away, "converges").says;
-    assert!(says.contains("db/3 does not have the write"), "{says}");
+    assert!(says.contains("db/3 still lacks the write"), "{says}");
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn effects_come_before_their_causes_unless_order_is_causal() {
     let early = store(&json!({}), &json!([]));
     let says = &verdict(&early, "causal").says;
     assert!(
-        !holds(&early, "causal") && says.contains("and not yet that of"),
+        !holds(&early, "causal") && says.contains("before the write of"),
         "{says}"
     );
     for conflicts in ["last-write-wins", "siblings", "union"] {
@@ -126,7 +126,7 @@ fn a_compare_and_set_is_refused() {
     let refused = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
     let says = refused.to_string();
     assert!(
-        says.contains("found a store of mode multi-leader"),
+        says.contains("multi-leader stores do not support compare-and-set"),
         "{says}"
     );
 }
@@ -134,11 +134,16 @@ fn a_compare_and_set_is_refused() {
 #[test]
 fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
     for (data, conflicts, loses, says) in [
-        ("counter", "last-write-wins", true, "and counts"),
-        ("counter", "merge", true, "and counts"),
+        (
+            "counter",
+            "last-write-wins",
+            true,
+            "but its increments add up to",
+        ),
+        ("counter", "merge", true, "but its increments add up to"),
         ("counter", "crdt", false, "Every counter"),
         ("set", "last-write-wins", true, "item"),
-        ("set", "merge", false, "nobody added it again"),
+        ("set", "merge", false, "not added again"),
         ("set", "crdt", false, "Every counter"),
     ] {
         let run = store(

@@ -52,8 +52,7 @@ impl StoreMode for Quorum {
 
     fn cannot_compare(&self) -> Option<&'static str> {
         Some(
-            "found a store of mode quorum, allowed are single and raft: quorums without consensus cannot decide which of two \
-             writes comes first",
+            "quorum stores do not support compare-and-set, because ordering concurrent writes needs consensus; use mode `single` or `raft`",
         )
     }
 
@@ -64,7 +63,7 @@ impl StoreMode for Quorum {
             if found > replicas {
                 issues.add(
                     &path.child(name),
-                    format!("found {found}, allowed is 1 to {replicas}, the number of replicas"),
+                    format!("expected 1 to {replicas} (the number of replicas), found {found}"),
                 );
             }
         }
@@ -72,7 +71,7 @@ impl StoreMode for Quorum {
         if spares > 0 && coordinators > 0 {
             issues.add(
                 &path.child("spares"),
-                format!("found {spares} beside {coordinators} coordinators, allowed are either: with spares the replicas coordinate"),
+                format!("expected either spares or dedicated coordinators, found both (`spares` is {spares}, `coordinators` is {coordinators}); set one of them to 0"),
             );
         }
     }
@@ -94,7 +93,7 @@ impl StoreMode for Quorum {
             for (name, found) in [("write", self.write), ("read", self.read)] {
                 if found > count {
                     let problem = format!(
-                        "found {found} with local quorums, allowed is 1 to {count}, the number of replicas in {}",
+                        "expected 1 to {count} with local quorums (the number of replicas in {}), found {found}",
                         shorten(region)
                     );
                     issues.add(&path.child(name), problem);
@@ -140,18 +139,18 @@ impl Quorum {
     fn missed_writes(&self) -> Option<Weakness> {
         let (n, w, r) = (self.replicas, self.write, self.read);
         if self.spares > 0 && w + r > n {
-            let why = "spares count for replicas that are away: a read may ask none of those that have the last write";
+            let why = "sloppy quorums count spares in place of unreachable replicas, so a read quorum can miss the latest write";
             let fix = [("replication.spares", json!(0))];
             return Some(Weakness::new(Promise::Fresh, why, &fix));
         }
         if self.local {
-            let why = "quorums of one region know nothing of what another one has just confirmed";
+            let why = "a local quorum can miss writes that another region has just acknowledged";
             let fix = [("replication.local", json!(false))];
             return Some(Weakness::new(Promise::Fresh, why, &fix));
         }
         (w + r <= n).then(|| {
             let why = format!(
-                "W + R = {} is not more than N = {n}: the {r} that answer a read may all have missed the last write",
+                "W + R = {} does not exceed N = {n}, so a read quorum of {r} can miss the latest write",
                 w + r
             );
             // Not by all of them: then one failure would stop the reads.
@@ -167,7 +166,7 @@ impl Quorum {
     /// Overlap is not enough while a write is under way, or where clocks differ (Attiya, Bar-Noy and Dolev 1995).
     fn races(&self) -> Option<Weakness> {
         (!self.write_back || !self.read_before_write).then(|| {
-            let why = "a read may show a write that is under way and the next one not, and clocks decide which write is newer";
+            let why = "during a write, one read can return the new value and a later read the old value; clock skew can also reorder writes";
             let fix = [
                 ("replication.write_back", json!(true)),
                 ("replication.read_before_write", json!(true)),
@@ -180,7 +179,7 @@ impl Quorum {
         let (n, needed) = (self.replicas, self.write.max(self.read));
         let why = if n > 1 && needed == n {
             Some(format!(
-                "{needed} of {n} replicas must answer: one failure stops everybody who needs them"
+                "a quorum needs {needed} of {n} replicas, so a single failure makes it unavailable"
             ))
         } else {
             even_majority(n).filter(|_| needed == majority(n))

@@ -4,44 +4,48 @@ use netsplit_base::params::declare;
 use netsplit_base::time::Span;
 
 declare! {
-    /// Replicas without a leader: a write is confirmed by W of them, a read answered by R. Callers turn to any, or to coordinators.
+    /// Leaderless replication: a write needs W replicas and a read needs R. Any replica or dedicated coordinator can coordinate a
+    /// request.
     pub struct Quorum {
-        /// N: how many processes keep the data.
+        /// Replication factor (N): the number of replicas that store each key.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Processes beside them that keep no data and coordinate what callers ask; without any, the replicas do that
-        /// themselves. Their zones follow on those of the replicas.
+        /// Dedicated coordinators, which store no data. With 0, the replicas coordinate requests. They take the entries of `zones`
+        /// after the replicas.
         coordinators: u32 = 0, in 0.0..=9.0, @fixed;
-        /// W: replicas that must have a write on disk before it is confirmed; N at most.
+        /// Write quorum (W): replicas that must store a write on disk before it is acknowledged. At most N.
         write: u32 = 2, in 1.0..=9.0;
-        /// R: replicas that must answer a read; N at most. With W + R > N it meets every write that was confirmed before it.
+        /// Read quorum (R): replicas that must respond to a read. At most N. If W + R > N, every read sees all earlier acknowledged
+        /// writes.
         read: u32 = 2, in 1.0..=9.0;
-        /// Only replicas in the region of the coordinator count for W and R (`LOCAL_QUORUM`). Nobody waits for another region, and users of
-        /// one miss for a while what was confirmed in another.
+        /// Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards W and R. Requests never wait for
+        /// another region, but reads can miss its recent writes.
         local: bool = false, @fixed;
-        /// After a read, replicas that were seen to be behind are sent the newest version.
+        /// Read repair: after a read, sends the newest version to replicas that returned an older version.
         read_repair: bool = true;
-        /// A read is answered only when W replicas have what it shows: one round trip more where they do not.
+        /// Blocking write-back: a read responds only once W replicas store the value that it returns, which can take an extra round
+        /// trip.
         write_back: bool = false;
-        /// A write first asks R replicas for their versions, to be newer whatever the clocks say: one round trip more.
+        /// A write first reads the current version from R replicas, so that clock skew cannot reorder writes. This takes an extra round
+        /// trip.
         read_before_write: bool = false;
-        /// Users see their own writes and never less than before, even if W + R is not more than N: a read says what its user has seen of the
-        /// key, and waits for a replica that has it.
+        /// Session guarantees (read-your-writes and monotonic reads), even if W + R does not exceed N: a read waits for a replica that
+        /// has the latest version that its user has seen.
         sessions: bool = false;
-        /// Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and
-        /// read, and those that they depend on. Whoever reads it waits for them from then on.
+        /// Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait
+        /// for those versions. This gives all four session guarantees.
         dependencies: bool = false, @fixed;
-        /// Time that a coordinator waits for a quorum before it answers that there is none.
+        /// How long a coordinator waits for a quorum before it fails the request.
         timeout: Span = Span::from_millis(1_000), in 0.000_1..=60.0;
-        /// Processes beside the replicas that take the writes of those that are away, and answer reads in their place (sloppy
-        /// quorums). Without any, only the replicas count (strict quorums). Their zones follow on those of the replicas.
+        /// Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0, quorums are
+        /// strict. Spares take the entries of `zones` after the replicas.
         spares: u32 = 0, in 0.0..=9.0, @fixed;
-        /// Time without a word from a replica that was asked something, after which a spare is asked in its place.
+        /// Replica timeout: how long a coordinator waits for a replica before it uses a spare instead.
         patience: Span = Span::from_millis(100), in 0.000_01..=60.0;
-        /// Time between two attempts of a spare to hand a replica the writes that it took in its place (hinted handoff).
-        /// Without it, it keeps them.
+        /// Hinted handoff: the interval at which a spare tries to deliver its hints to their replica. If unset, hints are never
+        /// delivered.
         handoff: Option<Span> = Some(Span::from_millis(1_000)), in 0.001..=3600.0, @fixed;
-        /// Time between two comparisons of a replica with another one, from which it gets what it lacks (anti-entropy).
-        /// Without it, they never compare.
+        /// Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. If unset,
+        /// anti-entropy is off.
         anti_entropy: Option<Span> = None, in 0.001..=3600.0, @fixed;
     }
 }

@@ -35,7 +35,7 @@ impl StoreMode for Single {
 
     fn weaknesses(&self) -> Vec<Weakness> {
         let lost = self.durability == Durability::Memory;
-        let why = "writes are confirmed when memory has them, and a crash loses what the disk did not have yet";
+        let why = "writes are acknowledged before they reach the disk, so a crash can lose them";
         let fix = [("replication.durability", json!("fsync"))];
         lost.then(|| Weakness::new(Promise::Kept, why, &fix))
             .into_iter()

@@ -4,47 +4,47 @@ use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// One process, no copy.
+    /// A single process without replication.
     pub struct Single {
-        /// Moment at which a write is confirmed: once the disk has it, or as soon as memory has it.
+        /// When a write is acknowledged: after it reaches the disk, or as soon as it is in memory.
         durability: Durability = Durability::Fsync;
-        /// Keys by which it knows a write that comes again; it carries out every attempt if left out.
+        /// Idempotency keys, which deduplicate retried writes. If unset, every attempt is executed.
         idempotency: Option<Idempotency> = None, @fixed;
     }
 }
 
 choices! {
-    /// Moment at which a write is confirmed.
+    /// When a write is acknowledged.
     pub enum Durability {
-        /// Once the disk has it: a crash loses nothing that was confirmed.
+        /// After fsync, so a crash loses no acknowledged write.
         Fsync = "fsync",
-        /// As soon as memory has it: faster, and a crash loses what the disk did not have yet.
+        /// As soon as it is in memory. This is faster, but a crash loses writes that have not reached the disk.
         Memory = "memory",
     }
 }
 
 declare! {
-    /// Each write has a key, the same for all of its attempts. The store looks at it after the work, when it begins to commit.
+    /// Idempotency keys: all attempts of a write share one key, which the store checks just before it commits.
     pub struct Idempotency {
-        /// Keys are on disk, in one record with their writes. Otherwise they are in memory, and a crash forgets them.
+        /// Stores each key on disk, atomically with its write. Otherwise keys are held in memory and lost in a crash.
         durable: bool = true, @fixed;
-        /// Time for which a key is kept after its answer.
+        /// Retention: how long a key is kept after its response.
         lasts: Span = Span::from_millis(86_400_000), in 0.001..=31_536_000.0, @fixed;
-        /// The first answer is kept with the key, and given again. Otherwise a later attempt ends with a conflict.
+        /// Stores the first response with the key and replays it to retries. Otherwise a retry fails with a conflict.
         answers: bool = true, @fixed;
-        /// Treatment of an attempt that comes while another one with its key is being committed.
+        /// How to handle a retry that arrives while another attempt with the same key is committing.
         overlap: Overlap = Overlap::Wait, @fixed;
     }
 }
 
 choices! {
-    /// Treatment of an attempt that comes while another one with its key is being committed.
+    /// How to handle a retry that arrives while another attempt with the same key is committing.
     pub enum Overlap {
-        /// It waits for the answer of that one.
+        /// Waits for the first attempt and returns its response.
         Wait = "wait",
-        /// It is told to come again.
+        /// Rejects the retry, so that the client tries again later.
         Refuse = "refuse",
-        /// It is carried out too: a key is noted only with its answer.
+        /// Executes the retry too, because a key is recorded only with its response.
         Ignore = "ignore",
     }
 }

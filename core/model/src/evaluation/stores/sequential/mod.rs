@@ -122,8 +122,7 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     }
     match graph.order(&mut steps) {
         Ok(()) => {
-            let says =
-                "One order of all requests, which keeps that of each user, explains every read.";
+            let says = "A single order of all requests explains every read and preserves each user's own order.";
             let reads = operations
                 .iter()
                 .filter(|own| own.is_full() && !own.kind.mutates());
@@ -131,7 +130,7 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
         }
         Err(Failure::Cycle(nodes)) => earliest(operations, turns, nodes, steps),
         Err(Failure::Exhausted) => Judgement::inconclusive(format!(
-            "{STEPS} steps for each request found neither an order nor that there is none."
+            "The search reached its limit of {STEPS} steps per request without finding a valid order or ruling one out."
         )),
     }
 }
@@ -162,7 +161,7 @@ fn broken(operations: &[ClientRequest], nodes: &BTreeSet<usize>, read: usize) ->
     let others: Vec<_> = requests.iter().map(u32::to_string).collect();
     let (at, key) = (operations[read].arrived.as_secs(), operations[read].key);
     let says = format!(
-        "At {at:.3} s a user reads key {key} in request {read}. No order that keeps that of each user explains it together with these requests: {}.",
+        "At {at:.3} s, a user read key {key} (request {read}). No order that preserves each user's own order explains this read together with these requests: {}.",
         listed(others.iter().map(String::as_str))
     );
     requests.drain(..requests.len().saturating_sub(SHOWN - 1));

@@ -15,7 +15,7 @@ use super::routers;
 
 pub(super) const BOTH_OR_NEITHER: VerdictDefinition = VerdictDefinition {
     id: "both-or-neither",
-    name: "Both keys or neither",
+    name: "Cross-shard atomicity",
     applies: has_pairs,
     check,
 };
@@ -133,16 +133,16 @@ impl History {
     fn fault(&self, read: &Read, repeated: &BTreeSet<u32>) -> Option<Evidence> {
         let missed = self
             .missed(read, repeated)
-            .map(|other| (other, "an older value than that", "was"));
+            .map(|other| (other, "a value older than the write", "had"));
         let (other, found, was) =
-            missed.or_else(|| Some((self.foreseen(read)?, "the value", "was not")))?;
+            missed.or_else(|| Some((self.foreseen(read)?, "the write", "had not")))?;
         let Read { request, key, .. } = *read;
         Some(Evidence {
             at: read.ended.as_secs(),
             requests: vec![other, request],
             processes: Vec::new(),
             says: format!(
-                "At key {key}, request {request} finds {found} of request {other}, whose transaction {was} committed."
+                "Request {request} read key {key} and got {found} of request {other}, whose transaction {was} committed."
             ),
         })
     }
@@ -174,16 +174,16 @@ fn commits(facts: &Facts<'_>) -> [u32; 2] {
 
 fn check(facts: &Facts<'_>) -> Judgement {
     if let Some(fault) = first_fault(facts) {
-        let says = "A transaction on two keys is not whole.".to_owned();
+        let says = "A two-key transaction was not atomic.".to_owned();
         return Judgement::failed(says, fault);
     }
     let counts = commits(facts);
     let [all, across] = counts.map(|count| Unit::Count.print(f64::from(count)));
     Judgement::checked(
         counts[0] as usize,
-        "committed transactions on two keys",
+        "committed two-key transactions",
         format!(
-            "Nobody saw half of any of {all} transactions, {across} of them across two shards."
+            "No read saw a partial transaction (committed transactions: {all}; cross-shard: {across})."
         ),
         None,
     )

@@ -17,13 +17,13 @@ use crate::node_kinds::router::settings::{RouterSettings, region};
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "one-shard-a-key",
-        name: "Each key at one shard",
+        name: "Single owner per key",
         applies: has_routers,
         check: one_shard_a_key,
     },
     VerdictDefinition {
         id: "data-at-home",
-        name: "Data stays in its region",
+        name: "Data residency",
         applies: spans_regions,
         check: data_at_home,
     },
@@ -75,10 +75,10 @@ fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
         }
     }
     let says = format!(
-        "Each of {} writes went to the shard that had the key then.",
+        "Every write went to the shard that owned its key (writes checked: {}).",
         Unit::Count.print(f64::from(written))
     );
-    Judgement::checked(written as usize, "confirmed writes", says, None)
+    Judgement::checked(written as usize, "acknowledged writes", says, None)
 }
 
 /// Everything that says where a key is, at the shards of a router, in order. Whoever moves it, it has moved.
@@ -118,7 +118,7 @@ fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
     let nodes = &plan.shape.topology.nodes;
     let [before, now] = shards.map(|shard| nodes[shard].label.as_str());
     let says = format!(
-        "Request {} wrote key {} at {now}, though it was at {before} and had not moved.",
+        "Request {} wrote key {} to {now}, but the key belonged to {before} and had not migrated.",
         call.request, call.key
     );
     let evidence = Evidence {
@@ -127,7 +127,7 @@ fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
         processes: shards.iter().map(|shard| nodes[*shard].first).collect(),
         says,
     };
-    Judgement::failed("A key was written at two shards.".to_owned(), evidence)
+    Judgement::failed("A key was written to two shards.".to_owned(), evidence)
 }
 
 fn data_at_home(facts: &Facts<'_>) -> Judgement {
@@ -149,10 +149,10 @@ fn data_at_home(facts: &Facts<'_>) -> Judgement {
     }
     let count = all as usize;
     let [all, abroad] = [all, abroad].map(|count| Unit::Count.print(f64::from(count)));
-    let says = format!("{abroad} of {all} writes were kept in another region than their client's.");
+    let says = format!("Writes stored outside their client's region: {abroad} of {all}.");
     Judgement::checked(
         count,
-        "confirmed writes",
+        "acknowledged writes",
         says,
         first.map(|(call, shard)| left_home(plan, call, shard)),
     )
@@ -166,7 +166,7 @@ fn left_home(plan: &Plan, call: &StoreCall, shard: usize) -> Evidence {
         requests: vec![call.request],
         processes: vec![node.first],
         says: format!(
-            "Request {} wrote key {} at {}, which is in {there}.",
+            "Request {} wrote key {} to {}, in region {there}.",
             call.request, call.key, node.label
         ),
     }

@@ -68,7 +68,7 @@ impl NodeTable for Shards {
         };
         StateTable {
             title: "Shards".to_owned(),
-            help: "How many keys each shard has, and how many are still to come (+) or to go (-)."
+            help: "The number of keys on each shard, and the number still to migrate in (+) or out (-)."
                 .to_owned(),
             rows: (0..).zip(self.keys(moment)).map(row).collect(),
         }
@@ -80,16 +80,19 @@ fn cells(keys: Keys) -> Vec<Cell> {
     let has = count(keys.has);
     let change = keys.wanted - keys.has;
     let (text, says) = match change {
-        0 => (String::new(), "no key is to move".to_owned()),
+        0 => (String::new(), "no keys to migrate".to_owned()),
         1.. => (
             format!("+{}", count(change)),
-            format!("{} keys are to come", count(change)),
+            format!("keys to migrate in: {}", count(change)),
         ),
-        _ => (count(change), format!("{} keys are to go", count(-change))),
+        _ => (
+            count(change),
+            format!("keys to migrate out: {}", count(-change)),
+        ),
     };
     vec![
         Cell {
-            says: format!("{has} keys"),
+            says: format!("keys: {has}"),
             text: has,
             group: 0,
             tone: Tone::Plain,

@@ -33,7 +33,7 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         }
     }
     let found = overdue.map(|(process, own)| missing(facts, process, own));
-    let says = "At the end every replica has every write of the measured window, and where they had the same writes they had the same values.";
+    let says = "Every write of the measured window reached every replica, and replicas with the same writes had the same values.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     Judgement::checked(count, "stored writes", says.to_owned(), found)
         .unless_unfinished(replicating, "replication of writes")
@@ -53,7 +53,7 @@ fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
         requests: Vec::new(),
         processes: vec![store.first],
         says: format!(
-            "At {:.3} s every replica has all writes of key {key}, and not all show the same value.",
+            "At {:.3} s, every replica had all writes of key {key}, but their values differed.",
             at.as_secs()
         ),
     }
@@ -67,7 +67,7 @@ fn missing(facts: &Facts<'_>, process: u32, own: &Made) -> Evidence {
         requests: request(own).into_iter().collect(),
         processes: vec![process],
         says: format!(
-            "When the run ends, {name} does not have the write of {} to key {}, taken at {:.3} s.",
+            "At the end of the run, {name} still lacks the write of {} to key {}, accepted at {:.3} s.",
             own.value,
             own.key,
             own.at.as_secs()
@@ -89,13 +89,10 @@ pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
     });
     let says = match &first {
         None => {
-            "No replica showed a write before one that the writer's replica had shown.".to_owned()
+            "Every replica exposed each write only after the writes that it depends on.".to_owned()
         }
         Some(first) if count == 1 => first.says.clone(),
-        Some(first) => format!(
-            "{count} times an effect came before its cause. {}",
-            first.says
-        ),
+        Some(first) => format!("Found {count} causal order violations. {}", first.says),
     };
     let made = writes.0.iter().map(|store| store.made.len()).sum();
     Judgement::checked(made, "stored writes", says, first)
@@ -110,7 +107,7 @@ fn disorder(facts: &Facts<'_>, store: &Writes, found: &Disorder) -> Evidence {
         requests: [missing, shown].into_iter().filter_map(request).collect(),
         processes: processes.to_vec(),
         says: format!(
-            "At {:.3} s {here} shows the write of {} to key {}, and not yet that of {} to key {}, which {there} had shown before it took the other.",
+            "At {:.3} s, {here} exposed the write of {} to key {} before the write of {} to key {}, although {there} had applied them in the opposite order.",
             found.at.as_secs(),
             shown.value,
             shown.key,

@@ -50,8 +50,7 @@ impl NodeTable for Store {
         });
         StateTable {
             title: "Values".to_owned(),
-            help: "A row is a replica, a column one of the keys written last, a cell what the replica has there: several values \
-                   are writes that have not seen each other. Bad: another replica has something else."
+            help: "Each row is a replica and each column a recently written key. Several values in one cell are siblings from concurrent writes. Marked cells differ between replicas."
                 .to_owned(),
             rows: std::iter::once(keys(&values)).chain(rows).collect(),
         }
@@ -137,14 +136,14 @@ fn cell(data: Data, key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
         String::new()
     };
     let elsewhere = if differs {
-        "; another replica has something else"
+        "; another replica has a different value"
     } else {
         ""
     };
     Cell {
         text: listed(SPELLED) + &more,
         says: match own.len() {
-            0 => format!("key {key} was not written here of late{elsewhere}"),
+            0 => format!("key {key} has no recent write on this replica{elsewhere}"),
             _ => format!("key {key} = {}{elsewhere}", listed(10)),
         },
         group: newest,

@@ -45,7 +45,7 @@ impl Derived for Undone {
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let first = facts.get::<Undone>().first.clone();
-    let says = "Every counter and every set held what the updates at its replica came to.";
+    let says = "Every counter and set reflected all the updates that its replica had received.";
     let says = first.as_ref().map_or(says, |evidence| &evidence.says);
     let updates = facts
         .get::<AllWrites>()
@@ -53,12 +53,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         .iter()
         .map(|store| store.applied.len())
         .sum();
-    Judgement::checked(
-        updates,
-        "updates of a counter or a set",
-        says.to_owned(),
-        first,
-    )
+    Judgement::checked(updates, "counter or set updates", says.to_owned(), first)
 }
 
 /// Name of an item of a set.
@@ -175,7 +170,9 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
             let count = applied.content;
             (
                 applied.write,
-                format!("has {right} increments of key {key}, and counts {count}"),
+                format!(
+                    "has a count of {count} for key {key}, but its increments add up to {right}"
+                ),
             )
         }
         Wrong::Gone(item, write) => {
@@ -183,7 +180,7 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
             (
                 write,
                 format!(
-                    "lacks item {item} of key {key}. It was added at {at:.3} s, and nobody who saw that removed it"
+                    "lacks item {item} of key {key}, which was added at {at:.3} s and not removed afterwards"
                 ),
             )
         }
@@ -192,7 +189,7 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
             (
                 write,
                 format!(
-                    "has item {item} of key {key}. It was removed at {at:.3} s, and nobody added it again"
+                    "has item {item} of key {key}, which was removed at {at:.3} s and not added again"
                 ),
             )
         }
@@ -202,6 +199,6 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
         at: applied.at.as_secs(),
         requests: writes.map(made).filter_map(request).collect(),
         processes: vec![process],
-        says: format!("At {:.3} s {here} {says}.", applied.at.as_secs()),
+        says: format!("At {:.3} s, {here} {says}.", applied.at.as_secs()),
     }
 }

@@ -21,7 +21,7 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
     let mut stores = writes.0.iter();
     let is_lost = stores.any(|store| store.loses(value));
     Some((
-        format!("drops the write of {value} to key {key}: another one counts"),
+        format!("discards the write of {value} to key {key} in favour of another write"),
         is_lost,
     ))
 }

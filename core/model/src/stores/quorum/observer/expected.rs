@@ -23,8 +23,8 @@ const LUCK: Entity = Entity::named("expected");
 /// The model beside the curve of fresh reads, where one store has quorums.
 pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
     curve: "freshness",
-    name: "dashed: expected of links and disks alone",
-    says: "What the model WARS of Bailis et al. (2012) expects of the links and disks, by 1,000 draws. It knows of no faults, no repairs and no further writes.",
+    name: "dashed: predicted from network and disk latency",
+    says: "The prediction of the WARS model (Bailis et al. 2012), from 1,000 samples of network and disk latency. It ignores faults, repairs and later writes.",
     applies: |plan| super::stores(plan).count() == 1,
     values: |facts, ages| {
         let model = super::stores(facts.plan)

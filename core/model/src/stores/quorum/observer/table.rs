@@ -68,10 +68,8 @@ impl NodeTable for Store {
         });
         let rows = std::iter::once(keys(&copies)).chain(rows);
         StateTable {
-            title: "Copies".to_owned(),
-            help: "A row is a replica, a column one of the keys written last, a cell the value that the replica has \
-                   on disk. Copies of one version look alike. Bad: another replica has a newer one. A spare has only what \
-                   it keeps for replicas that are away."
+            title: "Replica values".to_owned(),
+            help: "Each row is a replica, each column a recently written key, and each cell the value on disk. Equal versions share a colour, and stale values are marked. A spare holds only hints for unreachable replicas."
                 .to_owned(),
             rows: rows.chain(self.spares(&copies, moment)).collect(),
         }
@@ -89,7 +87,7 @@ impl Store {
                 let home = moment.name(shape.first + u32::from(*home));
                 Some(Cell {
                     text: value.to_string(),
-                    says: format!("key {key} = {value}, kept for {home}"),
+                    says: format!("key {key} = {value}, a hint for {home}"),
                     group: *value,
                     tone: Tone::Plain,
                 })
@@ -204,7 +202,7 @@ fn cell(key: u32, copies: &[Option<Copy>], replica: u32) -> Cell {
         (Some(own), Some(newest)) if own < newest => Cell {
             text: own.value.to_string(),
             says: format!(
-                "key {key} = {}, older than {} on another replica",
+                "key {key} = {}, stale; another replica has {}",
                 own.value, newest.value
             ),
             group,
@@ -212,14 +210,14 @@ fn cell(key: u32, copies: &[Option<Copy>], replica: u32) -> Cell {
         },
         (Some(own), _) => Cell {
             text: own.value.to_string(),
-            says: format!("key {key} = {}, the newest on any replica", own.value),
+            says: format!("key {key} = {}, the latest version", own.value),
             group,
             tone: Tone::Plain,
         },
         (None, Some(newest)) => Cell {
             text: String::new(),
             says: format!(
-                "key {key} was not written here of late; another replica has {}",
+                "key {key} has no recent write on this replica; another replica has {}",
                 newest.value
             ),
             group,
