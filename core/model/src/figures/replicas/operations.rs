@@ -1,0 +1,161 @@
+//! The reads and writes of a store: their versions, the process that served them, and which reads were stale.
+
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Recording, StoreCall, What};
+use netsplit_engine::vocabulary::{MessageKind, Outcome, Verb};
+
+use super::Store;
+
+/// One attempt of a call, as the process that served it saw it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Attempt {
+    pub(super) call: StoreCall,
+    pub(super) process: u32,
+    pub(super) received: Instant,
+    pub(super) replied: Instant,
+    pub(super) succeeded: bool,
+}
+
+/// A read, and the last write of its key that was acknowledged before it began.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Read {
+    pub(super) attempt: Attempt,
+    pub(super) write: Option<Attempt>,
+    pub(super) is_stale: bool,
+}
+
+/// Numbers the writes of each key from 1, in the order of their requests.
+#[derive(Debug)]
+pub(super) struct Versions(Vec<(u32, u32, Instant)>);
+
+impl Versions {
+    pub(super) fn new(recording: &Recording, store: Store) -> Self {
+        let mut all = Vec::new();
+        for call in &recording.store_calls {
+            if u32::from(call.store) == store.node && call.kind.mutates() {
+                let acknowledged = Some(call.completed).filter(|_| is_success(call));
+                all.push((call.key, call.value, acknowledged.unwrap_or(Instant::NEVER)));
+            }
+        }
+        sort::ascending(&mut all);
+        all.dedup_by_key(|(key, value, _)| (*key, *value));
+        Self(all)
+    }
+
+    fn position(&self, key: u32, value: u32) -> usize {
+        self.0.partition_point(|own| (own.0, own.1) < (key, value))
+    }
+
+    /// `v3` for the value of the third write.
+    pub(super) fn name(&self, key: u32, value: u32) -> String {
+        if value == 0 {
+            return "no value".to_owned();
+        }
+        format!("v{}", self.position(key, value) - self.position(key, 0) + 1)
+    }
+
+    /// True if the value that a read returned was acknowledged before this write began.
+    fn precedes(&self, value: u32, write: &StoreCall) -> bool {
+        let returned = self.0.get(self.position(write.key, value));
+        value == 0 || returned.is_some_and(|own| own.1 == value && own.2 < write.invoked)
+    }
+}
+
+fn is_success(call: &StoreCall) -> bool {
+    call.outcome == Some(Outcome::Success)
+}
+
+/// The traced attempts that got a reply, in the order of the replies.
+fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<Attempt> {
+    let topology = &plan.shape.topology;
+    let is_own = |process: u32| topology.processes[process as usize].node == store.node;
+    let own = recording.store_calls.iter();
+    let mut calls = own
+        .filter(|call| u32::from(call.store) == store.node)
+        .peekable();
+    let mut open: Vec<Option<Attempt>> = vec![None; recording.operations.len()];
+    let mut all = Vec::new();
+    for entry in &recording.entries {
+        while let Some(call) = calls.next_if(|call| call.invoked <= entry.at) {
+            if let Some(slot) = open.get_mut(call.request as usize) {
+                *slot = Some(Attempt {
+                    call: *call,
+                    process: u32::MAX,
+                    received: Instant::NEVER,
+                    replied: Instant::NEVER,
+                    succeeded: false,
+                });
+            }
+        }
+        let (What::Received {
+            link,
+            request,
+            kind,
+            ..
+        }
+        | What::Sent {
+            link,
+            request,
+            kind,
+            ..
+        }) = entry.what
+        else {
+            continue;
+        };
+        let Some(Some(attempt)) = open.get_mut(request as usize) else {
+            continue;
+        };
+        let link = &topology.links[link as usize];
+        if matches!(entry.what, What::Received { .. }) {
+            if is_own(link.to) && matches!(kind, MessageKind::Read | MessageKind::Write) {
+                (attempt.process, attempt.received) = (link.to, entry.at);
+            }
+        } else if kind.is_response() && link.from == attempt.process {
+            (attempt.replied, attempt.succeeded) = (entry.at, kind == MessageKind::Success);
+            // The result of a reply that never reached its caller is not recorded.
+            if !attempt.succeeded || is_success(&attempt.call) {
+                all.push(*attempt);
+            }
+        }
+    }
+    all
+}
+
+/// The traced reads, in the order of their replies.
+pub(super) fn reads(
+    plan: &Plan,
+    recording: &Recording,
+    store: Store,
+    versions: &Versions,
+) -> Vec<Read> {
+    let attempts = attempts(plan, recording, store);
+    // By key and time of acknowledgement: the write that began last among those acknowledged so far.
+    let mut writes: Vec<(u32, Instant, u32)> = (0..)
+        .zip(&attempts)
+        .filter(|(_, own)| own.succeeded && own.call.kind.mutates())
+        .map(|(index, own)| (own.call.key, own.call.completed, index))
+        .collect();
+    sort::ascending(&mut writes);
+    for next in 1..writes.len() {
+        let [before, own] = [next - 1, next].map(|place| &attempts[writes[place].2 as usize].call);
+        if before.key == own.key && before.invoked > own.invoked {
+            writes[next].2 = writes[next - 1].2;
+        }
+    }
+    let reads = attempts.iter().filter(|own| own.call.kind == Verb::Read);
+    let reads = reads.map(|attempt| {
+        let call = &attempt.call;
+        let end = writes.partition_point(|own| (own.0, own.1) < (call.key, call.invoked));
+        let write = writes[..end].last().filter(|own| own.0 == call.key);
+        let write = write.map(|own| attempts[own.2 as usize]);
+        let is_older = write.is_some_and(|write| versions.precedes(call.value, &write.call));
+        Read {
+            attempt: *attempt,
+            write,
+            is_stale: attempt.succeeded && is_older,
+        }
+    });
+    reads.collect()
+}
