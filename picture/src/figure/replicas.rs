@@ -100,7 +100,7 @@ fn columns(canvas: &mut Canvas, area: Rect, state: &Replicas) {
     let count = state.replicas.len().max(1) as f64;
     let step = (area.width - gutter) / count;
     let x = |replica: u32| area.x + gutter + (f64::from(replica) + 0.5) * step;
-    let width = (step - if is_wide { 16.0 } else { 5.0 }).min(220.0);
+    let width = (step - (step / 10.0).min(16.0)).min(220.0);
     let sky = if is_tall { 44.0 } else { 16.0 };
     let height = if is_tall { 104.0 } else { 62.0 };
     let top = area.y + sky;
@@ -137,7 +137,25 @@ fn columns(canvas: &mut Canvas, area: Rect, state: &Replicas) {
             canvas.line(Paint::Dashed(Color::Bad), ends[0], ends[1]);
         }
     }
-    let at = Point::new(area.x, top + height / 2.0);
+    key_label(canvas, Rect::new(area.x, top, gutter, height), state);
+    for (row, own) in (0..).zip(&state.lanes[..shown]) {
+        let at = Point::new(area.x, lanes.y + (f64::from(row) + 0.5) * pitch);
+        lane_label(canvas, at, (gutter, pitch), own);
+        for (replica, text, tone) in &own.cells {
+            let rect = Rect::around(
+                Point::new(x(*replica), at.y),
+                width - 4.0,
+                (pitch - 5.0).min(32.0),
+            );
+            lane_cell(canvas, rect, text, *tone);
+        }
+    }
+}
+
+/// Names the key beside the replicas, and the curves above them.
+fn key_label(canvas: &mut Canvas, rect: Rect, state: &Replicas) {
+    let (gutter, is_wide) = (rect.width, rect.width > 100.0);
+    let at = Point::new(rect.x, rect.center().y);
     canvas.text(
         Text::LABEL,
         at.shifted(0.0, -7.0),
@@ -145,7 +163,7 @@ fn columns(canvas: &mut Canvas, area: Rect, state: &Replicas) {
         &format!("Key {}", state.key),
     );
     canvas.text(Text::SMALL, at.shifted(0.0, 7.0), gutter, "now");
-    let at = Point::new(area.x, top - 8.0);
+    let at = Point::new(rect.x, rect.y - 8.0);
     if !state.partitions.is_empty() {
         let label = if is_wide {
             "network partition"
@@ -160,30 +178,36 @@ fn columns(canvas: &mut Canvas, area: Rect, state: &Replicas) {
             &[(Paint::Solid(Color::Accent), "write in flight")],
         );
     }
-    for (row, own) in (0..).zip(&state.lanes[..shown]) {
-        let at = Point::new(area.x, lanes.y + (f64::from(row) + 0.5) * pitch);
-        lane_label(canvas, at, (gutter, pitch), own);
-        for (replica, text, tone) in &own.cells {
-            let rect = Rect::around(
-                Point::new(x(*replica), at.y),
-                width - 4.0,
-                (pitch - 5.0).min(32.0),
-            );
-            let color = if *tone == Tone::Plain {
-                Color::Accent
-            } else {
-                Color::from(*tone)
-            };
-            let first_word = text.split(' ').next().unwrap_or_default();
-            let fits = Text::VALUE.width(text) < rect.width || rect.width > 70.0;
-            canvas.rect(Paint::Ground, rect, 4.0);
-            canvas.cell(
-                color,
-                rect,
-                Text::VALUE,
-                if fits { text } else { first_word },
-            );
-        }
+}
+
+fn lane_cell(canvas: &mut Canvas, rect: Rect, text: &str, tone: Tone) {
+    let color = if tone == Tone::Plain {
+        Color::Accent
+    } else {
+        Color::from(tone)
+    };
+    let fits = Text::VALUE.width(text) < rect.width || rect.width > 70.0;
+    let text = if fits {
+        text
+    } else {
+        text.split(' ').next().unwrap_or_default()
+    };
+    canvas.rect(Paint::Ground, rect, 4.0);
+    canvas.rect(Paint::Tint(color), rect, 4.0);
+    value(canvas, Text::VALUE, rect.center(), rect.width + 2.0, text);
+}
+
+/// Draws a centred value. Where space is short, it uses a smaller face and a bare version number.
+fn value(canvas: &mut Canvas, style: Text, at: Point, width: f64, text: &str) {
+    if style.width(text) <= width {
+        canvas.text(style.centered(), at, width, text);
+    } else {
+        canvas.text(
+            Text::SMALL.centered(),
+            at,
+            width,
+            text.trim_start_matches('v'),
+        );
     }
 }
 
@@ -202,7 +226,7 @@ fn lane_label(canvas: &mut Canvas, at: Point, (width, height): (f64, f64), lane:
 /// A replica with its name at the top, its values in the middle and its lag at the bottom.
 fn card(canvas: &mut Canvas, rect: Rect, replica: &Replica, index: usize) {
     outline(canvas, rect, replica, Color::Plain);
-    let (center, width) = (rect.center(), rect.width - 4.0);
+    let (center, width) = (rect.center(), rect.width - 2.0);
     let located = format!("{} · {}", replica.name, replica.zone);
     let has_room = !replica.zone.is_empty() && Text::SMALL.width(&located) < width;
     let name = if has_room {
@@ -233,10 +257,10 @@ fn card(canvas: &mut Canvas, rect: Rect, replica: &Replica, index: usize) {
             } else {
                 name
             };
-            canvas.text(Text::NAME.centered(), at, width, text);
+            value(canvas, Text::NAME, at, width, text);
         }
     } else {
-        canvas.text(Text::NAME.centered(), center, width, &names.join(" | "));
+        value(canvas, Text::NAME, center, width, &names.join(" | "));
     }
     let state = match replica.state.rsplit(' ').next() {
         _ if Text::SMALL.width(&replica.state) <= width => &replica.state,
@@ -282,36 +306,8 @@ fn rows(canvas: &mut Canvas, area: Rect, state: &Replicas) {
     for (index, (replica, log)) in (0..).zip(state.replicas.iter().zip(&state.logs)) {
         let height = (pitch * 0.86).min(60.0);
         let rect = Rect::new(left, y(index) - height / 2.0, width, height);
-        let role = replica.values.first().map_or("", |value| &value.0);
-        outline(
-            canvas,
-            rect,
-            replica,
-            if role == "leader" {
-                Color::Accent
-            } else {
-                Color::Plain
-            },
-        );
-        let (at, style) = (rect.center(), Text::SMALL.centered());
-        let colored = style.colored(replica.tone.into());
-        if height < 28.0 {
-            let text = if replica.is_up { role } else { &replica.state };
-            canvas.text(style, at, width, &format!("{} {text}", index + 1));
-        } else {
-            let name = if is_wide {
-                replica.name.clone()
-            } else {
-                (index + 1).to_string()
-            };
-            canvas.text(
-                Text::LABEL.centered(),
-                at.shifted(0.0, -7.0),
-                width - 4.0,
-                &format!("{name}: {role}"),
-            );
-            canvas.text(colored, at.shifted(0.0, 7.0), width - 4.0, &replica.state);
-        }
+        row_card(canvas, rect, replica, index);
+        let at = rect.center();
         let height = height.min(32.0);
         let strip = Rect::new(
             rect.right() + 8.0,
@@ -337,6 +333,41 @@ fn rows(canvas: &mut Canvas, area: Rect, state: &Replicas) {
         area.width,
         &legend[..shown],
     );
+}
+
+/// A replica with its role and its lag.
+fn row_card(canvas: &mut Canvas, rect: Rect, replica: &Replica, index: u32) {
+    let (width, height, is_wide) = (rect.width, rect.height, rect.width > 150.0);
+    let role = replica.values.first().map_or("", |value| &value.0);
+    outline(
+        canvas,
+        rect,
+        replica,
+        if role == "leader" {
+            Color::Accent
+        } else {
+            Color::Plain
+        },
+    );
+    let (at, style) = (rect.center(), Text::SMALL.centered());
+    let colored = style.colored(replica.tone.into());
+    if height < 28.0 {
+        let text = if replica.is_up { role } else { &replica.state };
+        canvas.text(style, at, width, &format!("{} {text}", index + 1));
+    } else {
+        let name = if is_wide {
+            replica.name.clone()
+        } else {
+            (index + 1).to_string()
+        };
+        canvas.text(
+            Text::LABEL.centered(),
+            at.shifted(0.0, -7.0),
+            width - 4.0,
+            &format!("{name}: {role}"),
+        );
+        canvas.text(colored, at.shifted(0.0, 7.0), width - 4.0, &replica.state);
+    }
 }
 
 /// The end of a log, aligned so that the leader's last entry is at the right edge. A long gap is shortened.

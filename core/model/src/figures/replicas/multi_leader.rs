@@ -48,6 +48,15 @@ struct State {
     content: u32,
 }
 
+impl State {
+    fn updated(mut self, at: Instant, siblings: &[u32]) -> Self {
+        (self.at, self.count) = (at, siblings.len());
+        self.siblings = siblings[self.count.saturating_sub(MAX_SIBLINGS)..].to_vec();
+        sort::ascending(&mut self.siblings);
+        self
+    }
+}
+
 #[derive(Debug)]
 pub(super) struct Index {
     store: Store,
@@ -172,10 +181,7 @@ impl Index {
                 }
                 _ => {}
             }
-            (state.at, state.count) = (at, siblings[here].len());
-            state.siblings = siblings[here][state.count.saturating_sub(MAX_SIBLINGS)..].to_vec();
-            sort::ascending(&mut state.siblings);
-            histories[here].push(state);
+            histories[here].push(state.updated(at, &siblings[here]));
         }
         self.keys.push((key, histories));
     }

@@ -297,39 +297,17 @@ impl Index {
         let (written, returned) = (name(write.call.value), name(call.value));
         let is_reader = |replica: &u32| succeeded && readers.iter().any(|own| own.0 == *replica);
         figure.overlap = writers.iter().copied().filter(is_reader).collect();
-        (figure.caption, figure.tone) = match (succeeded, read.is_stale, figure.overlap.is_empty())
-        {
-            (false, ..) => (
+        let overlaps = !figure.overlap.is_empty();
+        (figure.caption, figure.tone) = if succeeded {
+            outcome(read.is_stale, overlaps, &written, &returned)
+        } else {
+            let responses = readers.len();
+            (
                 format!(
-                    "Read failed: it needs {quorum} responses for a quorum and got {}.",
-                    readers.len()
+                    "Read failed: only {responses} of the {quorum} replicas that it needs responded."
                 ),
                 Tone::Bad,
-            ),
-            (_, true, true) => (
-                format!(
-                    "Stale read: the quorums do not overlap, so the read returned {returned} and missed {written}."
-                ),
-                Tone::Bad,
-            ),
-            (_, true, false) => (
-                format!(
-                    "Stale read: the quorums overlap, but {returned} has a later timestamp than the newer {written}."
-                ),
-                Tone::Bad,
-            ),
-            (_, false, true) => (
-                format!(
-                    "The quorums do not overlap, but replication was fast enough: the read returned {returned}."
-                ),
-                Tone::Busy,
-            ),
-            (_, false, false) => (
-                format!(
-                    "The quorums overlap, so the read cannot miss {written}: it returned {returned}."
-                ),
-                Tone::Good,
-            ),
+            )
         };
         let tone = if figure.tone == Tone::Bad {
             Tone::Bad
@@ -354,6 +332,36 @@ impl Index {
                     .collect(),
             },
         ];
+    }
+}
+
+/// Explains the result of a successful read.
+fn outcome(is_stale: bool, overlaps: bool, written: &str, returned: &str) -> (String, Tone) {
+    match (is_stale, overlaps) {
+        (true, false) => (
+            format!(
+                "Stale read: the quorums do not overlap, so the read returned {returned} and missed {written}."
+            ),
+            Tone::Bad,
+        ),
+        (true, true) => (
+            format!(
+                "Stale read: the quorums overlap, but {returned} has a later timestamp than the newer {written}."
+            ),
+            Tone::Bad,
+        ),
+        (false, false) => (
+            format!(
+                "The quorums do not overlap, but replication was fast enough: the read returned {returned}."
+            ),
+            Tone::Busy,
+        ),
+        (false, true) => (
+            format!(
+                "The quorums overlap, so the read cannot miss {written}: it returned {returned}."
+            ),
+            Tone::Good,
+        ),
     }
 }
 
