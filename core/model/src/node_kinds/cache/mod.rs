@@ -14,3 +14,4 @@ mod plan;
 mod tests;
 
 pub(super) use observer::CACHES;
+pub(crate) use plan::cache_of;

@@ -22,6 +22,11 @@ pub(super) struct Settings {
     pub(super) delay: Option<Span>,
 }
 
+/// The settings of a node's cache, if the node is a cache.
+pub(crate) fn cache_of(node: &NodeSettings) -> Option<CacheSettings> {
+    node.machine_as::<Settings>().map(|own| own.cache)
+}
+
 impl Cache {
     fn writes_behind(&self) -> bool {
         self.store.is_some() && self.write == WriteMode::Behind
@@ -80,11 +85,10 @@ impl NodeKind for Cache {
     }
 
     fn detail(&self, _: &str) -> String {
-        let how = match (&self.store, self.write) {
-            (None, _) => "aside".to_owned(),
-            (Some(_), write) => format!("write-{}", write.word()),
-        };
-        format!("cache, {how}")
+        match (&self.store, self.write) {
+            (None, _) => "cache-aside".to_owned(),
+            (Some(_), write) => format!("write-{} cache", write.word()),
+        }
     }
 
     fn messages(&self) -> &'static [MessageKind] {
@@ -111,7 +115,7 @@ impl NodeKind for Cache {
             && !site.traits_of(store).is_some_and(|traits| traits.is_store)
         {
             let (found, kind) = (shorten(store), node.kind.word());
-            let problem = format!("found {found}, a node of kind {kind}, allowed is a store");
+            let problem = format!("expected a store, found {found} (kind {kind})");
             issues.add(&path, problem);
         }
     }

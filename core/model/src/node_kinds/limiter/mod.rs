@@ -5,3 +5,5 @@ pub mod params;
 mod plan;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use plan::limit_of;

@@ -20,6 +20,12 @@ pub(super) struct Settings {
     pub(super) per_key: bool,
 }
 
+/// The rate limit of a limiter node, and whether it applies per key.
+pub(crate) fn limit_of(node: &NodeSettings) -> Option<(RateSettings, bool)> {
+    let own = node.machine_as::<Settings>()?;
+    Some((own.limit, own.per_key))
+}
+
 impl NodeKind for Limiter {
     fn traits(&self) -> Traits {
         Traits::default()
@@ -41,7 +47,7 @@ impl NodeKind for Limiter {
     fn check(&self, _: Site<'_>, path: &Path, issues: &mut Issues) {
         if limiter::by_rate(&self.limit).is_none() {
             let problem = format!(
-                "found {}, which a caller finds for itself; allowed is a limit by rate or by window",
+                "expected a bucket or window limit, found {}; set adaptive limits on a call instead",
                 self.limit.word()
             );
             issues.add(&path.child("limit").child("by"), problem);

@@ -15,7 +15,7 @@ use crate::scenario::Call;
 
 /// The live values of a bulkhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Settings(BulkheadSettings);
+pub(crate) struct Settings(pub(crate) BulkheadSettings);
 
 /// The bulkhead of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {

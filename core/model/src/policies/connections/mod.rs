@@ -18,7 +18,7 @@ use crate::scenario::Call;
 
 /// The live values of a pool.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Settings(ConnectionSettings);
+pub(crate) struct Settings(pub(crate) ConnectionSettings);
 
 /// The pool of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
@@ -41,14 +41,14 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if call.bulkhead.is_some() {
         issues.add(
             &path.child("bulkhead"),
-            "found a bulkhead beside a pool of connections, allowed is one of them: a pool limits the attempts under way by its size",
+            "a bulkhead and a connection pool on the same call are not supported; remove the bulkhead, because the pool size already limits concurrency",
         );
     }
     let path = path.child("connections");
     for (name, found) in [("initial", own.initial), ("least", own.least)] {
         if found > own.size {
             let problem = format!(
-                "found {found}, allowed is up to the size of the pool, {}",
+                "expected at most the pool size ({}), found {found}",
                 own.size
             );
             issues.add(&path.child(name), problem);

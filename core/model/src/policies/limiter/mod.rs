@@ -17,7 +17,7 @@ use crate::scenario::{Adaptive, Call, LeakyBucket, Limit, Throttle, TokenBucket,
 
 /// The live values of a limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Settings {
+pub(crate) enum Settings {
     Rate(RateSettings),
     Adaptive(AdaptiveSettings),
     Throttle(ThrottleSettings),
@@ -34,7 +34,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(Limit::Aimd(own) | Limit::Gradient(own)) = &call.limit
         && own.min > own.max
     {
-        let problem = format!("found {}, allowed is max = {} at most", own.min, own.max);
+        let problem = format!("expected at most `max` ({}), found {}", own.max, own.min);
         issues.add(&path.child("limit").child("min"), problem);
     }
 }

@@ -1,0 +1,331 @@
+//! Reconstructs every attempt from the trace: when it was sent, queued, started and answered.
+//!
+//! The trace has messages and queue lengths. When a queue shrinks, its discipline tells which request has started.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::plan::{Change, Plan, Settings};
+use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::vocabulary::{MessageKind, Outcome, Status};
+use netsplit_machines::traffic::{Order, STANDING};
+
+/// One attempt of a call. An event that did not happen is at [`Instant::NEVER`].
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Attempt {
+    pub route: u16,
+    pub request: u32,
+    pub kind: MessageKind,
+    pub sent: Instant,
+    pub arrived: Instant,
+    pub started: Instant,
+    /// When it left the callee.
+    pub left: Instant,
+    /// When its caller stopped waiting for it.
+    pub ended: Instant,
+    /// When its caller or its user timed out, if it was not answered before.
+    pub expires: Instant,
+    /// Whether the response was a success, if there was one.
+    pub succeeded: Option<bool>,
+    /// The next attempt with the same link, request and number: upstream retries repeat them.
+    twin: Option<usize>,
+    is_lost: bool,
+}
+
+/// The attempts of a run.
+#[derive(Debug, Default)]
+pub(super) struct Attempts {
+    pub all: Vec<Attempt>,
+    /// By process: the attempts that it sent, in order.
+    pub sent: Vec<Vec<usize>>,
+    /// By process: the attempts that it received, in order.
+    pub received: Vec<Vec<usize>>,
+    /// By process: the longest time that it waited for an attempt.
+    longest: Vec<Span>,
+}
+
+/// The queue of one process.
+#[derive(Clone, Default)]
+struct Waiting {
+    /// By priority. Requests that have left are skipped when their turn comes.
+    classes: Vec<VecDeque<usize>>,
+    length: u32,
+    /// When it was last empty.
+    since: Instant,
+    /// The numbers of attempts sent and received before the last crash.
+    crashed_after: (usize, usize),
+}
+
+struct Fold<'a> {
+    plan: &'a Plan,
+    recording: &'a Recording,
+    settings: &'a Settings,
+    attempts: Attempts,
+    queues: Vec<Waiting>,
+    latest: BTreeMap<Key, usize>,
+}
+
+/// The link of the request, the client's request and the attempt number.
+type Key = (u32, u32, u16);
+
+const NEVER: Instant = Instant::NEVER;
+
+/// The settings in effect at an instant.
+pub(super) fn settings_at(plan: &Plan, at: Instant) -> &Settings {
+    let mut before = plan.changes.iter().rev().filter(|(when, _)| *when <= at);
+    let latest = before.find_map(|(_, change)| match change {
+        Change::Settings(_, index) => Some(*index),
+        Change::Begin(_) | Change::End(_) => None,
+    });
+    &plan.settings[latest.unwrap_or(0) as usize]
+}
+
+impl Attempts {
+    pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
+        let processes = plan.shape.processes.len();
+        let mut fold = Fold {
+            plan,
+            recording,
+            settings: &plan.settings[0],
+            attempts: Self {
+                sent: vec![Vec::new(); processes],
+                received: vec![Vec::new(); processes],
+                ..Self::default()
+            },
+            queues: vec![Waiting::default(); processes],
+            latest: BTreeMap::new(),
+        };
+        for entry in &recording.entries {
+            fold.apply(entry.at, entry.what);
+        }
+        let mut own = fold.attempts;
+        let waited = |index: &usize| own.all[*index].ended - own.all[*index].sent;
+        let longest = |sent: &Vec<usize>| sent.iter().map(waited).max().unwrap_or(Span::ZERO);
+        own.longest = own.sent.iter().map(longest).collect();
+        own
+    }
+
+    /// The attempts that a process has sent up to an instant, newest first.
+    pub(super) fn sent_by(&self, process: u32, at: Instant) -> impl Iterator<Item = &Attempt> {
+        let own = &self.sent[process as usize];
+        let end = own.partition_point(|index| self.all[*index].sent <= at);
+        own[..end].iter().rev().map(|index| &self.all[*index])
+    }
+
+    /// The attempts for which a process is waiting.
+    pub(super) fn in_flight(&self, process: u32, at: Instant) -> impl Iterator<Item = &Attempt> {
+        let longest = self.longest[process as usize];
+        self.sent_by(process, at)
+            .take_while(move |own| at - own.sent <= longest)
+            .filter(move |own| own.ended > at && own.kind != MessageKind::Connect)
+    }
+
+    /// The attempts that a process has received up to an instant, newest first, each with its position.
+    pub(super) fn received_by(
+        &self,
+        process: u32,
+        at: Instant,
+    ) -> impl Iterator<Item = (usize, &Attempt)> {
+        let own = &self.received[process as usize];
+        let end = own.partition_point(|index| self.all[*index].arrived <= at);
+        let all = own[..end].iter().map(|index| &self.all[*index]);
+        all.enumerate().rev()
+    }
+}
+
+fn is_request(kind: MessageKind) -> bool {
+    use MessageKind::{CompareAndSet, Connect, Drop, Event, Read, Write};
+    matches!(kind, Read | Write | CompareAndSet | Drop | Event | Connect)
+}
+
+impl Fold<'_> {
+    fn apply(&mut self, now: Instant, what: What) {
+        match what {
+            What::Sent {
+                link,
+                request,
+                kind,
+                attempt,
+                ..
+            } => self.send(now, (link, request, attempt), kind),
+            What::Received {
+                link,
+                request,
+                kind,
+                attempt,
+            } => self.receive(now, (link, request, attempt), kind),
+            What::Lost {
+                link,
+                request,
+                attempt,
+                ..
+            } => {
+                if let Some(index) = self.find((link, request, attempt), |own| own.arrived == NEVER)
+                {
+                    self.attempts.all[index].is_lost = true;
+                }
+            }
+            What::Load {
+                process, queued, ..
+            } => self.dequeue(now, process, queued),
+            What::Status {
+                process,
+                status: Status::Crashed | Status::HostDown,
+            } => self.crash(now, process),
+            What::Fault { .. } if self.plan.settings.len() > 1 => {
+                self.settings = settings_at(self.plan, now);
+            }
+            _ => {}
+        }
+    }
+
+    /// The oldest of the recent attempts with this key that meets a condition.
+    fn find(&self, key: Key, wanted: impl Fn(&Attempt) -> bool) -> Option<usize> {
+        let all = &self.attempts.all;
+        let twins = std::iter::successors(self.latest.get(&key).copied(), |own| all[*own].twin);
+        twins.take(32).filter(|own| wanted(&all[*own])).last()
+    }
+
+    fn send(&mut self, now: Instant, key: Key, kind: MessageKind) {
+        let link = &self.plan.shape.topology.links[key.0 as usize];
+        if kind.is_response() {
+            let key = (key.0 ^ 1, key.1, key.2);
+            let is_inside = |own: &Attempt| own.arrived != NEVER && own.left == NEVER;
+            let rejected = self.find(key, |own| {
+                kind.is_bad() && own.arrived == now && is_inside(own)
+            });
+            if let Some(index) = rejected.or_else(|| self.find(key, is_inside)) {
+                self.leave(now, link.from, index);
+                self.attempts.all[index].succeeded = Some(!kind.is_bad());
+            }
+        } else if let Some(index) = self.find(key, |own| own.is_lost && own.ended > now) {
+            self.attempts.all[index].is_lost = false;
+        } else if is_request(kind) && !self.plan.shape.is_between_peers(link.route as u16) {
+            let timeout = self.settings.routes[link.route as usize].timeout;
+            let ended = timeout.map_or(NEVER, |timeout| now + timeout);
+            let user = self.recording.operations.get(key.1 as usize);
+            let user = user.filter(|own| own.outcome == Some(Outcome::Timeout));
+            let index = self.attempts.all.len();
+            self.attempts.sent[link.from as usize].push(index);
+            self.attempts.all.push(Attempt {
+                route: link.route as u16,
+                request: key.1,
+                kind,
+                sent: now,
+                arrived: NEVER,
+                started: NEVER,
+                left: NEVER,
+                ended,
+                expires: user.map_or(ended, |own| own.completed.min(ended)),
+                succeeded: None,
+                twin: self.latest.insert(key, index),
+                is_lost: false,
+            });
+        }
+    }
+
+    fn receive(&mut self, now: Instant, key: Key, kind: MessageKind) {
+        let process = self.plan.shape.topology.links[key.0 as usize].to;
+        if kind.is_response() {
+            let key = (key.0 ^ 1, key.1, key.2);
+            if let Some(index) = self.find(key, |own| own.left != NEVER && own.ended > now) {
+                self.attempts.all[index].ended = now;
+            }
+        } else if kind == MessageKind::Cancel {
+            if let Some(index) = self.find(key, |own| own.left == NEVER) {
+                let own = &mut self.attempts.all[index];
+                (own.ended, own.expires) = (own.ended.min(now), own.expires.min(now));
+                if own.started != NEVER {
+                    own.left = now;
+                }
+            }
+        } else if let Some(index) = self.find(key, |own| {
+            own.kind == kind && own.arrived == NEVER && !own.is_lost
+        }) {
+            self.attempts.all[index].arrived = now;
+            self.attempts.received[process as usize].push(index);
+            let class = match self.order(process) {
+                Order::Priority => self.priority(key.1),
+                _ => 0,
+            };
+            let queue = &mut self.queues[process as usize];
+            if queue.classes.len() <= class {
+                queue.classes.resize(class + 1, VecDeque::new());
+            }
+            queue.classes[class].push_back(index);
+            if queue.length == 0 {
+                queue.since = now;
+            }
+            queue.length += 1;
+        }
+    }
+
+    fn order(&self, process: u32) -> Order {
+        let node = self.plan.shape.processes[process as usize].node;
+        self.settings.nodes[usize::from(node)].pool.order
+    }
+
+    fn priority(&self, request: u32) -> usize {
+        let kind = self.recording.kinds.get(request as usize);
+        usize::from(self.settings.priorities[kind.map_or(0, |kind| usize::from(kind.0))])
+    }
+
+    fn leave(&mut self, now: Instant, process: u32, index: usize) {
+        let own = &mut self.attempts.all[index];
+        own.left = now;
+        if own.started == NEVER {
+            self.queues[process as usize].length -= 1;
+        }
+    }
+
+    /// Starts requests until the queue has the recorded length.
+    fn dequeue(&mut self, now: Instant, process: u32, length: u32) {
+        let order = self.order(process);
+        let queue = &mut self.queues[process as usize];
+        let is_standing = now - queue.since >= STANDING;
+        let is_lifo = order == Order::Lifo || order == Order::Adaptive && is_standing;
+        while queue.length > length {
+            let next = queue.classes.iter_mut().rev().find_map(|class| {
+                if is_lifo {
+                    class.pop_back()
+                } else {
+                    class.pop_front()
+                }
+            });
+            let Some(own) = next.map(|index| &mut self.attempts.all[index]) else {
+                return;
+            };
+            if own.left == NEVER {
+                own.started = now;
+                queue.length -= 1;
+                // A cancelled request is dropped when its turn comes.
+                let route = &self.settings.routes[usize::from(own.route)];
+                if route.cancels && own.ended < now {
+                    own.left = now;
+                }
+            }
+        }
+    }
+
+    /// A process forgets its requests and its calls.
+    fn crash(&mut self, now: Instant, process: u32) {
+        let Attempts {
+            all,
+            sent,
+            received,
+            ..
+        } = &mut self.attempts;
+        let (sent, received) = (&sent[process as usize], &received[process as usize]);
+        let queue = &mut self.queues[process as usize];
+        for index in &sent[queue.crashed_after.0..] {
+            all[*index].ended = all[*index].ended.min(now);
+        }
+        for index in &received[queue.crashed_after.1..] {
+            all[*index].left = all[*index].left.min(now);
+        }
+        *queue = Waiting {
+            crashed_after: (sent.len(), received.len()),
+            ..Waiting::default()
+        };
+    }
+}

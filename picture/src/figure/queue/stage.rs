@@ -1,0 +1,238 @@
+//! Draws nodes: a lane for one replica, or a card for all replicas together.
+
+use netsplit_core::figures::queue::{Queue, Replica, Stage};
+use netsplit_core::panel::Tone;
+use netsplit_core::unit::Unit;
+
+use super::super::canvas::{Canvas, Color, Paint, Text};
+use super::{
+    Batch, LINE, cells, dependency_color, right_of, take_bottom, take_left, take_right, take_top,
+    write,
+};
+use crate::geometry::{Point, Rect};
+
+/// Draws the box of a node or replica: red if it is down, outlined if it is impaired.
+fn frame(canvas: &mut Canvas, rect: Rect, identity: Color, tone: Tone) {
+    let color = if tone == Tone::Bad {
+        Color::Bad
+    } else {
+        identity
+    };
+    canvas.rect(Paint::Tint(color), rect, 6.0);
+    if tone == Tone::Busy && identity == Color::Plain {
+        canvas.rect(Paint::Line(Color::Busy), rect, 6.0);
+    }
+}
+
+/// Draws a replica: its queue on the left, and its threads on the right.
+pub(super) fn lane(canvas: &mut Canvas, rect: Rect, queue: &Queue, replica: &Replica) {
+    let color = Color::from(replica.tone);
+    frame(canvas, rect, Color::Plain, replica.tone);
+    let padding = (rect.height / 12.0).clamp(2.0, 8.0);
+    let mut area = Rect::around(
+        rect.center(),
+        rect.width - 16.0,
+        rect.height - 2.0 * padding,
+    );
+    let (is_tall, width) = (rect.height >= 42.0, area.width);
+    let mut title = if is_tall {
+        take_top(&mut area, LINE)
+    } else {
+        take_left(&mut area, width * 0.36)
+    };
+    let count = queue.node.threads.unwrap_or(replica.busy);
+    let busy = match queue.node.threads {
+        Some(all) if width > 300.0 => format!("{}/{all} threads busy", replica.busy.min(all)),
+        Some(all) => format!("{}/{all} busy", replica.busy.min(all)),
+        None => format!("{} in service", replica.busy),
+    };
+    let is_down = replica.tone == Tone::Bad && replica.busy + replica.queued == 0;
+    let style = if is_tall { Text::NAME } else { Text::LABEL };
+    if is_tall && !is_down {
+        let strip = take_right(&mut title, Text::SMALL.width(&busy) + 4.0);
+        canvas.text(Text::SMALL.right(), right_of(strip), strip.width, &busy);
+    }
+    write(canvas, &mut title, style, &replica.label);
+    if is_down {
+        let style = Text::NAME.centered().colored(Color::Bad);
+        return canvas.text(style, area.center(), area.width, &replica.fault);
+    }
+    write(
+        canvas,
+        &mut title,
+        Text::SMALL.colored(color),
+        &replica.fault,
+    );
+    let share = if count > 40 { 0.42 } else { 0.3 };
+    let threads = take_right(&mut area, width * share);
+    let working = replica
+        .busy
+        .saturating_sub(replica.wasted + replica.blocked.iter().sum::<u32>());
+    let mut runs = vec![(Paint::Solid(Color::Bad), replica.wasted)];
+    let colors = (0..).map(|index| Paint::Solid(dependency_color(index)));
+    runs.extend(colors.zip(replica.blocked));
+    runs.push((Paint::Solid(Color::Accent), working));
+    cells(canvas, threads, count, &runs);
+    take_right(&mut area, 8.0);
+    waiting(canvas, area, queue, replica);
+}
+
+/// Draws a queue with its oldest request next to the threads. The height of a bar is the age of its request.
+fn waiting(canvas: &mut Canvas, mut area: Rect, queue: &Queue, replica: &Replica) {
+    let oldest = replica.ages.first().map(|own| own.0);
+    let is_full = replica.queued > 0 && Some(replica.queued) == queue.capacity;
+    let mut label = match (replica.queued, queue.capacity) {
+        (0, _) => "queue empty".to_owned(),
+        (queued, Some(_)) if is_full => format!("queue full: {queued}"),
+        (queued, Some(capacity)) => format!("{queued}/{capacity} queued"),
+        (queued, None) => format!("{queued} queued"),
+    };
+    let style = Text::SMALL.colored(if is_full { Color::Bad } else { Color::Plain });
+    let has_axis = area.height >= 60.0;
+    let mut strip = if has_axis {
+        take_bottom(&mut area, 15.0).shifted(0.0, 2.0)
+    } else {
+        let width = (style.width(&label) + 4.0).max(76.0);
+        let width = if width > area.width * 0.7 { 0.0 } else { width };
+        take_left(&mut area, width)
+    };
+    if let Some(age) = oldest {
+        let long = format!("{label}, oldest {}", Unit::Seconds.print(age));
+        if style.width(&long) <= strip.width {
+            label = long;
+        }
+    }
+    write(canvas, &mut strip, style, &label);
+    canvas.rect(Paint::Ground, area, 3.0);
+    area = area.grown(-2.0);
+    let top = oldest
+        .unwrap_or(0.0)
+        .max(queue.timeout.unwrap_or(0.0) * 1.3)
+        .max(1e-9);
+    let height = |age: f64| (area.height * age / top).max(4.0);
+    let slots = queue.capacity.unwrap_or(0).max(replica.queued).max(1);
+    let pitch = (area.width / f64::from(slots)).clamp(3.0, 8.0);
+    let bars = (replica.queued as usize).min((area.width / pitch + 0.01) as usize);
+    let (mut fresh, mut expired) = (Batch::default(), Batch::default());
+    for bar in 0..bars {
+        let request = replica.ages.get(bar * replica.ages.len() / bars);
+        let (age, is_expired) = request.copied().unwrap_or_default();
+        let (x, height) = (area.right() - pitch * (bar + 1) as f64, height(age));
+        let batch = if is_expired { &mut expired } else { &mut fresh };
+        batch.add(Rect::new(x, area.bottom() - height, pitch * 0.75, height));
+    }
+    fresh.draw(canvas, Paint::Solid(Color::Busy));
+    expired.draw(canvas, Paint::Solid(Color::Bad));
+    if let Some(timeout) = queue.timeout.filter(|_| oldest.is_some()) {
+        let start = Point::new(area.x, area.bottom() - height(timeout));
+        canvas.line(
+            Paint::Dashed(Color::Plain),
+            start,
+            start.shifted(area.width, 0.0),
+        );
+        if area.height >= 40.0 {
+            let label = format!("timeout {}", Unit::Seconds.print(timeout));
+            canvas.text(Text::SMALL, start.shifted(2.0, -8.0), area.width, &label);
+        }
+    }
+}
+
+/// Draws a node in summary: its threads, or a cell per replica if it has many.
+pub(super) fn card(canvas: &mut Canvas, rect: Rect, stage: &Stage, identity: Color) {
+    let replicas = stage.replicas.len() as u32;
+    let faulty = stage.replicas.iter().find(|own| !own.fault.is_empty());
+    let all_faulty = faulty.filter(|_| stage.total(|own| own.fault.is_empty().into()) == 0);
+    frame(
+        canvas,
+        rect,
+        identity,
+        all_faulty.map_or(Tone::Plain, |own| own.tone),
+    );
+    if stage.threads.is_none() && faulty.is_none() && stage.note.is_empty() || rect.height < 38.0 {
+        return canvas.text(
+            Text::NAME.centered(),
+            rect.center(),
+            rect.width - 6.0,
+            &stage.label,
+        );
+    }
+    let mut area = Rect::around(rect.center(), rect.width - 14.0, rect.height - 6.0);
+    let mut title = take_top(&mut area, LINE);
+    write(canvas, &mut title, Text::NAME, &stage.label);
+    let (busy, queued) = (stage.total(|own| own.busy), stage.total(|own| own.queued));
+    let threads = stage
+        .threads
+        .map_or(busy, |own| own.saturating_mul(replicas));
+    let down = stage.total(|own| (own.tone == Tone::Bad).into());
+    let impaired = stage.total(|own| (own.tone == Tone::Busy).into());
+    let is_fleet = replicas > 8;
+    let mut lines = Vec::new();
+    if let Some(own) = faulty {
+        let same = stage
+            .replicas
+            .iter()
+            .filter(|other| other.fault == own.fault)
+            .count();
+        let fault = if replicas == 1 {
+            own.fault.clone()
+        } else {
+            format!("{same} {}", own.fault)
+        };
+        let fault = if is_fleet {
+            format!("{} of {replicas} healthy", replicas - down - impaired)
+        } else {
+            fault
+        };
+        if Text::SMALL.width(&fault) <= title.width {
+            write(
+                canvas,
+                &mut title,
+                Text::SMALL.colored(own.tone.into()),
+                &fault,
+            );
+        } else {
+            lines.push((own.tone.into(), fault));
+        }
+    }
+    let mut load = format!("{}/{threads} threads busy", busy.min(threads));
+    if Text::SMALL.width(&load) > area.width {
+        load = load.replace(" threads", "");
+    }
+    lines.push(match queued {
+        0 => (Color::Plain, load),
+        _ if area.width > 190.0 => (Color::Busy, format!("{load}, {queued} queued")),
+        _ => (Color::Busy, format!("{queued} queued")),
+    });
+    if let Some((_, status)) = stage.note.split_once(": ") {
+        lines.push((Color::Plain, status.trim_end_matches(" in use").to_owned()));
+    }
+    lines.truncate((area.height / 14.0) as usize);
+    for (color, line) in lines.iter().rev() {
+        write(
+            canvas,
+            &mut take_bottom(&mut area, 14.0),
+            Text::SMALL.colored(*color),
+            line,
+        );
+    }
+    if area.height < 6.0 {
+        return;
+    }
+    if is_fleet {
+        let working = stage.total(|own| (own.tone == Tone::Plain && own.busy > 0).into());
+        let runs = [
+            (Paint::Solid(Color::Bad), down),
+            (Paint::Solid(Color::Busy), impaired),
+            (Paint::Solid(Color::Accent), working),
+            (Paint::Tint(Color::Good), replicas),
+        ];
+        cells(canvas, area, replicas, &runs);
+    } else {
+        cells(
+            canvas,
+            area,
+            threads,
+            &[(Paint::Solid(Color::Accent), busy)],
+        );
+    }
+}
