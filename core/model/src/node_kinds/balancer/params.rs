@@ -3,13 +3,13 @@
 use netsplit_base::params::{Money, declare};
 
 declare! {
-    /// Passes each request on to one process behind it. How it chooses is the `balance` of its call.
+    /// A load balancer forwards each request to one replica of its backend. The `balance` setting of its call selects the algorithm.
     pub struct Balancer {
-        /// Number of processes.
+        /// Number of replicas.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
-        /// Zones of the processes, in turn, each written `region/zone`.
+        /// Availability zones, each written `region/zone`. Replicas are assigned to them in turn.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
-        /// Price of one process a month.
+        /// Monthly price per replica.
         price: Money = Money(20.0), in 0.0..=1e6;
     }
 }

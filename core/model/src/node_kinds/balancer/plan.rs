@@ -31,7 +31,7 @@ impl NodeKind for Balancer {
     }
 
     fn detail(&self, processes: &str) -> String {
-        format!("{processes}balancer")
+        format!("{processes}load balancer")
     }
 
     fn callees(&self, site: Site<'_>) -> Vec<String> {
@@ -44,7 +44,7 @@ impl NodeKind for Balancer {
         if callees.len() != 1 {
             let (found, name) = (callees.len(), site.name);
             let problem = format!(
-                "found {found} calls of the balancer {name}, allowed is one, such as \"{name}->app\""
+                "expected exactly one call from load balancer {name}, such as \"{name}->app\", found {found}"
             );
             issues.add(&path, problem);
         }

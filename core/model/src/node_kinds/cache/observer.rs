@@ -21,7 +21,7 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         better: Better::Higher,
         shown: Shown::First,
         line: Some(("hits", "hits")),
-        text: "Share of the look-ups in caches, in the measured window, that found a value that was not too old. Who waits for somebody else's load has missed too.",
+        text: "Percentage of cache lookups in the measured window that found an unexpired entry. A coalesced request counts as a miss.",
         applies: has_caches,
         measure: hit_ratio,
         note: no_note,

@@ -7,50 +7,51 @@ use netsplit_base::time::Span;
 use crate::scenario::{Queueing, defaults};
 
 declare! {
-    /// Keeps the values that were asked for last, for a while. A crash empties it.
+    /// An in-memory LRU cache with a TTL. A crash empties it.
     pub struct Cache {
-        /// The store behind it, which it reads and writes by itself. Without one it stands aside: callers load what it does not
-        /// have and put it there, as the step `cached` does.
+        /// The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load
+        /// missing values with the `cached` step.
         store: Option<String> = None, @fixed;
-        /// How it writes to the store behind it.
+        /// Write policy for the backing store.
         write: WriteMode = WriteMode::Through, @fixed;
-        /// Time that a write may wait in memory if it is written behind.
+        /// Flush delay: how long a write-behind cache holds a write before it sends it to the store.
         delay: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Values that it holds at most; the least recently used one makes room.
+        /// Maximum number of entries. The least recently used (LRU) entry is evicted first.
         capacity: u32 = 10_000, in 1.0..=1_000_000.0;
-        /// Time to live: how old a value may get; without end if left out.
+        /// Time to live (TTL) of an entry. Entries never expire if it is `null`.
         ttl: Option<Span> = Some(Span::from_millis(60_000)), in 0.000_1..=86400.0;
-        /// Share by which that time is shortened at most, at random for each value, so that not all expire at once.
+        /// TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times.
         jitter: Share = Share(0.0), in 0.0..=1.0;
-        /// One loads a missing value, and the others wait for it (single flight).
+        /// Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result.
         coalesce: bool = false;
-        /// Time that they wait before another one loads it.
+        /// How long coalesced requests wait before another request takes over the load.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Eagerness to load a popular value anew before it expires (XFetch): 0 is never, 1 is usual.
+        /// Early refresh (the beta of XFetch): reloads a popular value before it expires. 0 is off, 1 is typical.
         eagerness: f64 = 0.0, in 0.0..=100.0;
-        /// Time of work for a request.
+        /// Service time per request.
         work: Distribution = Distribution::Constant(Span(200_000));
-        /// Requests that it works on at once.
+        /// Threads: the maximum number of requests in service at once.
         concurrency: u32 = 64, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot; without limit if left out.
+        /// Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price.
         price: Money = Money(100.0), in 0.0..=1e6;
     }
 }
 
 choices! {
-    /// How a cache writes to the store behind it.
+    /// The write policy of a cache with a backing store.
     pub enum WriteMode {
-        /// The store first, then the cache; a write is confirmed when both have it.
+        /// Write-through: writes to the store, then to the cache, and acknowledges when both have the value.
         Through = "through",
-        /// A write is confirmed when the cache has it, and reaches the store later. A crash loses what did not.
+        /// Write-behind (write-back): acknowledges when the cache has the value, and writes to the store later. A crash loses unflushed
+        /// writes.
         Behind = "behind",
-        /// The store only; the cache drops its value.
+        /// Write-around: writes only to the store, and invalidates the cache entry.
         Around = "around",
     }
 }

@@ -178,14 +178,17 @@ fn what_is_no_cache_or_store_is_refused() {
     };
     let says = refused(nodes("db", "db"), json!([]));
     assert!(
-        says.contains("found db, a node of kind store, allowed is a cache"),
+        says.contains("expected a cache without a backing `store`, found db (kind store)"),
         "{says}"
     );
     let says = refused(nodes("cache", "db"), json!([]));
-    assert!(says.contains("without a store of its own"), "{says}");
+    assert!(
+        says.contains("without a backing `store`, found cache"),
+        "{says}"
+    );
     let says = refused(nodes("aside", "app"), json!([]));
     assert!(
-        says.contains("found app, a node of kind service, allowed is a store"),
+        says.contains("expected a store, found app (kind service)"),
         "{says}"
     );
     let flush = json!([{ "fault": "flush", "at": "1s", "target": "db" }]);

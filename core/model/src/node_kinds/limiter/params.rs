@@ -7,24 +7,24 @@ use netsplit_base::time::Span;
 use crate::scenario::{Limit, Queueing, TokenBucket, defaults};
 
 declare! {
-    /// Tells its callers whether a request may go on: one limit for all processes that ask. Handlers call it before they begin;
-    /// with a fallback they go on where it does not answer.
+    /// A global rate limiter, shared by all its callers. A handler calls it before doing other work. With a fallback on that call,
+    /// requests proceed when the call fails (fail open).
     pub struct Limiter {
-        /// The limit, by rate or by window.
+        /// The rate limiting algorithm: a bucket or a window.
         limit: Limit = Limit::TokenBucket(defaults::<TokenBucket>()), @fixed;
-        /// Each key has the limit for itself, as where keys are customers.
+        /// Applies the limit to each key separately, for example per customer.
         per_key: bool = false, @fixed;
-        /// Time of work for a request.
+        /// Service time per request.
         work: Distribution = Distribution::Constant(Span(200_000));
-        /// Requests that it works on at once.
+        /// Threads: the maximum number of requests in service at once.
         concurrency: u32 = 64, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot; without limit if left out.
+        /// Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Zone of its host, written `region/zone`.
+        /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Price a month.
+        /// Monthly price.
         price: Money = Money(50.0), in 0.0..=1e6;
     }
 }

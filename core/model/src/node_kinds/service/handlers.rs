@@ -44,13 +44,16 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
             let known = listed(known);
             issues.add(
                 &path,
-                format!("this is not an operation; allowed are {known}"),
+                format!(
+                    "expected an operation, request type or topic ({known}), found \"{}\"",
+                    shorten(operation)
+                ),
             );
         }
         if steps.iter().any(|step| step.depth() > DEPTH) {
             issues.add(
                 &path,
-                format!("found steps nested deeper than {DEPTH}, allowed are fewer"),
+                format!("expected steps nested at most {DEPTH} levels deep, found deeper nesting"),
             );
         }
         check_length(steps.iter().flat_map(flat).count(), "steps", &path, issues);
@@ -74,7 +77,7 @@ fn check_transactional(
     let events: Vec<_> = events.collect();
     if events.len() > ENCLOSED {
         let found = events.len();
-        let problem = format!("found {found} transactional events, allowed are {ENCLOSED}");
+        let problem = format!("expected at most {ENCLOSED} transactional events, found {found}");
         issues.add(path, problem);
     }
     for event in events {
@@ -82,7 +85,7 @@ fn check_transactional(
         if !topics.contains(&operation) {
             let (to, topics) = (shorten(&event.to), listed(topics));
             let problem = format!(
-                "found a transactional event for {to}, which has not delivered what is handled here; allowed is the handler of one of {topics}"
+                "expected a transactional publish to {to} only in the handler of one of its topics ({topics}), found one in another handler"
             );
             issues.add(path, problem);
         }
@@ -91,7 +94,10 @@ fn check_transactional(
 
 fn check_length(found: usize, what: &str, path: &Path, issues: &mut Issues) {
     if found > STEPS {
-        issues.add(path, format!("found {found} {what}, allowed are {STEPS}"));
+        issues.add(
+            path,
+            format!("expected at most {STEPS} {what}, found {found}"),
+        );
     }
 }
 
@@ -119,7 +125,7 @@ fn check_steps<'a>(
             if inner.any(|step| matches!(step, Step::Locked(_))) {
                 issues.add(
                     &path.child("do"),
-                    "found a lock within a lock, allowed is one at a time",
+                    "nested locks are not supported; take one lock at a time",
                 );
             }
         } else if let Step::Transaction(own) = step {
@@ -168,7 +174,10 @@ fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Is
             let known = listed(STATUSES.iter().map(|(known, _)| *known));
             issues.add(
                 &path.child(status),
-                format!("this is not a status; allowed are {known}"),
+                format!(
+                    "expected a supported HTTP status ({known}), found \"{}\"",
+                    shorten(status)
+                ),
             );
         }
     }
@@ -176,7 +185,10 @@ fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Is
     if all > 1.0 {
         issues.add(
             path,
-            format!("found {} in all, allowed are 100% at most", Share(all)),
+            format!(
+                "expected failure rates that add up to at most 100%, found {}",
+                Share(all)
+            ),
         );
     }
 }
@@ -191,10 +203,10 @@ fn check_transaction(site: Site<'_>, step: &Transaction, path: &Path, issues: &m
     }
     let (name, at) = (shorten(&step.transaction), shorten(&step.at));
     let problem = if known.is_empty() {
-        format!("found {at}, which carries out no transactions; allowed is a database")
+        format!("expected a database with transactions, found {at}, which has none")
     } else {
         let known = listed(known);
-        format!("found \"{name}\", allowed is a transaction of {at}: {known}")
+        format!("expected a transaction of {at} ({known}), found \"{name}\"")
     };
     issues.add(&path.child("transaction"), problem);
 }
@@ -205,10 +217,7 @@ fn check_locks(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
         Some(traits) if traits.grants_locks => {}
         Some(_) => {
             let name = shorten(name);
-            issues.add(
-                path,
-                format!("found {name}, which grants no locks; allowed is a node of kind locks"),
-            );
+            issues.add(path, format!("expected a node of kind locks, found {name}"));
         }
     }
 }
@@ -219,9 +228,8 @@ fn check_cache(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
         && !site.traits_of(name).is_some_and(|traits| traits.is_aside)
     {
         let (name, kind) = (shorten(name), node.kind.word());
-        let problem = format!(
-            "found {name}, a node of kind {kind}, allowed is a cache without a store of its own"
-        );
+        let problem =
+            format!("expected a cache without a backing `store`, found {name} (kind {kind})");
         issues.add(path, problem);
     }
 }
@@ -233,10 +241,7 @@ fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     {
         issues.add(
             path,
-            format!(
-                "found {name}, a node of kind {}, allowed is a store",
-                node.kind.word()
-            ),
+            format!("expected a store, found {name} (kind {})", node.kind.word()),
         );
     }
 }
@@ -249,7 +254,7 @@ fn check_read(before: Option<&Step>, store: &str, path: &Path, issues: &mut Issu
         issues.add(
             path,
             format!(
-                "found nothing that it could compare with, allowed is {{\"read\": \"{store}\"}} before it, with only work in between"
+                "expected a read before this compare-and-set, found none; add {{\"read\": \"{store}\"}} before it, with only work steps in between"
             ),
         );
     }

@@ -16,13 +16,13 @@ pub(in crate::node_kinds) const STARTS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "no-crash-loop",
-        name: "Nobody is in a crash loop",
+        name: "Absence of crash loops",
         applies: has_probes,
         check: no_crash_loop,
     }],
     charts: &[ChartDefinition {
         id: "serving",
-        title: "Processes that serve",
+        title: "Ready replicas",
         unit: Unit::Count,
         applies: has_probes,
         lines: |facts| {
@@ -37,24 +37,24 @@ pub(in crate::node_kinds) const STARTS: Observer = Observer {
 const METRICS: [MetricDefinition; 4] = [
     MetricDefinition {
         id: "serving",
-        name: "Serving at the end",
+        name: "Ready at the end",
         unit: Unit::Count,
         better: Better::Higher,
         shown: Shown::First,
         line: None,
-        text: "Processes with a startup probe that serve when the run ends: they run, and have been found ready.",
+        text: "Replicas that are running and have passed their startup probe when the run ends.",
         applies: has_probes,
         measure: |facts| Some(facts.get::<Starts>().serving as f64),
         note: no_note,
     },
     MetricDefinition {
         id: "started",
-        name: "Processes started",
+        name: "Replicas started",
         unit: Unit::Count,
         better: Better::Higher,
         shown: Shown::First,
         line: None,
-        text: "How often a process with a startup probe was started and found ready, over the whole run. Those that served when it began do not count.",
+        text: "Number of times that a replica started and passed its startup probe, over the whole run. Replicas that were ready when the run began are not counted.",
         applies: has_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
@@ -65,12 +65,12 @@ const METRICS: [MetricDefinition; 4] = [
     },
     MetricDefinition {
         id: "longest_start",
-        name: "Longest start",
+        name: "Longest startup",
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time from the start of a process until it was found ready, with all restarts by its probe. One that is not ready at the end counts until then.",
+        text: "The longest time that a replica took to become ready, including restarts by its startup probe. A replica that never becomes ready counts until the end of the run.",
         applies: has_probes,
         measure: longest_start,
         note: no_note,
@@ -82,7 +82,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "How often a process was restarted over the whole run because its startup probe had found it not ready too often.",
+        text: "Number of restarts caused by failed startup probes, over the whole run.",
         applies: has_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
@@ -187,11 +187,11 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
     let looping: Vec<_> = looping.collect();
     let says = match looping.len() {
         0 => format!(
-            "Of {} starts of processes none needed a second restart.",
+            "No replica was restarted more than once before it became ready (startups checked: {}).",
             starts.all.len()
         ),
         count => format!(
-            "{count} of {} starts of processes needed more than one restart.",
+            "A crash loop occurred in {count} of {} startups: the replica was restarted more than once before it became ready.",
             starts.all.len()
         ),
     };
@@ -200,7 +200,7 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
         requests: Vec::new(),
         processes: vec![start.process],
         says: format!(
-            "It was started at {:.1} s, and restarted {} times without having served.",
+            "The replica started at {:.1} s and was restarted {} times without becoming ready.",
             start.begun.as_secs(),
             start.given_up.len()
         ),
@@ -210,13 +210,8 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
         .all
         .iter()
         .filter(|start| start.ready.is_none() && !start.is_broken_off);
-    Judgement::checked(
-        ready.count(),
-        "completed starts of a process",
-        says,
-        evidence,
-    )
-    .unless_unfinished(starting.count(), "starts")
+    Judgement::checked(ready.count(), "completed replica startups", says, evidence)
+        .unless_unfinished(starting.count(), "startups")
 }
 
 fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {

@@ -9,81 +9,82 @@ use netsplit_base::time::Span;
 use crate::scenario::{Accepts, Queueing, Step, defaults};
 
 declare! {
-    /// Works on requests and may call others. A slot is held until the answer is sent.
+    /// A service handles requests and may call other nodes. Each request holds a thread until its response is sent.
     pub struct Service {
-        /// Number of processes.
+        /// Number of replicas.
         replicas: u32 = 1, in 1.0..=1000.0, @fixed;
-        /// Requests that one process works on at once; one that waits for a call holds its slot.
+        /// Threads per replica: the maximum number of requests in service at once. A request keeps its thread while it waits for a call.
         concurrency: u32 = 16, in 1.0..=100_000.0;
-        /// Requests that may wait for a slot in one process; without limit if left out.
+        /// Queue capacity per replica: the maximum number of requests that wait for a thread. Unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Order of the queue, and whom it drops.
+        /// Queue discipline and load shedding.
         queueing: Queueing = defaults();
-        /// Limits the connections to one process, and says what each costs; without limit, and free, if left out.
+        /// Connection limit per replica, and the cost of accepting a connection. If omitted, connections are unlimited and free.
         connections: Option<Accepts> = None;
-        /// How work slows down where much of it is done at once; not at all if left out.
+        /// Contention: service time grows with the number of concurrent requests. Off if omitted.
         strain: Option<Strain> = None;
-        /// How work is slow while a process is new; not at all if left out.
+        /// Warm-up: a newly started replica is slower for a while. Off if omitted.
         warm_up: Option<WarmUp> = None;
-        /// Startup of a process that comes up in the middle of the run, before it serves; if left out, it serves at once.
+        /// Startup time and startup probe of a replica that starts during the run. If omitted, a replica is ready immediately.
         startup: Option<Startup> = None, @fixed;
-        /// Steps for each request: by its type, else by its operation (`read`, `write`), else by `any`. An event that the service
-        /// subscribes to has its steps under its topic, else it is handled as a write.
+        /// The steps that handle a request. The handler is chosen by request type, then by operation (`read`, `write`), then `any`. An
+        /// event uses the handler named after its topic, or else the handler for writes.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
-        /// Each process tells a registry that it is up, for callers with `discovery`, or a broker, for the group of a topic; none does if left out.
+        /// Heartbeats that each replica sends to a service registry (for callers with `discovery`) or to a broker (to join a consumer
+        /// group). Off if omitted.
         registers: Option<Registers> = None, @fixed;
-        /// Zones of the processes, in turn, each written `region/zone`.
+        /// Availability zones, each written `region/zone`. Replicas are assigned to them in turn.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
-        /// Price of one process a month.
+        /// Monthly price per replica.
         price: Money = Money(50.0), in 0.0..=1e6;
     }
 }
 
 declare! {
-    /// A new process refuses requests until a probe finds that it is ready: it has the connections that its calls open first. One that is not
-    /// ready in time is restarted, at once the first time, then after a back-off (a startup probe and crash loops of Kubernetes).
+    /// A Kubernetes-style startup probe. A new replica refuses requests until a probe finds that it has opened its initial connections.
+    /// A replica that fails too many probes is restarted: immediately the first time, then with exponential backoff (CrashLoopBackOff).
     pub struct Startup {
-        /// Time until it has its program, before it opens any connection.
+        /// Boot time, before the replica starts to open connections.
         takes: Distribution = Distribution::Constant(Span::from_millis(2_000));
-        /// From then to the first probe.
+        /// Initial delay: the time from the end of the boot to the first probe.
         delay: Span = Span::ZERO, in 0.0..=3600.0;
-        /// From one probe to the next.
+        /// Interval between probes.
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Failed probes after which the process is restarted.
+        /// Failure threshold: the number of failed probes after which the replica is restarted.
         failures: u32 = 3, in 1.0..=10_000.0;
-        /// Wait before the second restart in a row; it doubles with each further one.
+        /// Delay before the second consecutive restart. It doubles with each further restart.
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
-        /// The longest such wait.
+        /// Maximum delay before a restart.
         longest: Span = Span::from_millis(300_000), in 0.0..=86400.0;
     }
 }
 
 declare! {
-    /// Work takes longer where a process has much of it at once.
+    /// Contention: service time grows with the number of concurrent requests in a replica.
     pub struct Strain {
-        /// Share that each further request adds to the time of work.
+        /// Fraction of the service time that each additional concurrent request adds.
         linear: f64 = 0.02, in 0.0..=100.0;
-        /// Share that each further request adds for each of the others.
+        /// Fraction of the service time that each additional request adds for every other concurrent request (coherence cost).
         quadratic: f64 = 0.0, in 0.0..=100.0;
     }
 }
 
 declare! {
-    /// Work takes longer while a process is new.
+    /// Warm-up: a newly started replica is slower, for example because of cold caches or JIT compilation.
     pub struct WarmUp {
-        /// Time that it takes to warm up.
+        /// Duration of the warm-up.
         lasts: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Factor by which work takes longer at first.
+        /// Factor by which service time is longer at the start of the warm-up.
         factor: f64 = 3.0, in 1.0..=1000.0;
     }
 }
 
 declare! {
-    /// Each process sends heartbeats to a registry, or to a broker.
+    /// Each replica sends heartbeats to a service registry or a broker.
     pub struct Registers {
-        /// Name of the registry, or of the broker.
+        /// Name of the registry or broker.
         at: String, @fixed;
-        /// Time between two heartbeats.
+        /// Heartbeat interval.
         every: Span = Span::from_millis(3_000), in 0.001..=3600.0;
     }
 }

@@ -32,9 +32,8 @@ pub(super) fn check(own: &Registers, site: Site<'_>, path: &Path, issues: &mut I
         .is_some_and(|traits| traits.is_registry || traits.has_groups)
     {
         let found = shorten(&own.at);
-        let problem = format!(
-            "found \"{found}\", allowed is a node of kind registry, or a broker with a group"
-        );
+        let problem =
+            format!("expected a registry or a broker with a consumer group, found \"{found}\"");
         issues.add(&path.child("at"), problem);
     }
 }

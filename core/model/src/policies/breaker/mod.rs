@@ -26,7 +26,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     {
         issues.add(
             &path.child("breaker").child("rate").child("slow"),
-            "found a share of slow calls, but breaker.slow does not say which calls are slow",
+            "expected a slow call threshold with a slow call rate, found none; set `breaker.slow` to a duration",
         );
     }
 }

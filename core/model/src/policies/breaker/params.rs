@@ -4,43 +4,43 @@ use netsplit_base::params::{Share, declare};
 use netsplit_base::time::Span;
 
 declare! {
-    /// Stops calling what keeps failing, and probes now and then whether it is back.
+    /// A circuit breaker stops calls to a failing dependency, and probes it periodically until it recovers.
     pub struct Breaker {
-        /// Turns it on; while it is off, every call passes.
+        /// Enables the circuit breaker. While it is disabled, every call passes.
         enabled: bool = true;
-        /// Failures one after the other that open it; they do not count where `rate` is given.
+        /// Failure threshold: the number of consecutive failures that opens the breaker. Ignored if `rate` is set.
         failures: u32 = 5, in 1.0..=1000.0;
-        /// Opens it by the share of failures in a window of time, instead of by failures one after the other.
+        /// Opens the breaker on the failure rate in a sliding window, instead of on consecutive failures.
         rate: Option<FailureRate> = None;
-        /// A call that takes longer than this has failed for the breaker even if it succeeds; any may if left out.
+        /// Slow call threshold: a call that takes longer counts as a failure, even if it succeeds. Off if omitted.
         slow: Option<Span> = None, in 0.000_01..=3600.0;
-        /// Time that it stays open.
+        /// How long the breaker stays open before it becomes half-open.
         open: Span = Span::from_millis(30_000), in 0.001..=3600.0;
-        /// Factor by which it stays open longer after each trial that fails.
+        /// Factor by which the open duration grows each time the breaker reopens from half-open.
         growth: f64 = 1.0, in 1.0..=100.0;
-        /// The longest time that it stays open, if that grows.
+        /// Maximum open duration when `growth` is above 1.
         longest: Span = Span::from_millis(3_600_000), in 0.001..=86400.0;
-        /// Probes under way at once while it is half open.
+        /// Maximum number of probes in flight while the breaker is half-open.
         probes: u32 = 1, in 1.0..=100.0;
-        /// Successful probes that close it.
+        /// Number of successful probes that closes the breaker.
         successes: u32 = 1, in 1.0..=100.0;
-        /// Failed probes that open it again.
+        /// Number of failed probes that reopens the breaker.
         failed_probes: u32 = 1, in 1.0..=100.0;
     }
 }
 
 declare! {
-    /// The share of calls that opens a breaker.
+    /// The failure rate that opens a circuit breaker.
     pub struct FailureRate {
-        /// Share of failed calls that opens it.
+        /// Percentage of failed calls that opens the breaker.
         failures: Share = Share(0.5), in 0.001..=1.0;
-        /// Share of slow calls that opens it too; slow successes are no failures then.
+        /// Percentage of slow calls that also opens the breaker. If set, slow successful calls do not count as failures.
         slow: Option<Share> = None, in 0.001..=1.0;
-        /// With fewer calls in the window than this, shares mean nothing.
+        /// Minimum number of calls in the window before the rates are evaluated.
         minimum: u32 = 20, in 1.0..=100_000.0;
-        /// Length of the window of calls that count.
+        /// Duration of the sliding window.
         window: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Counts this number of the last calls instead, however long ago they ended.
+        /// Uses a count-based window of this many recent calls, instead of a time-based window.
         calls: Option<u32> = None, in 1.0..=100_000.0;
     }
 }

@@ -4,13 +4,14 @@ use netsplit_base::params::declare;
 use netsplit_base::time::Span;
 
 declare! {
-    /// Limits the attempts that one calling process has under way at once, so that a slow callee takes a limited number of slots.
+    /// A bulkhead limits the concurrent attempts of each calling replica, so that a slow dependency cannot occupy all of the caller's
+    /// threads.
     pub struct Bulkhead {
-        /// Attempts under way at once.
+        /// Maximum number of attempts in flight.
         permits: u32 = 10, in 1.0..=100_000.0;
-        /// Attempts that may wait for a permit; none if zero.
+        /// Maximum number of attempts that wait for a permit. With 0, a full bulkhead rejects immediately.
         queue: u32 = 0, in 0.0..=1_000_000.0;
-        /// Time that an attempt may wait for a permit.
+        /// Maximum time that an attempt waits for a permit.
         wait: Span = Span::from_millis(1_000), in 0.000_01..=3600.0;
     }
 }

@@ -14,7 +14,7 @@ pub(in crate::policies) const CONNECTIONS: Observer = Observer {
     metrics: &METRICS,
     charts: &[ChartDefinition {
         id: "connections",
-        title: "Connections",
+        title: "Open connections",
         unit: Unit::Count,
         applies: has_pools,
         lines: |facts| facts.levels(changes(facts).map(|(seen, open, _)| (seen, i64::from(open)))),
@@ -26,12 +26,12 @@ pub(in crate::policies) const CONNECTIONS: Observer = Observer {
 const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
         id: "connections_tried",
-        name: "Connections tried",
+        name: "Connection attempts",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Connections that callers tried to open in the measured window, and that reached a process which serves.",
+        text: "Attempts to open a connection that reached a ready replica in the measured window.",
         applies: has_pools,
         measure: |facts| {
             let opened = count(facts, ConnectionChange::Opened);
@@ -46,19 +46,19 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Those of them that were refused, because the callee had as many as it accepts.",
+        text: "Connection attempts in the measured window that were refused because the server had reached its connection limit.",
         applies: has_pools,
         measure: |facts| Some(count(facts, ConnectionChange::Refused)),
         note: no_note,
     },
     MetricDefinition {
         id: "connections_most",
-        name: "Connections at once",
+        name: "Peak connections",
         unit: Unit::Count,
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The most connections that one process had accepted at once, over the whole run.",
+        text: "The highest number of open connections to one replica, over the whole run.",
         applies: has_pools,
         measure: |facts| {
             changes(facts)
@@ -99,7 +99,10 @@ fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
         Observed::Connections {
             open,
             change: ConnectionChange::Refused,
-        } => Some((format!("refuses a connection: it has {open}"), true)),
+        } => Some((
+            format!("refuses a connection: limit reached with {open} open"),
+            true,
+        )),
         _ => None,
     }
 }

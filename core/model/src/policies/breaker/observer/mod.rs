@@ -14,7 +14,7 @@ use netsplit_engine::vocabulary::{BreakerState, Observed};
 pub(crate) const BREAKERS: Observer = Observer {
     verdicts: &[VerdictDefinition {
         id: "breaker-legal",
-        name: "Breakers keep their rules",
+        name: "Circuit breaker correctness",
         applies: has_breakers,
         check: rules::check,
     }],
@@ -56,7 +56,7 @@ fn mark(moment: &Moment<'_>, route: u32) -> Option<Mark> {
         (0, 0) => None,
         (0, half_open) => Some(Mark {
             letter: "H".to_owned(),
-            says: breakers(half_open, "half open"),
+            says: breakers(half_open, "half-open"),
             tone: Tone::Busy,
         }),
         (open, _) => Some(Mark {
@@ -73,7 +73,7 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
         return None;
     };
     let name = &facts.plan.shape.topology.routes[route as usize].label;
-    let says = format!("breaker of {name} is {}", to.word());
+    let says = format!("circuit breaker for {name} is {}", to.word());
     Some((says, to == BreakerState::Open))
 }
 

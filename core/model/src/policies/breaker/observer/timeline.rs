@@ -28,14 +28,19 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     sort::by_key(&mut all, |(_, changes)| changes.is_empty());
     all.truncate(ROWS);
     let longest = all.iter().map(|(_, changes)| changes.len()).max();
-    let what = "State of the breaker of each calling process: closed, open, or half open.";
-    let rows = (found > ROWS)
-        .then(|| format!("{ROWS} of {found} breakers are shown, those that changed first."));
-    let spans = (longest >= Some(SPANS)).then(|| format!("Of each the first {SPANS} are shown."));
+    let what =
+        "The state of the circuit breaker in each calling replica: closed, open or half-open.";
+    let rows = (found > ROWS).then(|| {
+        format!(
+            "Showing {ROWS} of {found} circuit breakers, starting with those that changed state."
+        )
+    });
+    let spans =
+        (longest >= Some(SPANS)).then(|| format!("Each row shows only its first {SPANS} states."));
     let definition = [Some(what.to_owned()), rows, spans];
     vec![StateTimeline {
         id: "breakers".to_owned(),
-        title: "Breakers".to_owned(),
+        title: "Circuit breakers".to_owned(),
         definition: definition
             .into_iter()
             .flatten()

@@ -17,13 +17,13 @@ const SLICES: u64 = 20;
 pub(super) enum Wrong {
     /// It let a call pass while open.
     PassedWhileOpen,
-    /// It let more probes pass than it may.
+    /// It admitted more probes than its limit.
     TooManyProbes,
     /// It refused a call while closed.
     RefusedWhileClosed,
     /// It refused a call though it had been open long enough, or had room for a probe.
     RefusedProbe,
-    /// It changed its state without a reason.
+    /// It changed its state without meeting the condition.
     NoReason(BreakerState, BreakerState),
     /// It probed before its time.
     TooEarly,
@@ -34,21 +34,21 @@ pub(super) enum Wrong {
 impl Wrong {
     pub(super) fn says(self) -> String {
         match self {
-            Self::PassedWhileOpen => "let a call pass although it was open".to_owned(),
-            Self::TooManyProbes => "let more probes pass than it may".to_owned(),
-            Self::RefusedWhileClosed => "refused a call although it was closed".to_owned(),
-            Self::RefusedProbe => "refused a call that was due as a probe".to_owned(),
+            Self::PassedWhileOpen => "admitted a call while open".to_owned(),
+            Self::TooManyProbes => "admitted more probes than its limit".to_owned(),
+            Self::RefusedWhileClosed => "rejected a call while closed".to_owned(),
+            Self::RefusedProbe => "rejected a call that should have been a probe".to_owned(),
             Self::NoReason(from, to) => {
                 format!(
-                    "went from {} to {} without a reason",
+                    "went from {} to {} without meeting the condition",
                     from.word(),
                     to.word()
                 )
             }
-            Self::TooEarly => "was half open before it had been open long enough".to_owned(),
+            Self::TooEarly => "became half-open before its open duration had elapsed".to_owned(),
             Self::Stayed(in_state, due) => {
                 format!(
-                    "stayed {} when it had to be {}",
+                    "stayed {} when it should have become {}",
                     in_state.word(),
                     due.word()
                 )

@@ -17,7 +17,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_engine::plan::{Change, Plan};
 use netsplit_engine::recording::{Guarded, Recording};
-use netsplit_engine::vocabulary::{BreakerState, Cause, Observed};
+use netsplit_engine::vocabulary::{BreakerState, Cause, NO_REQUEST, Observed};
 use netsplit_machines::resilience::BreakerSettings;
 
 use account::{Account, Wrong};
@@ -160,7 +160,7 @@ impl<'a> Timetable<'a> {
 fn summary(accounts: &Accounts) -> String {
     let sum = |of: fn(&Account) -> u64| accounts.values().map(of).sum::<u64>();
     format!(
-        "Changes of state: {}, each by the rules. Calls: {} passed while closed, {} while half open, none while open; {} were refused.",
+        "Every state change was valid ({} in total). Calls admitted: {} while closed, {} while half-open, none while open. Calls rejected: {}.",
         sum(|account| account.changes),
         sum(|account| account.passed_closed),
         sum(|account| account.passed_half_open),
@@ -174,13 +174,14 @@ fn evidence(plan: &Plan, step: &Step, wrong: Wrong) -> Evidence {
         What::Asked(call) | What::Told(call) => Some(call.asked.request),
         What::Changed(_) => None,
     };
-    let about = request.map_or(String::new(), |request| format!(", at request {request}"));
+    let request = request.filter(|request| *request != NO_REQUEST);
+    let about = request.map_or(String::new(), |request| format!(" (request {request})"));
     Evidence {
         at: step.at.as_secs(),
         requests: request.into_iter().collect(),
         processes: vec![step.process],
         says: format!(
-            "At {:.3} s the breaker of {} for {} {}{about}.",
+            "At {:.3} s, the circuit breaker in {} for {} {}{about}.",
             step.at.as_secs(),
             topology.processes[step.process as usize].label,
             topology.routes[step.route as usize].label,

@@ -160,8 +160,8 @@ fn a_whole_round_by_the_rules_holds() {
     assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     assert_eq!(
         verdict.says,
-        "Changes of state: 5, each by the rules. Calls: 7 passed while closed, \
-         2 while half open, none while open; 2 were refused."
+        "Every state change was valid (5 in total). Calls admitted: 7 while closed, \
+         2 while half-open, none while open. Calls rejected: 2."
     );
 }
 
@@ -177,35 +177,35 @@ fn it_opens_at_the_threshold_and_only_there() {
     let mut early = History::default();
     early.call(1, false);
     early.change(1, Open, Cause::Calls);
-    early.breaks("from closed to open without a reason");
+    early.breaks("from closed to open without meeting the condition");
     let mut late = History::default();
     late.call(1, false);
     late.call(2, false);
     late.ask(3, true);
     late.change(3, Open, Cause::Calls);
-    late.breaks("stayed closed when it had to be open");
+    late.breaks("stayed closed when it should have become open");
     let mut never = History::default();
     never.call(1, false);
     never.call(2, false);
-    never.breaks("stayed closed when it had to be open");
+    never.breaks("stayed closed when it should have become open");
     never.call(3, true);
-    never.breaks("stayed closed when it had to be open");
+    never.breaks("stayed closed when it should have become open");
 }
 
 #[test]
 fn while_open_no_call_passes_and_none_probes_early() {
     let mut leaky = History::opened();
     leaky.ask(3, true);
-    leaky.breaks("let a call pass although it was open");
+    leaky.breaks("admitted a call while open");
     let mut hasty = History::opened();
     hasty.change(11, HalfOpen, Cause::Time);
-    hasty.breaks("half open before it had been open long enough");
+    hasty.breaks("half-open before its open duration had elapsed");
     let mut stubborn = History::opened();
     stubborn.ask(13, false);
-    stubborn.breaks("refused a call that was due as a probe");
+    stubborn.breaks("rejected a call that should have been a probe");
     let mut jump = History::opened();
     jump.change(12, Closed, Cause::Time);
-    jump.breaks("from open to closed without a reason");
+    jump.breaks("from open to closed without meeting the condition");
 }
 
 #[test]
@@ -213,28 +213,28 @@ fn half_open_lets_its_probes_pass_and_no_more() {
     let mut greedy = History::half_open();
     greedy.ask(12, true);
     greedy.ask(12, true);
-    greedy.breaks("let more probes pass than it may");
+    greedy.breaks("admitted more probes than its limit");
     let mut shy = History::half_open();
     shy.ask(12, false);
-    shy.breaks("refused a call that was due as a probe");
+    shy.breaks("rejected a call that should have been a probe");
     let mut blind = History::half_open();
     blind.call(12, false);
     blind.change(12, Closed, Cause::Calls);
-    blind.breaks("from half open to closed without a reason");
+    blind.breaks("from half open to closed without meeting the condition");
     let mut hopeful = History::half_open();
     hopeful.ask(12, true);
     hopeful.change(13, Closed, Cause::Calls);
-    hopeful.breaks("from half open to closed without a reason");
+    hopeful.breaks("from half open to closed without meeting the condition");
 }
 
 #[test]
 fn while_closed_every_call_passes_and_states_follow_each_other() {
     let mut closed = History::default();
     closed.ask(1, false);
-    closed.breaks("refused a call although it was closed");
+    closed.breaks("rejected a call while closed");
     let mut broken = History::default();
     broken.change(1, HalfOpen, Cause::Time);
-    broken.breaks("from closed to half open without a reason");
+    broken.breaks("from closed to half open without meeting the condition");
 }
 
 #[test]
