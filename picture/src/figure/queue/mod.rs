@@ -306,7 +306,9 @@ fn legend(canvas: &mut Canvas, mut strip: Rect, queue: &Queue) {
     let mut entries = vec![(Paint::Solid(Color::Accent), "busy")];
     let colors = (0..).map(|index| Paint::Solid(dependency_color(index)));
     entries.extend(colors.zip(blocked.iter().map(String::as_str)));
-    entries.push((Paint::Solid(Color::Busy), "queued"));
+    if queue.has_queue {
+        entries.push((Paint::Solid(Color::Busy), "queued"));
+    }
     if node.total(|own| own.expired + own.wasted) > 0 {
         entries.push((Paint::Solid(Color::Bad), "caller timed out"));
     }

@@ -6,8 +6,8 @@ use netsplit_core::unit::Unit;
 
 use super::super::canvas::{Canvas, Color, Paint, Text};
 use super::{
-    Batch, LINE, cells, dependency_color, right_of, take_bottom, take_left, take_right, take_top,
-    write,
+    Batch, LANES, LINE, cells, dependency_color, right_of, take_bottom, take_left, take_right,
+    take_top, write,
 };
 use crate::geometry::{Point, Rect};
 
@@ -63,8 +63,11 @@ pub(super) fn lane(canvas: &mut Canvas, rect: Rect, queue: &Queue, replica: &Rep
         Text::SMALL.colored(color),
         &replica.fault,
     );
-    let share = if count > 40 { 0.42 } else { 0.3 };
-    let threads = take_right(&mut area, width * share);
+    let threads = match (queue.has_queue, count > 40) {
+        (true, true) => take_right(&mut area, width * 0.42),
+        (true, false) => take_right(&mut area, width * 0.3),
+        (false, _) => area,
+    };
     let working = replica
         .busy
         .saturating_sub(replica.wasted + replica.blocked.iter().sum::<u32>());
@@ -73,8 +76,10 @@ pub(super) fn lane(canvas: &mut Canvas, rect: Rect, queue: &Queue, replica: &Rep
     runs.extend(colors.zip(replica.blocked));
     runs.push((Paint::Solid(Color::Accent), working));
     cells(canvas, threads, count, &runs);
-    take_right(&mut area, 8.0);
-    waiting(canvas, area, queue, replica);
+    if queue.has_queue {
+        take_right(&mut area, 8.0);
+        waiting(canvas, area, queue, replica);
+    }
 }
 
 /// Draws a queue with its oldest request next to the threads. The height of a bar is the age of its request.
@@ -132,6 +137,9 @@ fn waiting(canvas: &mut Canvas, mut area: Rect, queue: &Queue, replica: &Replica
         );
         if area.height >= 40.0 {
             let label = format!("timeout {}", Unit::Seconds.print(timeout));
+            let width = Text::SMALL.width(&label).min(area.width) + 4.0;
+            let backing = Rect::new(start.x, start.y - 14.0, width, 13.0);
+            canvas.rect(Paint::Ground, backing, 2.0);
             canvas.text(Text::SMALL, start.shifted(2.0, -8.0), area.width, &label);
         }
     }
@@ -140,99 +148,83 @@ fn waiting(canvas: &mut Canvas, mut area: Rect, queue: &Queue, replica: &Replica
 /// Draws a node in summary: its threads, or a cell per replica if it has many.
 pub(super) fn card(canvas: &mut Canvas, rect: Rect, stage: &Stage, identity: Color) {
     let replicas = stage.replicas.len() as u32;
-    let faulty = stage.replicas.iter().find(|own| !own.fault.is_empty());
-    let all_faulty = faulty.filter(|_| stage.total(|own| own.fault.is_empty().into()) == 0);
-    frame(
-        canvas,
-        rect,
-        identity,
-        all_faulty.map_or(Tone::Plain, |own| own.tone),
-    );
-    if stage.threads.is_none() && faulty.is_none() && stage.note.is_empty() || rect.height < 38.0 {
-        return canvas.text(
-            Text::NAME.centered(),
-            rect.center(),
-            rect.width - 6.0,
-            &stage.label,
-        );
+    let healthy = stage.total(|own| own.fault.is_empty().into());
+    let (tone, health) = health(stage, healthy);
+    let overall = if healthy == 0 { tone } else { Tone::Plain };
+    frame(canvas, rect, identity, overall);
+    if stage.threads.is_none() && health.is_empty() && stage.note.is_empty() || rect.height < 38.0 {
+        let style = Text::NAME.centered();
+        return canvas.text(style, rect.center(), rect.width - 6.0, &stage.label);
     }
     let mut area = Rect::around(rect.center(), rect.width - 14.0, rect.height - 6.0);
     let mut title = take_top(&mut area, LINE);
     write(canvas, &mut title, Text::NAME, &stage.label);
-    let (busy, queued) = (stage.total(|own| own.busy), stage.total(|own| own.queued));
-    let threads = stage
-        .threads
-        .map_or(busy, |own| own.saturating_mul(replicas));
-    let down = stage.total(|own| (own.tone == Tone::Bad).into());
-    let impaired = stage.total(|own| (own.tone == Tone::Busy).into());
-    let is_fleet = replicas > 8;
     let mut lines = Vec::new();
-    if let Some(own) = faulty {
-        let same = stage
-            .replicas
-            .iter()
-            .filter(|other| other.fault == own.fault)
-            .count();
-        let fault = if replicas == 1 {
-            own.fault.clone()
-        } else {
-            format!("{same} {}", own.fault)
-        };
-        let fault = if is_fleet {
-            format!("{} of {replicas} healthy", replicas - down - impaired)
-        } else {
-            fault
-        };
-        if Text::SMALL.width(&fault) <= title.width {
-            write(
-                canvas,
-                &mut title,
-                Text::SMALL.colored(own.tone.into()),
-                &fault,
-            );
-        } else {
-            lines.push((own.tone.into(), fault));
-        }
+    if Text::SMALL.width(&health) <= title.width.max(0.0) {
+        let style = Text::SMALL.colored(tone.into());
+        write(canvas, &mut title, style, &health);
+    } else {
+        lines.push((tone.into(), health));
     }
-    let mut load = format!("{}/{threads} threads busy", busy.min(threads));
-    if Text::SMALL.width(&load) > area.width {
-        load = load.replace(" threads", "");
-    }
-    lines.push(match queued {
-        0 => (Color::Plain, load),
-        _ if area.width > 190.0 => (Color::Busy, format!("{load}, {queued} queued")),
-        _ => (Color::Busy, format!("{queued} queued")),
-    });
+    let (busy, queued) = (stage.total(|own| own.busy), stage.total(|own| own.queued));
+    let threads = stage.threads.map(|own| own.saturating_mul(replicas));
+    lines.push(load(busy, threads, queued, area.width));
     if let Some((_, status)) = stage.note.split_once(": ") {
         lines.push((Color::Plain, status.trim_end_matches(" in use").to_owned()));
     }
     lines.truncate((area.height / 14.0) as usize);
     for (color, line) in lines.iter().rev() {
-        write(
-            canvas,
-            &mut take_bottom(&mut area, 14.0),
-            Text::SMALL.colored(*color),
-            line,
-        );
+        let mut strip = take_bottom(&mut area, 14.0);
+        write(canvas, &mut strip, Text::SMALL.colored(*color), line);
     }
     if area.height < 6.0 {
         return;
     }
-    if is_fleet {
-        let working = stage.total(|own| (own.tone == Tone::Plain && own.busy > 0).into());
-        let runs = [
-            (Paint::Solid(Color::Bad), down),
-            (Paint::Solid(Color::Busy), impaired),
-            (Paint::Solid(Color::Accent), working),
-            (Paint::Tint(Color::Good), replicas),
-        ];
-        cells(canvas, area, replicas, &runs);
+    if stage.replicas.len() > LANES {
+        fleet(canvas, area, stage);
     } else {
-        cells(
-            canvas,
-            area,
-            threads,
-            &[(Paint::Solid(Color::Accent), busy)],
-        );
+        let runs = [(Paint::Solid(Color::Accent), busy)];
+        cells(canvas, area, threads.unwrap_or(busy), &runs);
     }
+}
+
+/// The faults of a node in a few words.
+fn health(stage: &Stage, healthy: u32) -> (Tone, String) {
+    let all = stage.replicas.len();
+    let Some(own) = stage.replicas.iter().find(|own| !own.fault.is_empty()) else {
+        let count = (all > LANES).then(|| format!("{all} replicas"));
+        return (Tone::Plain, count.unwrap_or_default());
+    };
+    match all {
+        1 => (own.tone, own.fault.clone()),
+        _ => (own.tone, format!("{healthy} of {all} healthy")),
+    }
+}
+
+/// The load of a node in as many words as fit.
+fn load(busy: u32, threads: Option<u32>, queued: u32, width: f64) -> (Color, String) {
+    let long = threads.map_or(format!("{busy} in service"), |all| {
+        format!("{}/{all} threads busy", busy.min(all))
+    });
+    match queued {
+        0 if Text::SMALL.width(&long) > width => (Color::Plain, long.replace(" threads", "")),
+        0 => (Color::Plain, long),
+        _ if width > 190.0 => (Color::Busy, format!("{long}, {queued} queued")),
+        _ => (Color::Busy, format!("{queued} queued")),
+    }
+}
+
+/// Draws a cell per replica: down, impaired, busy or idle.
+fn fleet(canvas: &mut Canvas, area: Rect, stage: &Stage) {
+    let replicas = stage.replicas.len() as u32;
+    let down = stage.total(|own| (own.tone == Tone::Bad).into());
+    let impaired = stage.total(|own| (own.tone == Tone::Busy).into());
+    let busy = stage.total(|own| (own.tone == Tone::Plain && own.busy > 0).into());
+    let runs = [
+        (Paint::Solid(Color::Bad), down),
+        (Paint::Solid(Color::Busy), impaired),
+        (Paint::Solid(Color::Accent), busy),
+        (Paint::Tint(Color::Good), replicas),
+    ];
+    cells(canvas, area, replicas, &runs);
 }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::{Change, Plan, Settings};
 use netsplit_engine::recording::{Recording, What};
-use netsplit_engine::vocabulary::{MessageKind, Outcome, Status};
+use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_machines::traffic::{Order, STANDING};
 
 /// One attempt of a call. An event that did not happen is at [`Instant::NEVER`].
@@ -23,11 +23,13 @@ pub(super) struct Attempt {
     pub left: Instant,
     /// When its caller stopped waiting for it.
     pub ended: Instant,
-    /// When its caller or its user timed out, if it was not answered before.
+    /// When its caller, or a caller further upstream, times out.
     pub expires: Instant,
     /// Whether the response was a success, if there was one.
     pub succeeded: Option<bool>,
-    /// The next attempt with the same link, request and number: upstream retries repeat them.
+    /// The attempt that its caller was handling.
+    parent: Option<usize>,
+    /// The previous attempt with the same link, request and number: upstream retries repeat them.
     twin: Option<usize>,
     is_lost: bool,
 }
@@ -63,6 +65,8 @@ struct Fold<'a> {
     attempts: Attempts,
     queues: Vec<Waiting>,
     latest: BTreeMap<Key, usize>,
+    /// The latest attempt that a process has received for a request. The key has the process in place of the link, and no number.
+    handling: BTreeMap<Key, usize>,
 }
 
 /// The link of the request, the client's request and the attempt number.
@@ -94,11 +98,19 @@ impl Attempts {
             },
             queues: vec![Waiting::default(); processes],
             latest: BTreeMap::new(),
+            handling: BTreeMap::new(),
         };
         for entry in &recording.entries {
             fold.apply(entry.at, entry.what);
         }
         let mut own = fold.attempts;
+        for index in 0..own.all.len() {
+            // A parent that answered in time does not wait for this attempt: the call was asynchronous.
+            let parent = own.all[index].parent.map(|parent| own.all[parent]);
+            if let Some(parent) = parent.filter(|parent| parent.left >= parent.expires) {
+                own.all[index].expires = own.all[index].expires.min(parent.expires);
+            }
+        }
         let waited = |index: &usize| own.all[*index].ended - own.all[*index].sent;
         let longest = |sent: &Vec<usize>| sent.iter().map(waited).max().unwrap_or(Span::ZERO);
         own.longest = own.sent.iter().map(longest).collect();
@@ -203,8 +215,6 @@ impl Fold<'_> {
         } else if is_request(kind) && !self.plan.shape.is_between_peers(link.route as u16) {
             let timeout = self.settings.routes[link.route as usize].timeout;
             let ended = timeout.map_or(NEVER, |timeout| now + timeout);
-            let user = self.recording.operations.get(key.1 as usize);
-            let user = user.filter(|own| own.outcome == Some(Outcome::Timeout));
             let index = self.attempts.all.len();
             self.attempts.sent[link.from as usize].push(index);
             self.attempts.all.push(Attempt {
@@ -216,7 +226,8 @@ impl Fold<'_> {
                 started: NEVER,
                 left: NEVER,
                 ended,
-                expires: user.map_or(ended, |own| own.completed.min(ended)),
+                expires: ended,
+                parent: self.handling.get(&(link.from, key.1, 0)).copied(),
                 succeeded: None,
                 twin: self.latest.insert(key, index),
                 is_lost: false,
@@ -244,6 +255,7 @@ impl Fold<'_> {
         }) {
             self.attempts.all[index].arrived = now;
             self.attempts.received[process as usize].push(index);
+            self.handling.insert((process, key.1, 0), index);
             let class = match self.order(process) {
                 Order::Priority => self.priority(key.1),
                 _ => 0,

@@ -45,6 +45,8 @@ pub struct Queue {
     pub dependencies: Vec<Stage>,
     /// The shortest timeout of the callers upstream, in seconds.
     pub timeout: Option<f64>,
+    /// True if any request of the run has to queue at the node.
+    pub has_queue: bool,
     /// The capacity of one replica's queue; `None` is unbounded.
     pub capacity: Option<u32>,
     /// The current request rate and failure ratio, in words.

@@ -43,6 +43,7 @@ pub(super) struct Index {
     /// The subject, if it is a cache or a limiter.
     front: Option<usize>,
     cache: Option<CacheIndex>,
+    has_queue: bool,
 }
 
 /// The route on which a node receives the most attempts.
@@ -101,11 +102,14 @@ impl Index {
         };
         let calls = shape.routes_of[node].iter().copied();
         let calls = calls.filter(|route| !shape.is_between_peers(*route));
+        let processes = shape.topology.nodes[node].processes();
+        let mut bins = processes.flat_map(|own| &recording.processes[own as usize].bins);
         let attempts = Attempts::of(plan, recording);
         Self {
             cache: front.and_then(|node| CacheIndex::new(plan, recording, &attempts, node)),
             gates: Gates::new(recording),
             attempts,
+            has_queue: bins.any(|bin| bin.queue_max > 0),
             node,
             route,
             calls: calls.take(DEPENDENCIES).collect(),
@@ -273,6 +277,7 @@ impl Source for Index {
             gate,
             dependencies: self.calls.iter().map(dependency).collect(),
             timeout: timeouts.min().map(Span::as_secs),
+            has_queue: self.has_queue,
             capacity: settings.nodes[self.node].pool.queue,
             traffic: text::traffic(moment, series),
             history: series.map_or(Vec::new(), |series| history(moment, series)),

@@ -79,7 +79,7 @@ fn cause(queue: &Queue) -> Option<String> {
         let mut faulty = stage.replicas.iter().filter(|own| !own.fault.is_empty());
         if let Some(own) = faulty.next() {
             let verb = match own.fault.as_str() {
-                "host down" => "has its",
+                "host down" => "is unreachable:",
                 fault if fault.ends_with("errors") => "returns",
                 "crashed" => "has",
                 _ => "is",
