@@ -32,7 +32,7 @@ fn main() -> ExitCode {
         Ok(Holds::No) => ExitCode::FAILURE,
         Ok(Holds::Undecided) => ExitCode::from(UNDECIDED),
         Err(issues) => {
-            output::complain(&issues);
+            output::complain(&source::positioned(issues));
             ExitCode::from(REFUSED)
         }
     }

@@ -1,18 +1,24 @@
 //! Sources: a scenario is a lab, a file, a link, or standard input; a history is a file or standard input.
 
+use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
-use netsplit_core::history;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
-use netsplit_core::scenario::Document;
+use netsplit_core::scenario::{Document, located};
+use netsplit_core::{experiment, history};
 
 use crate::output;
 
 /// Maximum number of bytes that are read, so that a wrong file is refused before it fills the memory.
 const LARGEST: usize = 2_000_000;
+
+thread_local! {
+    /// The text of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
+    static SCENARIO_FILES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+}
 
 /// Reads the scenario that a text names, and prints the notices of a link on standard error. Every command loads its
 /// scenarios through this function.
@@ -94,8 +100,24 @@ pub(crate) fn name(text: &str) -> &str {
 /// A scenario that was read, as a link to itself, without a lab and without changes.
 fn document(name: &str, text: Result<String, String>) -> Result<Link, Issues> {
     let text = text.map_err(|problem| issue(name, &problem))?;
-    let document = Document::parse(&text).map_err(|issues| named(name, issues))?;
-    Ok(Link::to(document))
+    let document = Document::parse(&text);
+    SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
+    Ok(Link::to(document.map_err(|issues| named(name, issues))?))
+}
+
+/// Adds the line and column to each issue that a scenario file has by itself. An issue caused by `--set` gets none.
+pub(crate) fn positioned(mut issues: Issues) -> Issues {
+    for text in SCENARIO_FILES.take() {
+        let planned = Document::parse(&text).and_then(|document| experiment::plan(&document));
+        let Err(own) = planned else { continue };
+        let with_positions = located(&text, own.clone());
+        for issue in &mut issues.0 {
+            if let Some(index) = own.0.iter().position(|other| other == issue) {
+                issue.clone_from(&with_positions.0[index]);
+            }
+        }
+    }
+    issues
 }
 
 /// The issues, with the name of the document for those of the document as a whole.
