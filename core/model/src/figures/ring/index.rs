@@ -211,28 +211,7 @@ impl Epoch {
         if layout == Layout::Modulo {
             sample.truncate(MODULO_KEYS);
         }
-        let mut start = 0.0;
-        for chunk in sample.chunks(sample.len().div_ceil(MAX_KEYS).max(1)) {
-            let (position, key, at) = chunk[chunk.len() - 1];
-            let end = (f64::from(position) + 1.0)
-                / if layout == Layout::Ring {
-                    4_294_967_296.0
-                } else {
-                    1.0
-                };
-            let (from, to) = (owners[key as usize], targets[key as usize]);
-            epoch.keys.push((
-                KeyRange {
-                    start,
-                    end,
-                    from,
-                    to,
-                    has_moved: false,
-                },
-                at,
-            ));
-            start = end;
-        }
+        epoch.add_keys(layout, &sample, owners, &targets);
         let figure = &mut epoch.figure;
         for (cell, keys) in matrix.into_iter().enumerate().filter(|(_, keys)| *keys > 0) {
             let (from, to) = ((cell / shards.len()) as u16, (cell % shards.len()) as u16);
@@ -248,6 +227,42 @@ impl Epoch {
         (figure.heading, figure.caption) = describe(settings, figure);
         epoch
     }
+
+    /// Turns the sampled keys (position, key, time of its move) into adjacent ranges.
+    fn add_keys(
+        &mut self,
+        layout: Layout,
+        sample: &[(u32, u32, Instant)],
+        owners: &[u16],
+        targets: &[u16],
+    ) {
+        let mut start = 0.0;
+        for chunk in sample.chunks(sample.len().div_ceil(MAX_KEYS).max(1)) {
+            let (position, key, at) = chunk[chunk.len() - 1];
+            let end = (f64::from(position) + 1.0)
+                / if layout == Layout::Ring {
+                    4_294_967_296.0
+                } else {
+                    1.0
+                };
+            let (from, to) = (owners[key as usize], targets[key as usize]);
+            self.keys.push((
+                KeyRange {
+                    start,
+                    end,
+                    from,
+                    to,
+                    has_moved: false,
+                },
+                at,
+            ));
+            start = end;
+        }
+        if let (Layout::Ring, Some((first, _))) = (layout, self.keys.first_mut()) {
+            // The arc of the first key begins at the last key, before the top of the ring.
+            first.start = start - 1.0;
+        }
+    }
 }
 
 /// The heading and the caption.
@@ -255,7 +270,7 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
     let in_use = settings.in_use.len();
     let (heading, rule) = match figure.layout {
         Layout::Modulo => (
-            format!("Modulo hashing: shard = key mod {in_use}"),
+            format!("Modulo hashing: shard = (key mod {in_use}) + 1"),
             "Consecutive keys go to the shards in turn.",
         ),
         Layout::Ranges => (
