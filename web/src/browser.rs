@@ -57,6 +57,11 @@ pub fn prefers(query: &str) -> bool {
     list.is_some_and(|list| list.matches())
 }
 
+/// The first element that matches a selector.
+pub fn find(selector: &str) -> Option<Element> {
+    document().query_selector(selector).ok()?
+}
+
 /// Scrolls as little as it takes to see an element.
 pub fn bring_into_sight(element: &Element) {
     let options = ScrollIntoViewOptions::new();

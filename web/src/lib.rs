@@ -62,7 +62,7 @@ fn report_panics() {
             let _ = alert.set_attribute("role", "alert");
             let _ = alert.set_attribute("class", "dead");
             alert.set_text_content(Some(&format!(
-                "Netsplit has stopped ({panic}). Reload the page."
+                "Netsplit stopped because of an internal error ({panic}). Reload the page."
             )));
             let _ = root.append_child(&alert);
         }

@@ -73,12 +73,12 @@ fn employ(desk: &Rc<RefCell<Desk>>) {
     let Some(sampler) = engine::hire() else {
         return fail(
             &Rc::downgrade(desk),
-            "this browser does not allow a worker here",
+            "this browser blocks Web Workers on this page",
         );
     };
     let (heard, failed, own) = (Rc::downgrade(desk), Rc::downgrade(desk), sampler.clone());
     let hear = move |event| hear(&heard, &own, &event);
-    let fail = move || fail(&failed, "a worker stopped with an error");
+    let fail = move || fail(&failed, "a Web Worker stopped with an error");
     engine::instruct(&sampler, "startSampler", hear, fail);
     desk.borrow_mut().samplers.push(sampler);
 }

@@ -73,6 +73,8 @@ pub enum Action {
     Speed(f64),
     /// Part that the inspector shows.
     Select(Option<Selection>),
+    /// Shows a figure, or the architecture diagram, by its id.
+    Figure(String),
     /// Content below the diagram.
     Tab(Tab),
     /// Other lines of the log are sought.
@@ -138,6 +140,7 @@ impl Reducible for State {
             Action::Play(playing) => state.play(playing),
             Action::Speed(speed) => state.chosen_speed = Some(speed.clamp(SLOWEST, FASTEST)),
             Action::Select(selection) => state.selection = selection,
+            Action::Figure(id) => state.choose_figure(id),
             Action::Tab(tab) => state.open_tab(tab),
             Action::Sift(sought) => state.sought = sought,
             Action::Follow(requests) => {
@@ -147,7 +150,10 @@ impl Reducible for State {
             Action::Look(looking) => state.look(looking),
             Action::Deselect => state.deselect(),
             Action::Show(dialog) => state.dialog = dialog,
-            Action::Pin => state.pin(),
+            Action::Pin => {
+                state.chosen_figure = None;
+                state.pin();
+            }
             Action::Unpin => state.unpin(),
             Action::Name(run, name) => state.name(run, &name),
             Action::Swap => state.step(Step::Swap),
@@ -164,9 +170,11 @@ impl Reducible for State {
 impl State {
     /// Another lab: what belongs to the person stays, what belongs to the lab goes.
     pub(super) fn replace(&mut self, link: &Opened, manner: Manner) {
-        let before = self.clone();
+        let (before, opened) = (self.clone(), Self::open(link));
         *self = Self {
             run: before.run + 1,
+            first_run: before.run + 1,
+            reveal: (before.reveal.0 + 1, opened.reveal.1),
             steps: before.steps,
             asked: before.asked,
             visited: (manner == Manner::Own).then(|| Shared::new(link.address.clone())),
@@ -174,7 +182,7 @@ impl State {
             theme: before.theme,
             range: before.range,
             editing: before.editing.map(|_| Shared::default()),
-            ..Self::open(link)
+            ..opened
         };
     }
 
@@ -296,12 +304,7 @@ impl State {
             Response::Explained { run, explanation } => {
                 self.why = Some((run, Shared::new(*explanation)));
             }
-            Response::Figure { run, names, figure } if run == self.shown => {
-                if *self.figures != names {
-                    self.figures = Shared::new(names);
-                }
-                self.figure = figure.map(|figure| Shared::new(*figure));
-            }
+            Response::Figure { run, names, figure } => self.receive_figure(run, names, figure),
             Response::Amended(amended) => self.amended(amended),
             Response::Linked {
                 run,
@@ -313,7 +316,6 @@ impl State {
             | Response::Inspected { .. }
             | Response::Operations { .. }
             | Response::SpaceTime { .. }
-            | Response::Figure { .. }
             | Response::Why { .. }
             | Response::Written { .. } => {}
         }

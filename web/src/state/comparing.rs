@@ -9,6 +9,7 @@ use crate::shared::Shared;
 impl State {
     pub(super) fn compare(&mut self, before: Shared<Design>, after: Shared<Design>) {
         self.dialog = None;
+        self.chosen_figure = None;
         self.names = Shared::default();
         self.edit_to(before);
         self.following = Some((after, self.seed()));

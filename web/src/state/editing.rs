@@ -1,6 +1,7 @@
 //! Changes of the diagram and of the text, and what became of the last one.
 
 use netsplit_core::editor::Edit;
+use netsplit_core::figures::DIAGRAM;
 use netsplit_core::params::Issues;
 use netsplit_core::session::{Design, Intention};
 
@@ -24,6 +25,7 @@ impl State {
     pub(super) fn edit_design(&mut self, open: bool) {
         self.editing = open.then(Shared::default);
         self.draft = None;
+        self.chosen_figure = Some(DIAGRAM.to_owned());
     }
 
     /// Selects what is new in the diagram, and says what has gone.
@@ -40,7 +42,7 @@ impl State {
         }
         let told = || {
             format!(
-                "Went with it: {}. Undo brings all back.",
+                "Also removed: {}. Undo restores everything.",
                 dropped.join(", ")
             )
         };

@@ -101,14 +101,21 @@ impl Proof {
         self.badge.strip_prefix(WANTED).unwrap_or(&self.badge)
     }
 
-    /// The same verdict of another run.
-    fn renewed(&self, summary: &Summary) -> Self {
-        let mut verdicts = summary.verdicts.iter();
-        let verdict = verdicts.find(|verdict| verdict.id == self.id());
-        Self {
-            badge: self.badge.clone(),
-            evidence: verdict.and_then(|verdict| verdict.evidence.clone()),
-        }
+    /// The same verdict of another run. An SLO is identified by its position, so that it stays open when it is edited.
+    fn renewed(&self, before: Option<&Summary>, summary: &Summary) -> Self {
+        let edited = || {
+            let want = self.badge.strip_prefix(WANTED)?;
+            let index = before?.objectives.iter().position(|one| one.want == want)?;
+            Some(format!("{WANTED}{}", summary.objectives.get(index)?.want))
+        };
+        let mut proof = Self {
+            badge: edited().unwrap_or_else(|| self.badge.clone()),
+            evidence: None,
+        };
+        proof.evidence = summary
+            .verdict(proof.id())
+            .and_then(|verdict| verdict.evidence.clone());
+        proof
     }
 
     fn requests(&self) -> Option<Vec<u32>> {
@@ -288,7 +295,9 @@ impl State {
         // A link may say what to look at before there is a run.
         let stays = self.summary.as_ref().is_none_or(same);
         let before = std::mem::take(&mut self.look);
-        let proof = before.proof.map(|proof| proof.renewed(summary));
+        let proof = before
+            .proof
+            .map(|proof| proof.renewed(self.summary.as_deref(), summary));
         let requests = proof.as_ref().and_then(Proof::requests);
         let key_of = requests
             .as_ref()

@@ -3,6 +3,8 @@
 mod action;
 mod comparing;
 mod editing;
+mod faults;
+mod figure;
 mod history;
 mod look;
 mod samples;
@@ -25,6 +27,7 @@ use netsplit_core::views::{Explanation, WantedRequests};
 
 pub use action::Action;
 pub use editing::Typed;
+pub use faults::{FaultList, PART_SLIDERS, plain_control};
 use history::History;
 pub use look::{Look, Looking, Proof, WANTED, Window};
 pub use netsplit_core::scenario::Tab;
@@ -135,6 +138,14 @@ pub struct State {
     pub figures: Shared<Vec<FigureName>>,
     /// The figure at the cursor; `None` while the architecture diagram is shown.
     pub figure: Option<Shared<Figure>>,
+    /// Number of the run that `figure` and `figures` belong to; 0 before the first response.
+    figure_run: u32,
+    /// Number of the first run of this lab. Responses about earlier runs belong to another lab.
+    first_run: u32,
+    /// Results of the run before the last try, until the next change.
+    pub before_try: Option<Shared<Summary>>,
+    /// The view to scroll into sight, and a counter that increases with each request to do so.
+    pub reveal: (u32, Reveal),
     /// Light, dark, or as the system says.
     pub theme: Theme,
     /// True if the simulation does not answer.
@@ -150,6 +161,17 @@ pub enum Selection {
     Process(String),
     /// A call, `caller->callee`.
     Call(String),
+}
+
+/// A view that a link or a try opens.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reveal {
+    /// The tiles and the figure.
+    Results,
+    /// The explanation of a verdict.
+    Verdict,
+    /// The tabs below the figure.
+    Panel,
 }
 
 /// A dialog over the page.
@@ -182,7 +204,7 @@ impl Missing {
     /// A lab that has come and is no scenario.
     pub fn unreadable(query: &str, fragment: &str, issues: &Issues) -> Self {
         Self {
-            says: format!("the lab could not be read: {issues}"),
+            says: format!("The lab could not be read: {issues}"),
             query: query.to_owned(),
             fragment: fragment.to_owned(),
         }
@@ -263,13 +285,6 @@ impl Selection {
 }
 
 impl State {
-    /// Id or family of the figure to show.
-    pub fn wanted_figure(&self) -> &str {
-        self.chosen_figure
-            .as_deref()
-            .unwrap_or(&self.outline.figure)
-    }
-
     /// The page as a link opens it.
     pub fn open(link: &Opened) -> Self {
         let (design, seed) = link.first.clone();
@@ -318,6 +333,10 @@ impl State {
             chosen_figure: None,
             figures: Shared::default(),
             figure: None,
+            figure_run: 0,
+            first_run: 1,
+            before_try: None,
+            reveal: (0, Reveal::Results),
             theme: Theme::Auto,
             broken: false,
         };

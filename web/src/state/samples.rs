@@ -116,19 +116,22 @@ impl Task for Samples {
 
     fn says(&self, current: bool) -> String {
         let all = self.all();
+        let runs = if all == 1 { "run" } else { "runs" };
         let ended = if self.done < all {
-            format!(", after {} of {all} runs", self.done)
+            format!(" after {} of {all} {runs}", self.done)
         } else {
             String::new()
         };
         match &self.broken {
-            Some(why) => format!("The simulation was stopped{ended}: {why}."),
+            Some(why) => format!("The simulation stopped{ended}: {why}."),
             None if !current => {
-                format!("The scenario has changed: this is of the earlier design{ended}.")
+                format!(
+                    "The scenario has changed. These results are for the earlier design{ended}."
+                )
             }
             None if self.cancelled => format!("Cancelled{ended}."),
-            None if self.is_over() => format!("{all} runs have ended."),
-            None => format!("{all} runs are under way."),
+            None if self.is_over() => format!("Finished {all} {runs}."),
+            None => format!("{all} {runs} in progress."),
         }
     }
 
@@ -171,10 +174,10 @@ mod tests {
         assert_eq!(in_step[0], in_step[1]);
         assert_eq!(in_step[0][0].holds[0].0, "1");
         assert_eq!(samples.of(0).count(), 2);
-        assert!(samples.says(true).contains("under way"));
+        assert!(samples.says(true).contains("in progress"));
         samples.cancel();
         assert!(samples.is_over());
-        assert_eq!(samples.says(true), "Cancelled, after 4 of 6 runs.");
+        assert_eq!(samples.says(true), "Cancelled after 4 of 6 runs.");
         assert!(samples.says(false).contains("earlier design"));
     }
 

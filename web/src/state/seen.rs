@@ -1,7 +1,8 @@
 //! The part of the page's state that a link carries beside the settings: what is open, and where.
 
 use super::look::Window;
-use super::{Selection, State, Tab};
+use super::{Reveal, Selection, State, Tab};
+use netsplit_core::figures::DIAGRAM;
 use netsplit_core::time::Span;
 
 impl State {
@@ -15,8 +16,16 @@ impl State {
                 "name-b" => self.name(1, value),
                 "proof" => self.awaited = Some(value.clone()),
                 "chart" => self.chart = Some(value.clone()),
+                "figure" => self.chosen_figure = Some(value.clone()),
                 _ => {}
             }
+        }
+        if self.selection.is_some() && self.chosen_figure.is_none() {
+            self.chosen_figure = Some(DIAGRAM.to_owned());
+        }
+        // A chart scrolls itself into sight.
+        if self.tab != Tab::Charts {
+            self.reveal(Reveal::Panel);
         }
         if let Some((from, to)) = stretch {
             self.look.window = Window::Between(from, to);
@@ -40,7 +49,8 @@ impl State {
         };
         let chart = self.chart.clone().filter(|_| self.tab == Tab::Charts);
         let chart = chart.map(|chart| ("chart", chart));
-        let all = [tab, selection, proof, stretch, chart]
+        let figure = self.linked_figure().map(|id| ("figure", id));
+        let all = [tab, selection, proof, stretch, chart, figure]
             .into_iter()
             .flatten();
         all.map(|(name, value)| (name.to_owned(), value)).collect()

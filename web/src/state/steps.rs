@@ -1,9 +1,11 @@
 //! Steps that change the settings. The worker carries out intentions, one at a time; later steps wait, so that they keep their order.
 
 use netsplit_core::params::Issues;
+use netsplit_core::scenario::Document;
 use netsplit_core::session::{Amended, Intention, Reading, Source};
 
 use super::editing::TEXT;
+use super::faults::{FaultList, PartSlider};
 use super::{Entry, Missing, State, Topic};
 use crate::shared::Shared;
 
@@ -49,11 +51,26 @@ impl State {
             return None;
         };
         Some(Reading::Amend {
-            intention: intention.clone(),
+            intention: self.resolve(intention).unwrap_or_else(|| intention.clone()),
             scenario: self.design().text().to_owned(),
             original: self.original.text().to_owned(),
             seed: self.seed(),
         })
+    }
+
+    /// The intention that the worker gets for a value that is not a plain parameter.
+    fn resolve(&self, intention: &Intention) -> Option<Intention> {
+        let Intention::Set(name, text) = intention else {
+            return None;
+        };
+        if let Some((slider, part)) = PartSlider::named(name) {
+            return Some(slider.intention(part, text, &FaultList::of(self.design())));
+        }
+        // Only the planner can check an SLO. `Write` plans the scenario, so an invalid SLO is refused in its field.
+        name.strip_prefix("objectives.")?.strip_suffix(".want")?;
+        let mut document = Document::parse(self.design().text()).ok()?;
+        document.set(name, text.trim().into()).ok()?;
+        Some(Intention::Write(document.text()))
     }
 
     /// True while a step has not been taken yet.

@@ -249,7 +249,7 @@ impl Sweep {
             return Ok(());
         }
         let [min, max] = [min, max].map(|end| kind.print(end));
-        Err(format!("found {text}, allowed is {min} to {max}"))
+        Err(format!("expected {min} to {max}, found {text}"))
     }
 
     /// The scenario with each of the values.

@@ -1,3 +1,4 @@
+mod playground;
 mod steps;
 
 use std::rc::Rc;
@@ -125,7 +126,7 @@ fn a_refused_value_changes_nothing_and_is_explained() {
     assert_eq!(value(&state, "rate"), "150/s");
     let refusal = Entry::find(&state.entries, "rate").expect("it is refused");
     assert_eq!(refusal.text, "fast");
-    assert!(refusal.problem.unwrap().contains("allowed is a rate"));
+    assert!(refusal.problem.unwrap().contains("a rate"));
     let state = state.after(set("rate", "200/s", false));
     assert!(state.entries.is_empty());
 }
@@ -551,7 +552,7 @@ fn the_diagram_changes_and_every_change_can_be_taken_back() {
     assert_eq!(after.selection, Some(Selection::Node("store".to_owned())));
     assert!(read(after.design()).get("nodes.store").is_some() && after.run > before.run);
     let refused = after.after(add("nothing", "app"));
-    assert!(refused.editing.as_ref().unwrap()[0].contains("allowed is one of client"));
+    assert!(refused.editing.as_ref().unwrap()[0].contains("one of client"));
     let back = refused.after(Action::Undo);
     assert_eq!(back.design().text(), before.design().text());
     assert!(back.after(Action::Editor(false)).editing.is_none());

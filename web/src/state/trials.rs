@@ -30,7 +30,7 @@ impl Trials {
     /// An experiment that has not begun.
     pub fn new(brief: Brief) -> Self {
         let report = Report {
-            stage: "No run has ended yet".to_owned(),
+            stage: "No run has finished yet".to_owned(),
             steps: (0, 1),
             ..Report::default()
         };
@@ -101,9 +101,11 @@ impl Task for Trials {
         }
         let stage = &self.report.stage;
         match &self.broken {
-            Some(why) => format!("The simulation was stopped: {why}. {stage}."),
+            Some(why) => format!("The simulation stopped: {why}. {stage}."),
             None if !current => {
-                format!("The scenario has changed: this is of the earlier design. {stage}.")
+                format!(
+                    "The scenario has changed. These results are for the earlier design. {stage}."
+                )
             }
             None if self.cancelled => format!("Cancelled. {stage}."),
             None => format!("{stage}."),

@@ -1,11 +1,12 @@
 //! Things to try: a click on one sets what it sets, goes where it goes, and opens what it shows.
 
+use netsplit_core::figures::DIAGRAM;
 use netsplit_core::params::shorten;
 use netsplit_core::scenario::Shown;
 use netsplit_core::session::{Design, Offer};
 
 use super::history::Edit;
-use super::{Looking, Proof, Selection, State, WANTED};
+use super::{Looking, Proof, Reveal, Selection, State, WANTED};
 use crate::shared::Shared;
 
 impl State {
@@ -26,14 +27,17 @@ impl State {
         if !edit.done.contains(&place) {
             edit.done.push(place);
         }
+        let (run, before) = (self.run, self.summary.clone());
         self.take(edit, None);
         if let Some(one) = outline.tries.get(place as usize) {
             self.show_all(one);
         }
+        self.before_try = before.filter(|_| self.run != run);
     }
 
     fn show_all(&mut self, one: &Offer) {
         self.point_at_nothing();
+        self.reveal(Reveal::Results);
         if let Some(at) = one.at {
             self.seek(at);
         }
@@ -41,17 +45,32 @@ impl State {
             match shown {
                 Shown::Metric(id) => self.pointed.change().push(id.clone()),
                 Shown::Verdict(id) => self.awaited = Some(id.clone()),
-                Shown::Tab(tab) => self.open_tab(*tab),
-                Shown::Select(name) => self.selection = Some(Selection::named(name)),
+                Shown::Tab(tab) => {
+                    self.open_tab(*tab);
+                    self.reveal(Reveal::Panel);
+                }
+                Shown::Select(name) => {
+                    self.selection = Some(Selection::named(name));
+                    self.chosen_figure = Some(DIAGRAM.to_owned());
+                }
             }
         }
+        if let Some(id) = &one.figure {
+            self.choose_figure(id.clone());
+        }
         self.open_awaited();
+    }
+
+    /// Asks the page to scroll a view into sight.
+    pub(super) fn reveal(&mut self, target: Reveal) {
+        self.reveal = (self.reveal.0 + 1, target);
     }
 
     /// Points at nothing any more.
     pub(super) fn point_at_nothing(&mut self) {
         self.pointed = Shared::default();
         self.awaited = None;
+        self.before_try = None;
     }
 
     /// Says so if the chart that a link leads to is not there.
@@ -61,7 +80,10 @@ impl State {
         };
         let mut known = summary.charts.iter().map(|chart| &chart.id);
         if !known.any(|known| known == id) {
-            let says = format!("This run has no chart called {}.", shorten(id));
+            let says = format!(
+                "The link opens the chart \"{}\", but this run has no such chart.",
+                shorten(id)
+            );
             self.problems.change().push(says);
             self.chart = None;
         }
@@ -80,7 +102,9 @@ impl State {
         let mut objectives = summary.objectives.iter();
         let is_wanted = objectives.any(|objective| objective.want == id);
         if verdict.is_none() && !is_wanted {
-            let problem = format!("This run is not judged by \"{id}\", which the link opens.");
+            let problem = format!(
+                "The link opens the verdict \"{id}\", but this run has no such verdict or SLO."
+            );
             return self.problems.change().push(problem);
         }
         let badge = if is_wanted {
@@ -89,6 +113,14 @@ impl State {
             id
         };
         let evidence = verdict.and_then(|verdict| verdict.evidence.clone());
+        let has_view = evidence
+            .as_ref()
+            .is_some_and(|one| !one.requests.is_empty() || !one.processes.is_empty());
+        self.reveal(if has_view {
+            Reveal::Panel
+        } else {
+            Reveal::Verdict
+        });
         self.look(Looking::Proof(Some(Proof { badge, evidence })));
     }
 }

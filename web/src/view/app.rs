@@ -3,27 +3,17 @@
 use std::rc::Rc;
 
 use netsplit_core::formats::Format;
-use netsplit_core::frame::Frame;
-use netsplit_core::scenario::ControlState;
 use yew::prelude::*;
 
 use super::banner::Banner;
-use super::beside::{Beside, Differences};
-use super::coarse;
-use super::controls::Control;
-use super::diagram::Diagram;
-use super::editor::Editor;
-use super::faults::Faults;
+use super::beside::Differences;
 use super::gallery::Gallery;
 use super::guidance::Guidance;
-use super::header::{Header, logo};
+use super::header::Header;
 use super::help::Help;
-use super::icon::Icon;
-use super::inspector::Inspector;
 use super::panel::Panel;
-use super::parameters::Parameters;
+use super::reveal::use_reveal;
 use super::share::Share;
-use super::sheets;
 use super::size::use_size;
 use super::step::{Step, use_steps};
 use super::story::{Story, use_glossary};
@@ -32,11 +22,10 @@ use super::tiles::Tiles;
 use super::timeline::Timeline;
 use super::verdicts::Verdicts;
 use super::wiring::{self, Handle};
-use crate::address;
-use crate::embed::{Embed, Pictures};
+use super::{coarse, sheets, side, stage};
+use crate::embed::Embed;
 use crate::labs::Opening;
-use crate::shared::Shared;
-use crate::state::{Action, Dialog, Entry, Range, State, Topic};
+use crate::state::{Dialog, State};
 
 /// Properties of the page.
 #[derive(Properties, PartialEq)]
@@ -72,25 +61,25 @@ pub fn App(props: &AppProps) -> Html {
         Callback::from(move |forward| wiring::step(&state, &engine, forward))
     };
     let sheet = sheets::use_sheet(&state);
-    let is_covered = !embed.on && (sheet.is_some() || state.selection.is_some());
+    use_reveal(&state, step == Step::Shown && !embed.on);
     if embed.on {
         return html! { <div class="app embed" ref={place}>{ super::embedded::draw(&state, &embed, step) }</div> };
     }
-    let bare = embed.controls.as_ref().is_some_and(Vec::is_empty);
+    let is_selected = state.selection.is_some();
+    let is_covered = sheet.is_some() || is_selected;
     html! {
-        <div class={classes!("app", bare.then_some("bare"), embed.on.then_some("embed"), is_covered.then_some("covered"), if embed.on { None } else { sheets::class(&sheet) })} ref={place}>
-            if embed.on { { small_head(&state) } } else { { head(&state) } }
+        <div class={classes!("app", "page", is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={place}>
+            { head(&state) }
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
-            if !embed.on {
-                <Story outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()} done={state.done()} dispatch={state.dispatcher()} />
-            }
-            { middle(&state, &embed, step) }
-            { side(&state, &embed, step) }
+            <Story lab={state.lab.clone()} outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()}
+                done={state.done()} dispatch={state.dispatcher()} />
+            { middle(&state, step) }
+            { side::draw(&state, step) }
             if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
                 <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
                     playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
             }
-            if !embed.on { { sheets::buttons(&sheet) } }
+            { sheets::buttons(&sheet) }
             { dialog(&state, on_write) }
         </div>
     }
@@ -103,47 +92,27 @@ fn head(state: &Handle) -> Html {
     }
 }
 
-/// In a frame there is room for the title and the way out.
-fn small_head(state: &Handle) -> Html {
-    html! {
-        <header class="top">
-            <span class="logo">{ logo() }</span>
-            <h1 class="crumb">{ &state.outline.title }</h1>
-            <span class="gap" />
-            <a class="out" href={address::link(state, true, &[])} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
-        </header>
-    }
-}
-
-fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
-    let Some((summary, frame)) = state.summary.clone().zip(state.frame.clone()) else {
+fn middle(state: &Handle, step: Step) -> Html {
+    let Some(summary) = state.summary.clone() else {
         return html! { <main class="main">{ before_a_run(state) }</main> };
     };
     let cursor = coarse(state.cursor, summary.duration);
     let dispatch = state.dispatcher();
     let why = state.why.clone().filter(|(run, _)| *run == state.shown);
     let why = why.map(|(_, why)| why);
-    let has_panel = embed.pictures != Pictures::Diagram && step >= Step::Panel;
+    let has_panel = step >= Step::Panel;
     html! {
         <main class="main">
-            { refused(state, "These settings cannot be run; the picture is of those before.") }
+            { refused(state, "These settings are invalid. The results below are from the last valid run.") }
             if let Some(baseline) = &state.baseline {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
-            if embed.pictures != Pictures::Diagram {
-                <Verdicts summary={summary.clone()} baseline={state.baseline.clone()} proof={state.look.proof.clone()} dispatch={dispatch.clone()} />
-            }
-            if embed.pictures != Pictures::Diagram || embed.tiles.is_some() {
-                <Tiles only={embed.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} pointed={state.pointed.clone()} {cursor}
-                    dispatch={has_panel.then(|| dispatch.clone())} />
-            }
-            if embed.pictures != Pictures::Charts && step >= Step::Diagram {
-                <section class="card diagram" aria-label="Diagram">
-                    if !embed.on { { editor(state) } }
-                    { diagrams(state, frame) }
-                </section>
-            }
+            <Verdicts summary={summary.clone()} baseline={state.baseline.clone()} proof={state.look.proof.clone()}
+                entries={state.look.proof.as_ref().map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
+            <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} pointed={state.pointed.clone()}
+                before={state.before_try.clone().filter(|_| state.is_current())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+            if step >= Step::Diagram { { stage::draw(state) } }
             { notices(state) }
             if let Some(study) = &state.study {
                 <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.pinned()} dispatch={dispatch.clone()} />
@@ -156,46 +125,17 @@ fn middle(state: &Handle, embed: &Embed, step: Step) -> Html {
     }
 }
 
-/// The diagram, with that of A beside it once a run is pinned.
-fn diagrams(state: &Handle, frame: Shared<Frame>) -> Html {
-    let Some(summary) = state.summary.clone() else {
-        return Html::default();
-    };
-    let (selection, dispatch) = (state.selection.clone(), state.dispatcher());
-    let diagram = html! {
-        <Diagram key={state.lab.clone().unwrap_or_default()} {summary} {frame} selection={selection.clone()}
-            current={state.issues.0.is_empty()} dispatch={dispatch.clone()} />
-    };
-    match state.baseline.clone() {
-        Some(baseline) => {
-            html! { <Beside {baseline} names={state.names.clone()} cursor={state.cursor} {selection} {dispatch}>{ diagram }</Beside> }
-        }
-        None => diagram,
-    }
-}
-
-/// The editor of the diagram, or the way to it.
-fn editor(state: &Handle) -> Html {
-    let dispatch = state.dispatcher();
-    if let Some(told) = &state.editing {
-        return html! { <Editor design={state.design().clone()} selection={state.selection.clone()} told={told.clone()}
-        draft={state.draft.clone()} issues={state.issues.clone()} {dispatch} /> };
-    }
-    let open = move |_: MouseEvent| dispatch.dispatch(Action::Editor(true));
-    html! { <button type="button" class="edit" data-study="" onclick={open}>{ "Edit" }</button> }
-}
-
 /// Content of the middle before the first picture, or where none will come.
 fn before_a_run(state: &State) -> Html {
     if state.issues.0.is_empty() {
         let says = if state.broken {
-            "There is no picture, because the simulation does not run here."
+            "The simulation could not run in this browser."
         } else {
-            "The simulation starts."
+            "Starting the simulation\u{2026}"
         };
         return html! { <p class="nothing" role="status">{ says }</p> };
     }
-    refused(state, "This scenario cannot be run.")
+    refused(state, "This scenario is invalid.")
 }
 
 /// Reasons why the present settings cannot be run; nothing if they can.
@@ -229,126 +169,9 @@ fn notices(state: &State) -> Html {
         <div class="notices" role="status">
             { list(first) }
             if !more.is_empty() {
-                <details><summary>{ format!("{} more", more.len()) }</summary>{ list(more) }</details>
+                <details><summary>{ format!("Show {} more", more.len()) }</summary>{ list(more) }</details>
             }
         </div>
-    }
-}
-
-fn side(state: &Handle, embed: &Embed, step: Step) -> Html {
-    if embed.on && embed.controls.as_ref().is_some_and(Vec::is_empty) {
-        return Html::default();
-    }
-    let wanted = |control: &ControlState| {
-        embed
-            .controls
-            .as_ref()
-            .is_none_or(|names| names.contains(&control.name))
-    };
-    let changed = state
-        .design()
-        .controls
-        .iter()
-        .filter(|control| control.is_changed())
-        .count();
-    html! {
-        <aside class="side" aria-label="Controls">
-            <section class="controls">
-                <div class="row">
-                    <h2>{ "Controls" }</h2>
-                    <span class="gap" />
-                    if changed > 0 {
-                        <span class="count">{ format!("{changed} changed") }</span>
-                    }
-                </div>
-                { for state.design().controls.iter().enumerate().filter(|(_, control)| wanted(control)).map(|(place, control)| html! {
-                    <div key={control.name.clone()}>
-                        <Control control={control.clone()} entry={Entry::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
-                        if state.editing.is_some() { { definition(state, place) } }
-                    </div>
-                }) }
-            </section>
-            if !embed.on {
-                { inspector(state, step) }
-                { compare(state) }
-                { faults(state) }
-            }
-        </aside>
-    }
-}
-
-/// The range, the step and the words of a control, which can be changed with the design.
-fn definition(state: &Handle, place: usize) -> Html {
-    html! {
-        <details class="part">
-            <summary>{ "Range and words" }</summary>
-            <Parameters paths={vec![format!("controls.{place}")]} design={state.design().clone()} original={state.original.clone()}
-                entries={state.entries.clone()} dispatch={state.dispatcher()} />
-        </details>
-    }
-}
-
-/// The baseline: pinned, let go of, exchanged; and questions that one run cannot answer.
-fn compare(state: &Handle) -> Html {
-    let dispatch = state.dispatcher();
-    let send = |action: fn() -> Action| {
-        let dispatch = state.dispatcher();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
-    };
-    html! {
-        <section class="compare">
-            <h2>{ "Compare" }</h2>
-            <div class="buttons">
-                if state.baseline.is_some() {
-                    <button type="button" onclick={send(|| Action::Swap)}>{ Icon::Swap.draw() }{ "Swap" }</button>
-                    <button type="button" onclick={send(|| Action::Unpin)}>{ Icon::Close.draw() }{ "Clear" }</button>
-                } else {
-                    <button type="button" onclick={send(|| Action::Pin)}>{ Icon::Pin.draw() }{ "Pin this run as A" }</button>
-                }
-                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Advice)))}>{ "Advice" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Check)))}>{ "Check 30 seeds" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Sweep(Range::default()))))}>{ "Sweep a control" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Search(None))))}>{ "Find a failure" }</button>
-                if let Some(want) = state.violated() {
-                    <button type="button" data-study="" onclick={move |_| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want.clone()))))}>
-                        { "When was it decided?" }
-                    </button>
-                }
-            </div>
-        </section>
-    }
-}
-
-/// Faults of the run that is shown.
-fn faults(state: &Handle) -> Html {
-    let Some(summary) = state.summary.clone() else {
-        return Html::default();
-    };
-    html! {
-        <Faults key={state.lab.clone().unwrap_or_default()} {summary} design={state.design().clone()} original={state.original.clone()}
-            entries={state.entries.clone()} dispatch={state.dispatcher()} />
-    }
-}
-
-fn inspector(state: &Handle, step: Step) -> Html {
-    let Some(((summary, frame), selection)) = state
-        .summary
-        .clone()
-        .zip(state.frame.clone())
-        .zip(state.selection.clone())
-    else {
-        return html! { <p class="hint">{ "Click a node or call to inspect or break it." }</p> };
-    };
-    let state_tables = state
-        .state_tables
-        .clone()
-        .filter(|(node, _)| state.selected_node() == Some(*node));
-    let state_tables = state_tables
-        .map(|(_, state_tables)| state_tables)
-        .unwrap_or_default();
-    html! {
-        <Inspector {selection} {summary} {frame} {state_tables} editing={state.editing.is_some()} design={state.design().clone()} original={state.original.clone()}
-            entries={state.entries.clone()} drawn={step == Step::Shown} dispatch={state.dispatcher()} />
     }
 }
 

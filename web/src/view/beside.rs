@@ -52,7 +52,7 @@ pub fn Beside(props: &BesideProps) -> Html {
             <button type="button" class="both" data-study="" aria-pressed={both.to_string()} onclick={flip}>{ "Show A" }</button>
             if both { { a } }
             <figure key="b" aria-label="Diagram of B">
-                if both { { caption("B", &props.names[1], "as it is now") } }
+                if both { { caption("B", &props.names[1], "current settings") } }
                 { for props.children.iter() }
             </figure>
         </div>
@@ -118,7 +118,7 @@ pub fn Differences(props: &DifferencesProps) -> Html {
         all.push(("Seed".to_owned(), seeds));
     }
     if all.is_empty() {
-        return html! { <p class="between">{ "A is pinned. Change something: tiles and charts show the difference, under the same luck." }</p> };
+        return html! { <p class="between">{ "Run A is pinned. Change a setting, and the tiles and charts show the difference on the same seed." }</p> };
     }
     let more = all.len().saturating_sub(NAMED);
     let one = |place: usize| {
@@ -144,7 +144,7 @@ fn name_field(props: &DifferencesProps, place: usize) -> Html {
         <label>
             <b>{ letter }</b>{ " " }
             <input type="text" value={name} placeholder="name" {size} maxlength={LONGEST_NAME.to_string()} {onchange}
-                aria-label={format!("Name of {letter}")} autocomplete="off" />
+                aria-label={format!("Name of run {letter}")} autocomplete="off" />
             { " " }
         </label>
     }
@@ -171,9 +171,18 @@ fn use_differing(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
 }
 
 fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
-    let both = b.controls.iter().filter_map(|now| {
-        let then = a.controls.iter().find(|then| then.name == now.name)?;
-        Some((now.label.clone(), [then.text.clone(), now.text.clone()]))
+    let is_own = |name: &str| b.controls.iter().any(|own| own.name == name);
+    let standard = b.standard.iter().filter(|one| !is_own(&one.name));
+    let both = b.controls.iter().chain(standard).filter_map(|now| {
+        let then = a
+            .controls
+            .iter()
+            .chain(&a.standard)
+            .find(|then| then.name == now.name)?;
+        Some((
+            now.label.clone(),
+            [then, now].map(|one| one.label_of(&one.text).to_owned()),
+        ))
     });
     both.filter(|(_, [then, now])| then != now).collect()
 }

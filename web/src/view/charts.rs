@@ -162,9 +162,9 @@ fn OverTime(props: &OverTimeProps) -> Html {
                 <h3>{ &chart.title }</h3>
                 <span class="gap" />
                 if chart.id == "latency" {
-                    <button type="button" class="tiny" aria-label={format!("{}: why, at the cursor", chart.title)} onclick={why}>{ "why?" }</button>
+                    <button type="button" class="tiny" aria-label={format!("{}: explain the latency at the cursor", chart.title)} onclick={why}>{ "why?" }</button>
                 }
-                <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
+                <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: logarithmic axis", chart.title)}
                     onclick={flip(|manner| manner.log = !manner.log)}>{ "log" }</button>
                 <button type="button" class="tiny" aria-pressed={manner.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
                     onclick={flip(|manner| manner.table = !manner.table)}>{ "table" }</button>
@@ -283,7 +283,7 @@ fn as_table(chart: &Chart) -> Html {
                 }) }</tbody>
             </table>
             if left > 0 {
-                <p>{ format!("{left} more rows are in the CSV.") }</p>
+                <p>{ format!("Rows not shown: {left}. Download the CSV to see all rows.") }</p>
             }
         </div>
     }
@@ -339,15 +339,15 @@ pub fn Latencies(props: &LatenciesProps) -> Html {
         <div class="latencies" ref={place}>
             if width > 0.0 && summary.latencies.counts.iter().any(|count| *count > 0) {
                 <figure class="chart" {onclick} {onkeydown}>
-                    <figcaption><h3>{ "Requests by latency" }</h3></figcaption>
+                    <figcaption><h3>{ "Latency histogram" }</h3></figcaption>
                     { scene::draw(&chart::histogram(&summary.latencies, other, half, HEIGHT, &marks), Vec::new()) }
                 </figure>
                 <figure class="chart">
-                    <figcaption><h3>{ "Share of requests completed within this time" }</h3></figcaption>
+                    <figcaption><h3>{ "Cumulative latency distribution (CDF)" }</h3></figcaption>
                     { scene::draw(&chart::cdf(&summary.latencies, other, half, HEIGHT, &marks), Vec::new()) }
                 </figure>
             } else {
-                <p class="nothing">{ "No request was sent in the measured window." }</p>
+                <p class="nothing">{ "No requests were sent during the measurement window." }</p>
             }
         </div>
     }

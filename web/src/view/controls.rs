@@ -40,6 +40,16 @@ impl ControlProps {
         waiting.map_or(&self.control.text, |entry| &entry.text)
     }
 
+    /// The value that a typed label stands for; any other text is a value already.
+    fn value_of(&self, typed: String) -> String {
+        let found = self
+            .control
+            .labels
+            .iter()
+            .find(|(_, label)| label == typed.trim());
+        found.map_or(typed, |(value, _)| value.clone())
+    }
+
     fn set(&self, text: String, dragging: bool) {
         self.dispatch.dispatch(Action::Set {
             name: self.control.name.clone(),
@@ -72,7 +82,7 @@ impl ControlProps {
 #[component]
 pub fn Control(props: &ControlProps) -> Html {
     let control = &props.control;
-    let changed = control.is_changed();
+    let (changed, original) = (control.is_changed(), control.label_of(&control.original));
     let field = match &control.editor {
         Editor::Slider { .. } | Editor::Text => html! { <Number ..props.clone() /> },
         Editor::Flag => flag(props),
@@ -100,7 +110,7 @@ pub fn Control(props: &ControlProps) -> Html {
                 <span class="label" id={props.id("label")} title={control.help.clone()}>{ &control.label }</span>
                 if changed {
                     <button type="button" class="reset" onclick={props.setter(control.original.clone())}
-                        title={format!("Back to {}", control.original)} aria-label={format!("Reset {} to {}", control.label, control.original)} />
+                        title={format!("Reset to {original}")} aria-label={format!("Reset {} to {original}", control.label)} />
                 }
                 <span class="gap" />
                 { field }
@@ -118,9 +128,14 @@ pub fn Control(props: &ControlProps) -> Html {
 #[component]
 fn Number(props: &ControlProps) -> Html {
     let draft = use_state(|| None::<String>);
-    let entered = props.entry.as_ref().map(|entry| entry.text.clone());
-    let shown = (*draft).clone().or(entered);
-    let value = shown.unwrap_or_else(|| props.control.text.clone());
+    let control = &props.control;
+    let text = props
+        .entry
+        .as_ref()
+        .map_or(&control.text, |entry| &entry.text);
+    let label = control.label_of(text);
+    let value = (*draft).clone().unwrap_or_else(|| label.to_owned());
+    let size = (label != text).then(|| label.chars().count());
     let oninput = {
         let draft = draft.clone();
         Callback::from(move |event: InputEvent| draft.set(Some(typed(&event))))
@@ -129,7 +144,7 @@ fn Number(props: &ControlProps) -> Html {
         let (draft, props) = (draft.clone(), props.clone());
         Callback::from(move |_: Event| {
             if let Some(text) = (*draft).clone() {
-                props.set(text, false);
+                props.set(props.value_of(text), false);
                 draft.set(None);
             }
         })
@@ -142,8 +157,8 @@ fn Number(props: &ControlProps) -> Html {
     let wide = matches!(props.control.editor, Editor::Text);
     let wrong = props.problem().is_some();
     html! {
-        <input type="text" class={classes!("num", wide.then_some("wide"))} {value} {oninput} onchange={commit} onkeydown={escape}
-            spellcheck="false" autocomplete="off" size="8"
+        <input type="text" class={classes!("num", wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={escape}
+            spellcheck="false" autocomplete="off" size={size.unwrap_or(8).to_string()}
             aria-labelledby={props.id("label")}
             aria-invalid={wrong.then_some("true")}
             aria-describedby={wrong.then(|| props.id("problem"))} />
@@ -205,7 +220,7 @@ fn Slider(props: &SliderProps) -> Html {
         <div class="slide">
             <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
                 {oninput} {onkeydown} onchange={settle} ondblclick={control.setter(control.control.original.clone())}
-                aria-labelledby={control.id("label")} aria-valuetext={control.text().to_owned()} />
+                aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
             if control.control.optional {
                 { none_button(control, *kind, scale) }
             }
@@ -226,7 +241,7 @@ fn step_of(key: &str) -> Option<i64> {
 
 /// A button that leaves a value out, or puts one in.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let none = props.text() == "none";
+    let (none, label) = (props.text() == "none", props.control.label_of("none"));
     let other = if none {
         kind.print(scale.value(scale.last() / 2))
     } else {
@@ -234,7 +249,7 @@ fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     };
     html! {
         <button type="button" class="none" aria-pressed={none.to_string()} onclick={props.setter(other)}
-            aria-label={format!("{}: none", props.control.label)}>{ "none" }</button>
+            aria-label={format!("{}: {label}", props.control.label)}>{ label }</button>
     }
 }
 
@@ -249,7 +264,10 @@ fn flag(props: &ControlProps) -> Html {
 }
 
 fn choice(props: &ControlProps, options: &[String]) -> Html {
-    let letters: usize = options.iter().map(String::len).sum();
+    let letters: usize = options
+        .iter()
+        .map(|option| props.control.label_of(option).len())
+        .sum();
     if options.len() > BUTTONS || letters > BUTTON_LETTERS {
         return select(props, options);
     }
@@ -257,7 +275,7 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
         let on = *option == props.text();
         html! {
             <button key={option.clone()} type="button" aria-pressed={on.to_string()} onclick={props.setter(option.clone())}>
-                { option }
+                { props.control.label_of(option) }
             </button>
         }
     };
@@ -275,7 +293,7 @@ fn several(props: &ControlProps, options: &[String]) -> Html {
         let others = others.filter(|one| (*one == option) != chosen.contains(one));
         let text = others.collect::<Vec<_>>().join(", ");
         html! {
-            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.setter(text)}>{ option }</button>
+            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.setter(text)}>{ props.control.label_of(option) }</button>
         }
     };
     html! {
@@ -294,7 +312,7 @@ fn select(props: &ControlProps, options: &[String]) -> Html {
     html! {
         <select aria-labelledby={props.id("label")} onchange={chosen}>
             { for custom.iter().chain(options).map(|option| html! {
-                <option key={option.clone()} value={option.clone()} selected={option == text}>{ option }</option>
+                <option key={option.clone()} value={option.clone()} selected={option == text}>{ props.control.label_of(option) }</option>
             }) }
         </select>
     }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use netsplit_core::frame::Frame;
 use netsplit_core::summary::Summary;
+use netsplit_core::topology::Topology;
 use netsplit_picture::diagram::{self, Marks, Selected};
 use netsplit_picture::layout::{Direction, Layout};
 use wasm_bindgen::JsCast;
@@ -28,6 +29,9 @@ pub struct DiagramProps {
     pub selection: Option<Selection>,
     /// True if the picture belongs to the present settings.
     pub current: bool,
+    /// Largest height in pixels of a narrow diagram; a taller one scrolls.
+    #[prop_or_default]
+    pub narrow_height: Option<f64>,
     /// Receiver of choices.
     pub dispatch: Dispatch,
 }
@@ -60,14 +64,9 @@ pub fn Diagram(props: &DiagramProps) -> Html {
     let narrow = width < NARROW;
     let layout = use_layout(&props.summary, width);
     let whole = use_state_eq(|| None);
-    let fit = Fit::of(&layout, width, *whole);
-    let first = props
-        .summary
-        .topology
-        .nodes
-        .iter()
-        .position(|node| node.kind == "client");
-    use_start(&place, &layout, &fit, first.unwrap_or_default());
+    let fit = Fit::of(&layout, width, *whole, props.narrow_height);
+    let focus = use_focus(props);
+    use_start(&place, &layout, &fit, focus);
     let select = {
         let dispatch = props.dispatch.clone();
         let summary = props.summary.clone();
@@ -99,7 +98,7 @@ pub fn Diagram(props: &DiagramProps) -> Html {
     html! {
         <div class="diagram-place">
             if fit.too_small {
-                { size_button(&whole, fit.part) }
+                { size_button(&whole, fit.part, narrow) }
             }
             <div class={classes!("stage", (!props.current).then_some("stale"), narrow.then_some("narrow"), fit.part.then_some("in-part"))}
                 style={format!("min-height:{height:.0}px;{}", most.unwrap_or_default())} ref={place} {onclick} {onkeydown}>
@@ -124,7 +123,35 @@ fn use_layout(summary: &Shared<Summary>, width: f64) -> Rc<Layout> {
     )
 }
 
-/// Scrolls a picture that is shown in part to a node: to where requests come from.
+/// The node to show first: the latest broken one, or else the client. It stays as it is while the user works on a selection.
+#[hook]
+fn use_focus(props: &DiagramProps) -> usize {
+    let topology = &props.summary.topology;
+    let latest = use_mut_ref(|| None);
+    if props.selection.is_none()
+        && let Some(node) = broken_node(topology, &props.frame)
+    {
+        latest.replace(Some(node));
+    }
+    let client = || topology.nodes.iter().position(|node| node.kind == "client");
+    let broken = *latest.borrow();
+    broken.or_else(client).unwrap_or_default()
+}
+
+/// The first node with an instance that is down or impaired, or else the callee of a partitioned or impaired call.
+fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
+    let mut processes = topology.processes.iter().zip(&frame.processes);
+    let process = processes.find(|(_, now)| now.status != "up" || !now.impairments.is_empty());
+    let mut routes = topology.routes.iter().zip(&frame.routes);
+    let callee = || {
+        let (route, _) = routes.find(|(_, now)| now.cut > 0.0 || !now.impairments.is_empty())?;
+        Some(route.to)
+    };
+    let node = process.map(|(process, _)| process.node).or_else(callee);
+    node.map(|node| node as usize)
+}
+
+/// Scrolls a picture that is shown in part to a node.
 #[hook]
 fn use_start(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
     let place = place.clone();
@@ -142,8 +169,12 @@ fn use_start(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
 }
 
 /// Switches between the whole of a large picture and a part that can be read.
-fn size_button(whole: &UseStateHandle<Option<bool>>, is_part: bool) -> Html {
-    let says = if is_part { "Show all" } else { "Enlarge" };
+fn size_button(whole: &UseStateHandle<Option<bool>>, is_part: bool, is_narrow: bool) -> Html {
+    let says = match (is_part, is_narrow) {
+        (true, _) => "Show all",
+        (false, true) => "Show less",
+        (false, false) => "Enlarge",
+    };
     let whole = whole.clone();
     let onclick = Callback::from(move |_: MouseEvent| whole.set(Some(is_part)));
     html! { <button class="size" {onclick}>{ says }</button> }
@@ -163,13 +194,28 @@ struct Fit {
 }
 
 impl Fit {
-    fn of(layout: &Layout, width: f64, whole: Option<bool>) -> Self {
+    fn of(layout: &Layout, width: f64, whole: Option<bool>, narrow_height: Option<f64>) -> Self {
         let high = |scale: f64| layout.height * scale + 2.0 * MARGIN;
         let most = match layout.direction {
             Direction::Across => high(1.0).ceil().clamp(HEIGHTS.1, HIGHEST),
             Direction::Down => LONGEST,
         };
         let fitting = (width / layout.width).min((most - 2.0 * MARGIN) / layout.height);
+        let is_narrow = layout.direction == Direction::Down && width > 0.0;
+        let scale = if fitting < SMALLEST {
+            1.0
+        } else {
+            fitting.min(1.0)
+        };
+        if let Some(height) = narrow_height.filter(|height| is_narrow && high(scale) > *height) {
+            let (part, whole_scale) = (whole != Some(true), fitting.min(LARGEST));
+            return Self {
+                scale: if part { scale } else { whole_scale },
+                height: if part { height } else { high(whole_scale) },
+                too_small: true,
+                part,
+            };
+        }
         // A quarter of a pixel in a letter is not worth a button.
         let too_small = width > 0.0 && fitting < 0.98;
         let part = too_small && !whole.unwrap_or(fitting >= SMALLEST);

@@ -53,15 +53,15 @@ pub fn Editor(props: &EditorProps) -> Html {
     let dispatch = props.dispatch.clone();
     let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Editor(false)));
     html! {
-        <section class="editor" id="editor" aria-label="Change the design">
+        <section class="editor" id="editor" aria-label="Edit the design">
             <link rel="stylesheet" href={format!("{}editor.css", address::base())} />
             <div class="row">
-                <h2>{ "Change the design" }</h2>
+                <h2>{ "Edit the design" }</h2>
                 <span class="gap" />
                 if props.design.has_places {
                     <button type="button" class="tiny" onclick={props.send(Edit::Tidy)}>{ "Tidy layout" }</button>
                 }
-                <button type="button" class="tiny" aria-expanded={text.to_string()} onclick={flip}>{ "As text" }</button>
+                <button type="button" class="tiny" aria-expanded={text.to_string()} onclick={flip}>{ "Edit as JSON" }</button>
                 { icon_button(Icon::Close, "Close the editor", false, close) }
             </div>
             { offers(props, &parts, &more) }
@@ -101,9 +101,9 @@ fn offers(props: &EditorProps, palette: &Palette, more: &UseStateHandle<bool>) -
         move |_: MouseEvent| more.set(!*more)
     };
     html! {
-        <div class="palette" role="group" aria-label="Add">
+        <div class="palette" role="group" aria-label="Add a node">
             { for palette.parts.iter().take(count).map(offer) }
-            <button type="button" class="quiet" aria-expanded={more.to_string()} onclick={flip}>{ if **more { "Fewer" } else { "More parts" } }</button>
+            <button type="button" class="quiet" aria-expanded={more.to_string()} onclick={flip}>{ if **more { "Fewer" } else { "More node kinds" } }</button>
         </div>
     }
 }
@@ -117,13 +117,13 @@ fn sign(kind: &str) -> Html {
 /// Actions on the selected part.
 fn selected(props: &EditorProps) -> Html {
     let Some(selection) = &props.selection else {
-        return html! { <p class="hint">{ "Select a node or a call in the diagram: a new part goes there. Draw from one node to another to connect them." }</p> };
+        return html! { <p class="hint">{ "Select a node or call to choose where a new node is added. Drag from one node to another to connect them." }</p> };
     };
     let part = selection.node_or_call().to_owned();
     if let Selection::Call(_) = selection {
         return html! {
             <div class="row">
-                <span class="hint">{ "A new part goes into this call." }</span>
+                <span class="hint">{ "A new node is inserted into this call." }</span>
                 <button type="button" onclick={props.send(Edit::Remove(part))}>{ "Remove the call" }</button>
             </div>
         };

@@ -8,7 +8,7 @@ use super::Dispatch;
 use super::icon::Icon;
 use super::parameters::Parameters;
 use crate::shared::Shared;
-use crate::state::{Action, Entry};
+use crate::state::{Action, Entry, FaultList};
 
 /// Properties of the list.
 #[derive(Clone, Properties, PartialEq)]
@@ -29,15 +29,17 @@ pub struct FaultsProps {
 #[component]
 pub fn Faults(props: &FaultsProps) -> Html {
     let count = props.design.faults;
+    let list = use_memo(props.design.clone(), |design| FaultList::of(design));
     let open = use_state(|| None::<u32>);
     let before = use_mut_ref(|| count);
     {
         let open = open.clone();
+        let is_from_slider = list.ends_with_slider();
         use_effect_with(count, move |count| {
             let before = before.replace(*count);
             // What was just added is edited next; after a removal the others have other places.
             if *count != before {
-                open.set((*count > before).then(|| count - 1));
+                open.set((*count > before && !is_from_slider).then(|| count - 1));
             }
         });
     }
@@ -47,32 +49,63 @@ pub fn Faults(props: &FaultsProps) -> Html {
     html! {
         <section class="faults">
             <h2>{ "Faults" }</h2>
-            <ul>{ for (0..count).map(|index| entry(props, index, &open)) }</ul>
+            <ul>{ for (0..count).map(|index| entry(props, &list, index, &open)) }</ul>
         </section>
     }
 }
 
 /// A fault; one that brings about others stands before them, and is edited with them.
-fn entry(props: &FaultsProps, index: u32, open: &UseStateHandle<Option<u32>>) -> Html {
-    let mut faults = props.summary.faults.iter();
-    let Some(fault) = faults.find(|fault| fault.origin == index) else {
-        return Html::default();
+fn entry(
+    props: &FaultsProps,
+    list: &FaultList,
+    index: u32,
+    open: &UseStateHandle<Option<u32>>,
+) -> Html {
+    let position = index as usize;
+    let path = format!("{}.enabled", list.path(position));
+    let problem = Entry::find(&props.entries, &path).and_then(|entry| entry.problem);
+    let is_enabled = list.is_enabled(position);
+    // The run does not describe a fault that is switched off or has no duration.
+    let span = props
+        .summary
+        .faults
+        .iter()
+        .find(|fault| fault.origin == index);
+    let label = span.map_or_else(|| list.label(position), |span| span.label.clone());
+    let start = span.filter(|_| is_enabled).map(|span| span.from);
+    let send = |action: Box<dyn Fn() -> Action>| {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
-    let (from, seek, remove) = (fault.from, props.dispatch.clone(), props.dispatch.clone());
+    let switch = send(Box::new(move || Action::Set {
+        name: path.clone(),
+        text: (!is_enabled).to_string(),
+        dragging: false,
+    }));
     let is_open = **open == Some(index);
     let toggle = {
         let open = open.clone();
         move |_: MouseEvent| open.set((!is_open).then_some(index))
     };
     html! {
-        <li key={index} data-fault={index.to_string()}>
+        <li key={index} data-fault={index.to_string()} class={classes!(start.is_none().then_some("off"))}>
             <div class="row">
-                <button type="button" class="link" onclick={move |_: MouseEvent| seek.dispatch(Action::Seek(from))}>{ format!("{from:.2} s") }</button>
-                <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle}>{ &fault.label }</button>
+                <button type="button" class="switch" role="switch" aria-checked={is_enabled.to_string()} aria-label={format!("Enable fault: {label}")}
+                    onclick={switch}><span class="knob" /></button>
+                if let Some(from) = start {
+                    <button type="button" class="link" onclick={send(Box::new(move || Action::Seek(from)))}>{ format!("{from:.2} s") }</button>
+                }
+                <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle}>
+                    { &label }
+                    if is_enabled && start.is_none() { { " (no effect)" } }
+                </button>
                 <span class="gap" />
-                <button type="button" class="remove" aria-label={format!("Remove {}", fault.label)}
-                    onclick={move |_: MouseEvent| remove.dispatch(Action::Remove(index))}>{ Icon::Close.draw() }</button>
+                <button type="button" class="remove" aria-label={format!("Remove {label}")}
+                    onclick={send(Box::new(move || Action::Remove(index)))}>{ Icon::Close.draw() }</button>
             </div>
+            if let Some(problem) = problem {
+                <p class="refusal" role="status">{ problem }</p>
+            }
             if is_open {
                 <Parameters paths={vec![format!("faults.{index}")]} design={props.design.clone()} original={props.original.clone()}
                     entries={props.entries.clone()} dispatch={props.dispatch.clone()} />

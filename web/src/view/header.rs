@@ -4,9 +4,9 @@ use yew::prelude::*;
 
 use super::Dispatch;
 use super::icon::{Icon, icon_button};
-use crate::browser;
 use crate::state::{Action, Dialog};
 use crate::theme::Theme;
+use crate::{address, browser};
 
 /// Properties of the header.
 #[derive(Properties, PartialEq)]
@@ -27,6 +27,13 @@ pub struct HeaderProps {
     pub dispatch: Dispatch,
 }
 
+/// The other pages of the site, with their paths below its base.
+const PAGES: [(&str, &str); 3] = [
+    ("Check a history", "check/"),
+    ("Manual", "docs/"),
+    ("Validation", "validate/"),
+];
+
 /// The top of the page.
 #[component]
 pub fn Header(props: &HeaderProps) -> Html {
@@ -41,12 +48,26 @@ pub fn Header(props: &HeaderProps) -> Html {
             dispatch.dispatch(Action::Theme(next));
         })
     };
+    let (base, menu) = (address::base(), use_state_eq(|| false));
+    let (setter, is_open) = (menu.setter(), *menu);
+    let toggle = Callback::from(move |_: MouseEvent| setter.set(!is_open));
+    let setter = menu.setter();
+    let escape = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            setter.set(false);
+        }
+    });
     html! {
-        <header class="top">
-            <a class="logo" href="./">{ logo() }<span>{ "Netsplit" }</span></a>
-            <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Labs)))}>
-                { Icon::Labs.draw() }{ "Labs" }
-            </button>
+        <header class={classes!("top", menu.then_some("open"))} onkeydown={escape}>
+            <a class="logo" href={base.clone()}>{ logo() }<span>{ "Netsplit" }</span></a>
+            <nav class="site" aria-label="Site">
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Labs)))}>{ "Labs" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Beginning)))}>{ "New design" }</button>
+                <button type="button" class="quiet square menu" aria-label="Menu" aria-expanded={menu.to_string()} onclick={toggle}>{ Icon::Menu.draw() }</button>
+                <span class="pages">
+                    { for PAGES.iter().map(|(name, path)| html! { <a href={format!("{base}{path}")}>{ *name }</a> }) }
+                </span>
+            </nav>
             <span class="crumb">{ &props.title }</span>
             <span class="gap" />
             { icon_button(Icon::Undo, "Undo", !props.steps.0, send(|| Action::Undo)) }
@@ -57,8 +78,10 @@ pub fn Header(props: &HeaderProps) -> Html {
             <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Share)))}>
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>
-            { icon_button(Icon::Theme, "Theme", false, theme) }
-            { icon_button(Icon::Help, "Help", false, send(|| Action::Show(Some(Dialog::Help)))) }
+            <span class="extras">
+                { icon_button(Icon::Theme, "Theme", false, theme) }
+                { icon_button(Icon::Help, "Help", false, send(|| Action::Show(Some(Dialog::Help)))) }
+            </span>
         </header>
     }
 }

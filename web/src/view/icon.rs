@@ -27,6 +27,8 @@ pub enum Icon {
     Share,
     /// Four tiles.
     Labs,
+    /// Three lines.
+    Menu,
     /// A cross.
     Close,
     /// A tick in a circle.
@@ -70,6 +72,7 @@ impl Icon {
             Self::Help => "M5.6 6a2.5 2.5 0 1 1 3.5 2.3C8.3 8.7 8 9.2 8 10M8 12.8h.1",
             Self::Share => "M8 10V2.5M5 5l3-2.8L11 5M3 8.5V13h10V8.5",
             Self::Labs => "M2.5 2.5H7V7H2.5zM9 2.5h4.5V7H9zM2.5 9H7v4.5H2.5zM9 9h4.5v4.5H9z",
+            Self::Menu => "M2.5 4h11M2.5 8h11M2.5 12h11",
             Self::Close => "M3.5 3.5l9 9M12.5 3.5l-9 9",
             Self::Good => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8M5 8.2l2.2 2.2L11 6",
             Self::Bad => "M8 1.8 14.6 13.8H1.4zM8 6.2v3.6M8 11.7v.1",

@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use super::Dispatch;
 use super::answer::{Answer, use_answer};
+use super::controls::Control;
 use super::icon::{Icon, icon_button};
 use super::parameters::Parameters;
 use super::state_tables;
@@ -21,7 +22,7 @@ use crate::late;
 use crate::policies::{self, Usual};
 use crate::reader::queries::{self, Mishap};
 use crate::shared::Shared;
-use crate::state::{Action, Entry, Selection};
+use crate::state::{Action, Entry, FaultList, PART_SLIDERS, Selection};
 
 /// Properties of the inspector.
 #[derive(Properties, PartialEq)]
@@ -53,7 +54,7 @@ const LASTING: [(&str, Option<&str>); 4] = [
     ("1 s", Some("1s")),
     ("5 s", Some("5s")),
     ("20 s", Some("20s")),
-    ("rest", None),
+    ("until end", None),
 ];
 
 /// A label and its value.
@@ -65,8 +66,8 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     let lasting = use_state(|| 1usize);
     let place = use_node_ref();
     let possible = use_mishaps(props);
-    // These come after the parameters: only then the column has its whole length.
-    let shown = (place.clone(), props.selection.clone(), possible.is_current);
+    let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
+    let shown = (place.clone(), props.selection.clone());
     use_effect_with(shown, |(place, ..)| bring_up(place));
     use_in_sight(props);
     let usual = use_usual(&props.selection, &props.dispatch);
@@ -85,13 +86,14 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             <div class="row">
                 <h2 id="selected">{ label.as_deref().unwrap_or(name) }</h2>
                 if label.as_deref().is_some_and(|label| label != name) {
-                    <code title="Its name in files and links">{ name }</code>
+                    <code title="Name in scenario files and links">{ name }</code>
                 }
                 <span class="gap" />
-                { icon_button(Icon::Close, "Select nothing", false, close) }
+                { icon_button(Icon::Close, "Close the inspector", false, close) }
             </div>
+            { sliders(props, &possible.value, &faults) }
             if rows.is_empty() {
-                <p class="nothing">{ "It is not part of this run any more." }</p>
+                <p class="nothing">{ "The selected node or call is not in this run." }</p>
             }
             <dl class="rows">
                 { for rows.into_iter().enumerate().map(|(index, (label, value))| html! {
@@ -121,13 +123,36 @@ fn use_mishaps(props: &InspectorProps) -> Answer<Vec<Mishap>> {
     use_answer(Some((*query).clone()))
 }
 
-/// Scrolls the column to what was selected; where the page is one column, it is a sheet and always in sight.
+/// The latency slider of the selected part, and its error rate or packet loss slider.
+fn sliders(props: &InspectorProps, possible: &[Mishap], faults: &FaultList) -> Html {
+    let is_possible = |kind: &str| {
+        let tag = format!("\"fault\":\"{kind}\"");
+        possible
+            .iter()
+            .filter_map(|mishap| mishap.faults.first())
+            .any(|fault| fault.contains(&tag))
+    };
+    let offered = PART_SLIDERS
+        .iter()
+        .filter(|slider| is_possible(slider.fault));
+    let controls = offered.take(2).map(|slider| {
+        let control = slider.control(props.selection.name(), faults);
+        let (key, entry) = (
+            control.name.clone(),
+            Entry::find(&props.entries, &control.name),
+        );
+        html! { <Control {key} {control} {entry} dispatch={props.dispatch.clone()} /> }
+    });
+    html! { <div class="own" role="group" aria-labelledby="selected">{ for controls }</div> }
+}
+
+/// Scrolls the side panel to its top, where the inspector is.
 fn bring_up(place: &NodeRef) {
-    const ABOVE: i32 = 60;
-    if let Some(section) = place.cast::<HtmlElement>()
-        && let Some(column) = section.parent_element()
+    if let Some(column) = place
+        .cast::<HtmlElement>()
+        .and_then(|section| section.parent_element())
     {
-        column.set_scroll_top(section.offset_top() - ABOVE - 12);
+        column.set_scroll_top(0);
     }
 }
 
@@ -180,16 +205,16 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     {
         let used = summary
             .utilisation
-            .map(|share| row("mean use", Unit::Share.print(share)));
+            .map(|share| row("mean utilisation", Unit::Share.print(share)));
         rows.extend(used);
-        rows.push(row("accepted", Unit::PerSecond.print(summary.throughput)));
+        rows.push(row("throughput", Unit::PerSecond.print(summary.throughput)));
         rows.push(row(
-            "queue, mean and longest",
+            "queue length (mean, max)",
             format!("{:.1}, {}", summary.queue_mean, summary.queue_max),
         ));
         let spent = summary
             .time_in_node
-            .map(|time| row("mean time in it", Unit::Seconds.print(time)));
+            .map(|time| row("mean time in node", Unit::Seconds.print(time)));
         rows.extend(spent);
     }
     (Some(node.label.clone()), rows)
@@ -205,8 +230,8 @@ fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let mut rows = vec![
         row("status", process.status.clone()),
         row("zone", shape.zone.clone()),
-        row("busy", process.busy.to_string()),
-        row("queued", process.queued.to_string()),
+        row("requests in progress", process.busy.to_string()),
+        row("requests queued", process.queued.to_string()),
     ];
     let reported = process.rows.iter();
     rows.extend(reported.map(|row| (row.label.clone(), row.value.clone())));
@@ -226,11 +251,11 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
         label = Some(shape.label.replace("->", " \u{2192} "));
         rows.push(row(sent, Unit::PerSecond.print(route.rate)));
         rows.push(row("failed", Unit::Share.print(route.failed)));
-        rows.push(row("links cut", Unit::Share.print(route.cut)));
+        rows.push(row("partitioned links", Unit::Share.print(route.cut)));
     }
     if let Some(summary) = counts {
         rows.push(row(
-            &format!("{sent} in all"),
+            &format!("total {sent}"),
             Unit::Count.print(messages.unwrap_or(summary.attempts) as f64),
         ));
         let ends = Outcome::ALL.map(Outcome::word);
@@ -263,9 +288,9 @@ fn interventions(
     };
     html! {
         <div class="break">
-            <h3 id="break">{ "Break it at the cursor" }</h3>
+            <h3 id="break">{ "Inject a fault at the cursor" }</h3>
             <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
-            <div class="seg small" role="group" aria-label="For how long">
+            <div class="seg small" role="group" aria-label="Fault duration">
                 { for LASTING.iter().enumerate().map(|(index, (said, _))| last(index, said)) }
             </div>
         </div>

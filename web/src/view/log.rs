@@ -42,9 +42,9 @@ pub fn Log(props: &LogProps) -> Html {
         .iter()
         .rposition(|line| line.at <= props.cursor + 1e-9);
     let says = if props.sought == Sought::default() {
-        "Nothing happened around this moment."
+        "No events occurred near the cursor."
     } else {
-        "No line has this."
+        "No log lines match the filter."
     };
     html! {
         <>
@@ -56,7 +56,7 @@ pub fn Log(props: &LogProps) -> Html {
         <div class="log" tabindex="0" role="region" aria-label="Log around the cursor" ref={place}>
             <table>
                 <thead class="unseen">
-                    <tr><th scope="col">{ "When" }</th><th scope="col">{ "Where" }</th><th scope="col">{ "What" }</th></tr>
+                    <tr><th scope="col">{ "Time" }</th><th scope="col">{ "Instance" }</th><th scope="col">{ "Event" }</th></tr>
                 </thead>
                 <tbody>{ for props.lines.iter().enumerate().map(|(index, line)| draw(line, here == Some(index), index, props)) }</tbody>
             </table>
@@ -75,7 +75,7 @@ fn in_short(props: &LogProps) -> Html {
     let all = account(&props.summary);
     html! {
         <details class="account">
-            <summary>{ "The run in short" }</summary>
+            <summary>{ "Run summary" }</summary>
             <ol>{ for all.into_iter().enumerate().map(line) }</ol>
         </details>
     }
@@ -112,11 +112,11 @@ fn search(props: &LogProps) -> Html {
     html! {
         <div class="row sought">
             <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| find(typed(&event))} /></label>
-            <label>{ "at " }<select onchange={move |event: Event| at(chosen(&event))}>
-                <option value="" selected={props.sought.node.is_none()}>{ "every node" }</option>
+            <label>{ "Node " }<select onchange={move |event: Event| at(chosen(&event))}>
+                <option value="" selected={props.sought.node.is_none()}>{ "all nodes" }</option>
                 { for nodes.map(node) }
             </select></label>
-            <label>{ "show " }<select onchange={move |event: Event| of(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
+            <label>{ "Show " }<select onchange={move |event: Event| of(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
         </div>
     }
 }
@@ -145,8 +145,8 @@ fn draw(line: &LogLine, here: bool, index: usize, props: &LogProps) -> Html {
             <td>
                 { &line.says }
                 if let Some(request) = line.request {
-                    { " " }<button type="button" class="tiny" aria-label={format!("Where the time of request {request} went")}
-                        onclick={follow(request)}>{ "its time" }</button>
+                    { " " }<button type="button" class="tiny" aria-label={format!("Latency breakdown of request {request}")}
+                        onclick={follow(request)}>{ "breakdown" }</button>
                 }
             </td>
         </tr>

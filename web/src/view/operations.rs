@@ -78,7 +78,7 @@ pub fn proof(look: &Look, dispatch: &Dispatch) -> Html {
     html! {
         <p class="proof">
             <span aria-hidden="true">{ "\u{25b2} " }</span>{ &evidence.says }{ " " }
-            <button type="button" class="link" onclick={clear}>{ "Show everything" }</button>{ " " }
+            <button type="button" class="link" onclick={clear}>{ "Show all operations" }</button>{ " " }
             <Copy says="Copy link" name="Copy link to this evidence" text={Callback::from(|()| address::here())} class="link" />
         </p>
     }
@@ -103,7 +103,7 @@ fn sources(props: &ViewProps) -> Html {
         }
     };
     html! {
-        <div class="seg small" role="group" aria-label="Operations of">{ for seen.sources.iter().map(button) }</div>
+        <div class="seg small" role="group" aria-label="Source of the operations">{ for seen.sources.iter().map(button) }</div>
     }
 }
 
@@ -148,11 +148,11 @@ fn details(props: &ViewProps) -> Html {
     html! {
         <div class="details" aria-live="polite">
             if let Some(bar) = chosen {
-                <p><b>{ &bar.says }</b>{ " Esc lets go of it." }</p>
+                <p><b>{ &bar.says }</b>{ " Press Esc to deselect." }</p>
             } else if empty {
-                <p>{ "No operation in this stretch." }</p>
+                <p>{ "There are no operations in this time range." }</p>
             } else {
-                <p class="hint">{ "Each bar is one operation, from its invocation to its completion: r reads, w writes, k is the key. Select one to read it." }</p>
+                <p class="hint">{ "Each bar is one operation, from invocation to completion (r: read, w: write, k: key). Select a bar for details." }</p>
             }
             if let Some(note) = note {
                 <p class="hint">{ note }</p>

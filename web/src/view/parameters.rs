@@ -62,7 +62,7 @@ pub fn Parameters(props: &ParametersProps) -> Html {
             <div class="row">
                 <h3>{ "Parameters" }</h3>
                 <span class="gap" />
-                <button type="button" class="tiny" aria-pressed={explained.to_string()} onclick={toggle}>{ "Explain" }</button>
+                <button type="button" class="tiny" aria-pressed={explained.to_string()} onclick={toggle}>{ "Show help" }</button>
             </div>
             { for listed.iter().enumerate().map(|(place, one)| place_of(&form, place, one)) }
         </div>
@@ -142,8 +142,8 @@ fn in_front(form: &Form<'_>, state: &ControlState) -> Html {
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
     html! {
-        <button type="button" class="tiny" aria-pressed={is_there.to_string()} aria-label={format!("{} as a control", state.label)}
-            title="Show it among the controls" onclick={toggle}>{ Icon::Pin.draw() }</button>
+        <button type="button" class="tiny" aria-pressed={is_there.to_string()} aria-label={format!("Show {} as a control", state.label)}
+            title="Show this parameter in the Controls panel" onclick={toggle}>{ Icon::Pin.draw() }</button>
     }
 }
 
@@ -170,8 +170,8 @@ fn usual(form: &Form<'_>, state: &ControlState) -> Html {
         dispatch.dispatch(Action::Change(vec![(path.clone(), super::chosen(&event))]));
     };
     html! {
-        <select aria-label={format!("{} as in a product", state.label)} onchange={choose}>
-            <option value={state.text.clone()} selected={chosen.is_none()}>{ "As in \u{2026}" }</option>
+        <select aria-label={format!("{}: use a product default", state.label)} onchange={choose}>
+            <option value={state.text.clone()} selected={chosen.is_none()}>{ "Product default\u{2026}" }</option>
             { options }
         </select>
     }

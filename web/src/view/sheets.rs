@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::wiring::Handle;
 use crate::browser;
-use crate::state::Tab;
+use crate::state::{Reveal, Tab};
 
 /// Content of a sheet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,27 +39,45 @@ pub(super) fn use_sheet(state: &Handle) -> Open {
         }
     });
     let open = sheet.setter();
-    let proof = state.look.proof.as_ref().map(|proof| proof.badge.clone());
-    let asked = (state.tab, proof.or(state.chart.clone()));
-    use_effect_with(asked, move |(tab, asked)| {
+    let evidence = state
+        .look
+        .proof
+        .as_ref()
+        .filter(|proof| proof.evidence.is_some());
+    let asked = evidence
+        .map(|proof| proof.badge.clone())
+        .or(state.chart.clone());
+    // A try may ask again for the tab that is already chosen.
+    let revealed = Some(state.reveal).filter(|(_, target)| *target == Reveal::Panel);
+    use_effect_with((state.tab, asked), move |(tab, asked)| {
         if *tab != Tab::Charts || asked.is_some() {
             open.set(Some(Sheet::Charts));
         }
     });
+    let open = sheet.setter();
+    use_effect_with(revealed, move |revealed| {
+        if revealed.is_some() {
+            open.set(Some(Sheet::Charts));
+        }
+    });
     use_effect_with(*sheet, |sheet| {
-        if sheet.is_some() {
-            show_above();
+        if let Some(sheet) = sheet {
+            show_above(*sheet);
         }
     });
     sheet
 }
 
-/// Scrolls to the first figures and the diagram, which stay in sight above a sheet; only a phone has sheets.
-fn show_above() {
-    let first = |selector| browser::document().query_selector(selector).ok()?;
-    let is_phone = first(".sheets").is_some_and(|buttons| buttons.client_height() > 0);
-    if let Some(tiles) = first(".main > .tiles").filter(|_| is_phone) {
-        tiles.scroll_into_view();
+/// Scrolls to the view that a sheet acts on, so that it stays in sight above the sheet; only a phone has sheets.
+fn show_above(sheet: Sheet) {
+    let is_phone = browser::find(".sheets").is_some_and(|buttons| buttons.client_height() > 0);
+    let preferred = match sheet {
+        Sheet::Controls => ".main > .diagram",
+        Sheet::Story => ".main > .tiles",
+        Sheet::Charts => ".main > .verdicts",
+    };
+    if let Some(view) = browser::find(preferred).filter(|_| is_phone) {
+        view.scroll_into_view();
     }
 }
 

@@ -71,9 +71,9 @@ fn details(props: &ViewProps) -> Html {
         <div class="details" aria-live="polite">
             if let Some(chosen) = chosen {
                 <p><b>{ &chosen.says }</b></p>
-                <p>{ &chosen.ties }{ " Esc lets go of it." }</p>
+                <p>{ &chosen.ties }{ " Press Esc to deselect." }</p>
             } else {
-                <p class="hint">{ "Each line is a process, each arrow a message. Select a message or an event: what led to it and what it led to stay bright." }</p>
+                <p class="hint">{ "Each line is a process and each arrow is a message. Select a message or event to highlight its causes and effects." }</p>
             }
             { for seen.notes.iter().map(|note| html! { <p key={note.clone()} class="hint">{ note }</p> }) }
         </div>

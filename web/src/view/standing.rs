@@ -50,7 +50,7 @@ pub fn Standing(props: &StandingProps) -> Html {
         <form class="row" onsubmit={add}>
             <span class="hint" id="zones">{ "Zones" }</span>
             <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| choice(props, zone)) }</span>
-            <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="New zone, as region/zone" />
+            <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
             <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
         </form>
     }

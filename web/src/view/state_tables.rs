@@ -16,7 +16,7 @@ fn state_table(state_table: &StateTable) -> Html {
         <section key={state_table.title.clone()} class="state-table" aria-label={state_table.title.clone()}>
             <h3>{ &state_table.title }</h3>
             <p class="hint">{ &state_table.help }</p>
-            <div class="cells" tabindex="0" role="region" aria-label={format!("{}, row by row", state_table.title)}>
+            <div class="cells" tabindex="0" role="region" aria-label={format!("{} table", state_table.title)}>
                 <table><tbody>{ for state_table.rows.iter().enumerate().map(|(index, one)| row(index, one)) }</tbody></table>
             </div>
         </section>

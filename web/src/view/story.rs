@@ -1,5 +1,6 @@
 //! The story of the lab: its claim, things to try and to watch, things that are not modelled.
 
+use netsplit_core::presets::LEARNING_PATHS;
 use netsplit_core::session::{Offer, Outline};
 use netsplit_core::time::Span;
 use yew::prelude::*;
@@ -7,11 +8,15 @@ use yew::prelude::*;
 use super::Dispatch;
 use super::terms::{self, Term};
 use crate::shared::Shared;
-use crate::state::Action;
+use crate::state::{Action, Manner};
+use crate::{address, labs};
 
 /// Properties of the story.
 #[derive(Properties, PartialEq)]
 pub struct StoryProps {
+    /// Id of the lab, if the scenario is one.
+    #[prop_or_default]
+    pub lab: Option<String>,
     /// Its words.
     pub outline: Shared<Outline>,
     /// Words that explain themselves.
@@ -31,11 +36,11 @@ pub fn Story(props: &StoryProps) -> Html {
     html! {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
-                <p class="kicker">{ &story.family }</p>
+                { learning_path(props).unwrap_or_else(|| html! { <p class="kicker">{ &story.family }</p> }) }
                 <h1>{ &story.title }</h1>
                 <p class="claim">{ told(props, &story.claim, "claim") }</p>
                 if props.changed {
-                    <p class="hint">{ "This text describes the lab as it was before your changes." }</p>
+                    <p class="hint">{ "This text describes the lab with its default settings." }</p>
                 }
             </div>
             <div class="notes">
@@ -51,7 +56,7 @@ pub fn Story(props: &StoryProps) -> Html {
                     { compared(story) }
                 }
                 if !story.watch.is_empty() {
-                    <section><h2>{ "Watch" }</h2><p>{ told(props, &story.watch, "watch") }</p></section>
+                    <section><h2>{ "What to watch" }</h2><p>{ told(props, &story.watch, "watch") }</p></section>
                 }
                 { cues(props) }
                 if !story.not_modelled.is_empty() {
@@ -68,6 +73,36 @@ pub fn Story(props: &StoryProps) -> Html {
     }
 }
 
+/// The position of the lab on its learning path, with links to its neighbours.
+fn learning_path(props: &StoryProps) -> Option<Html> {
+    let lab = props.lab.as_deref()?;
+    let (path, index) = LEARNING_PATHS.iter().find_map(|path| {
+        let index = path.labs.iter().position(|id| *id == lab)?;
+        Some((path, index))
+    })?;
+    let link = |index: Option<usize>, rel: &'static str, label: &'static str| {
+        let query = format!("lab={}", path.labs.get(index?)?);
+        let (href, dispatch) = (
+            format!("{}?{query}", address::base()),
+            props.dispatch.clone(),
+        );
+        let onclick = Callback::from(move |event: MouseEvent| {
+            if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+                event.prevent_default();
+                labs::visit(query.clone(), String::new(), Manner::Own, dispatch.clone());
+            }
+        });
+        Some(html! { <a {href} {rel} {onclick}>{ label }</a> })
+    };
+    Some(html! {
+        <nav class="path" aria-label="Learning path">
+            <b>{ format!("{}, {} of {}", path.title, index + 1, path.labs.len()) }</b>
+            { link(index.checked_sub(1), "prev", "Previous").unwrap_or_default() }
+            { link(Some(index + 1), "next", "Next").unwrap_or_default() }
+        </nav>
+    })
+}
+
 /// The table of the source, with measured values below its words.
 fn compared(table: &Outline) -> Html {
     let cell = |(says, measured): &(String, String)| {
@@ -79,7 +114,7 @@ fn compared(table: &Outline) -> Html {
     };
     html! {
         <section class="compared">
-            <h2>{ "The source, and what is measured" }</h2>
+            <h2>{ "Source compared with this simulation" }</h2>
             <table>
                 <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ one }</th> }) }</tr>
                 { for table.rows.iter().map(row) }
@@ -112,7 +147,14 @@ pub fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
 /// A try: a button that does it, or a text if there is nothing to be done.
 fn offer(props: &StoryProps, index: usize, one: &Offer) -> Html {
     if !one.acts {
-        return html! { <li key={index}>{ &one.says }</li> };
+        return html! {
+            <li key={index}>
+                { &one.says }
+                if !one.answer.is_empty() {
+                    <details><summary>{ "Show the answer" }</summary><p class="answer">{ &one.answer }</p></details>
+                }
+            </li>
+        };
     }
     let is_done = props.done.get(index) == Some(&true);
     let dispatch = props.dispatch.clone();
@@ -125,6 +167,11 @@ fn offer(props: &StoryProps, index: usize, one: &Offer) -> Html {
                     <span class="unseen">{ " (done)" }</span>
                 }
             </button>
+            <div aria-live="polite">
+                if is_done && !one.answer.is_empty() {
+                    <p class="answer">{ &one.answer }</p>
+                }
+            </div>
         </li>
     }
 }
@@ -146,7 +193,7 @@ fn cues(props: &StoryProps) -> Html {
     };
     html! {
         <section>
-            <h2>{ "Moments" }</h2>
+            <h2>{ "Key events" }</h2>
             <ul class="cues">{ for cues.iter().enumerate().map(|(index, one)| cue(index, one)) }</ul>
         </section>
     }

@@ -1,6 +1,5 @@
 //! Tiles: each metric with its course over the run and its difference to the baseline.
 
-use netsplit_core::sort;
 use netsplit_core::summary::{Metric, Summary};
 use netsplit_core::unit::Unit;
 use netsplit_picture::sparkline;
@@ -24,7 +23,14 @@ pub struct TilesProps {
     /// The cursor, in seconds.
     pub cursor: f64,
     /// Metrics that are shown, by their ids; the first ones and all others on request if nothing is said.
+    #[prop_or_default]
     pub only: Option<Vec<String>>,
+    /// Ids of the metrics that the story shows first; empty for the default tiles.
+    #[prop_or_default]
+    pub featured: Vec<String>,
+    /// Results of the run before a try.
+    #[prop_or_default]
+    pub before: Option<Shared<Summary>>,
     /// Receiver of actions, where the panel is that they lead to.
     pub dispatch: Option<Dispatch>,
 }
@@ -43,22 +49,23 @@ pub fn Tiles(props: &TilesProps) -> Html {
     if let Some(only) = &props.only {
         return chosen(only, props);
     }
-    let more = metrics.len().saturating_sub(FEW);
-    let is_pointed = |metric: &Metric| props.pointed.contains(&metric.id);
-    let mut seen: Vec<_> = (0..metrics.len()).collect();
-    if !*all {
-        // Those that a try points at come before others, and stand in their usual order.
-        sort::by_key(&mut seen, |index| !is_pointed(&metrics[*index]));
-        seen.truncate(FEW);
-        sort::by_key(&mut seen, |index| *index);
+    let order = order(metrics, &props.featured, &props.pointed);
+    let more = metrics.len() - order.len();
+    let mut seen = order;
+    if *all {
+        let rest: Vec<_> = (0..metrics.len())
+            .filter(|index| !seen.contains(index))
+            .collect();
+        seen.extend(rest);
     }
+    let columns = format!("--tiles:{}", seen.len().max(1));
     let seen = seen.into_iter().map(|index| &metrics[index]);
     let flip = {
         let all = all.clone();
         Callback::from(move |_: MouseEvent| all.set(!*all))
     };
     html! {
-        <section class={classes!("tiles", all.then_some("all"))} aria-label="Metrics">
+        <section class={classes!("tiles", all.then_some("all"))} style={columns} aria-label="Metrics">
             { for seen.map(|metric| tile(metric, props)) }
             if more > 0 {
                 <button type="button" class="more" aria-expanded={all.to_string()} onclick={flip}
@@ -70,10 +77,33 @@ pub fn Tiles(props: &TilesProps) -> Html {
     }
 }
 
+/// Indices of the tiles that are shown at first: the story's or the default ones, and those that a try points at.
+fn order(metrics: &[Metric], featured: &[String], pointed: &[String]) -> Vec<usize> {
+    let index_of = |id: &String| metrics.iter().position(|metric| metric.id == *id);
+    let mut candidates: Vec<_> = featured.iter().filter_map(index_of).collect();
+    if candidates.is_empty() {
+        candidates.extend(0..metrics.len().min(FEW));
+    }
+    candidates.extend(pointed.iter().filter_map(index_of));
+    let mut order = Vec::new();
+    for index in candidates {
+        if !order.contains(&index) {
+            order.push(index);
+        }
+    }
+    while order.len() > FEW {
+        let spare = order
+            .iter()
+            .rposition(|index| !pointed.contains(&metrics[*index].id));
+        order.remove(spare.unwrap_or(FEW));
+    }
+    order
+}
+
 fn tile(metric: &Metric, props: &TilesProps) -> Html {
     html! {
         <Tile key={metric.id.clone()} metric={metric.clone()} summary={props.summary.clone()} baseline={props.baseline.clone()}
-            pointed={props.pointed.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
+            before={props.before.clone()} pointed={props.pointed.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
     }
 }
 
@@ -89,7 +119,7 @@ fn chosen(only: &[String], props: &TilesProps) -> Html {
         <>
             <section class="tiles some" aria-label="Metrics">{ for only.iter().filter_map(known).map(|metric| tile(metric, props)) }</section>
             if !missing.is_empty() {
-                <p class="refused">{ format!("This run does not measure {}.", missing.join(", ")) }</p>
+                <p class="refused">{ format!("This run has no such metric: {}.", missing.join(", ")) }</p>
             }
         </>
     }
@@ -100,6 +130,7 @@ struct TileProps {
     metric: Metric,
     summary: Shared<Summary>,
     baseline: Option<Shared<Baseline>>,
+    before: Option<Shared<Summary>>,
     pointed: bool,
     cursor: f64,
     dispatch: Option<Dispatch>,
@@ -114,20 +145,19 @@ fn Tile(props: &TileProps) -> Html {
         None => ("\u{2013}".to_owned(), ""),
     };
     let id = format!("about-{}", metric.id);
-    // Latencies are told apart by the rest, and all of it may not fit.
-    let short = metric.name.strip_prefix("Latency ").unwrap_or(&metric.name);
     let summary = &props.summary;
     let (from, to) = summary.window;
     html! {
         <div class={classes!("tile", props.pointed.then_some("pointed"))} data-metric={metric.id.clone()}>
-            <button type="button" class="name" aria-describedby={id.clone()}>{ short }</button>
+            <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
             <p class="value"><span class="v">{ number }</span>{ " " }<small>{ unit }</small>{ why(props) }</p>
             <div class="course" ref={place}>{ course(props, width) }</div>
+            { before_try(props) }
             { difference(props) }
             <div class="tip" role="tooltip" {id}>
                 <b>{ &metric.name }</b>
                 <p>{ &metric.definition }</p>
-                <p>{ format!("Measured from {from:.0} to {to:.0} s.") }</p>
+                <p>{ format!("Measured from {from:.0} s to {to:.0} s.") }</p>
             </div>
         </div>
     }
@@ -176,6 +206,24 @@ fn course(props: &TileProps, width: f64) -> Html {
     scene::draw(&scene, vec![("aria-hidden", "true".to_owned())])
 }
 
+/// The value before a try, next to the value after it.
+fn before_try(props: &TileProps) -> Html {
+    let Some(before) = &props.before else {
+        return Html::default();
+    };
+    let metric = &props.metric;
+    let print = |value: Option<f64>| {
+        value.map_or_else(|| "no value".to_owned(), |value| metric.unit.print(value))
+    };
+    let then = print(before.metric(&metric.id).and_then(|metric| metric.value));
+    let text = if then == print(metric.value) {
+        "unchanged".to_owned()
+    } else {
+        format!("before: {then}")
+    };
+    html! { <p class="d before">{ text }</p> }
+}
+
 /// The difference from the baseline, and its value. One seed does not tell whether that is more than luck: it has no colour.
 fn difference(props: &TileProps) -> Html {
     let metric = &props.metric;
@@ -193,7 +241,7 @@ fn difference(props: &TileProps) -> Html {
     }
     let sign = if change > 0.0 { "+" } else { "\u{2212}" };
     let then = metric.unit.print(then);
-    html! { <p class="d">{ format!("{sign}{size}, A {then}") }</p> }
+    html! { <p class="d">{ format!("{sign}{size} (A: {then})") }</p> }
 }
 
 /// The size of a difference; of shares in points, because a percentage of a percentage misleads.
@@ -203,5 +251,29 @@ pub(super) fn magnitude(unit: Unit, size: f64) -> String {
         Unit::Seconds | Unit::PerSecond | Unit::Count | Unit::Times | Unit::Dollars => {
             unit.print(size)
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_core::{experiment, presets};
+
+    use super::*;
+
+    #[test]
+    fn the_story_chooses_the_tiles_and_a_try_adds_to_them() {
+        let run = experiment::run(&presets::first().document(), 1).unwrap();
+        let metrics = run.summary.metrics;
+        let ids = |indices: &[usize]| -> Vec<_> {
+            indices
+                .iter()
+                .map(|index| metrics[*index].id.clone())
+                .collect()
+        };
+        assert_eq!(order(&metrics, &[], &[]), [0, 1, 2, 3, 4, 5]);
+        assert_eq!(order(&metrics, &ids(&[7, 2]), &[]), [7, 2]);
+        assert_eq!(order(&metrics, &ids(&[7, 2]), &ids(&[2, 0])), [7, 2, 0]);
+        assert_eq!(order(&metrics, &[], &ids(&[7, 5])), [0, 1, 2, 3, 5, 7]);
+        assert_eq!(order(&metrics, &["unknown".to_owned()], &[]).len(), FEW);
     }
 }

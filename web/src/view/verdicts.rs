@@ -1,12 +1,14 @@
 //! Objectives and verdicts as badges that open their evidence.
 
+use netsplit_core::scenario::Editor;
 use netsplit_core::summary::{Evidence, Holds, Summary};
 use yew::prelude::*;
 
+use super::controls::Control;
 use super::icon::Icon;
 use super::{Dispatch, moment};
 use crate::shared::Shared;
-use crate::state::{Action, Baseline, Looking, Proof, WANTED};
+use crate::state::{Action, Baseline, Entry, Looking, Proof, WANTED, plain_control};
 
 /// Properties of the verdicts.
 #[derive(Properties, PartialEq)]
@@ -17,6 +19,9 @@ pub struct VerdictsProps {
     pub baseline: Option<Shared<Baseline>>,
     /// The verdict that was opened.
     pub proof: Option<Shared<Proof>>,
+    /// Values that were refused or are pending. SLOs can be edited only if this is given.
+    #[prop_or_default]
+    pub entries: Option<Shared<Vec<Entry>>>,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -77,15 +82,15 @@ pub fn Verdicts(props: &VerdictsProps) -> Html {
             || open == Some(badge.key.as_str())
     };
     let held = if quiet == badges.len() {
-        format!("All {quiet} hold")
+        format!("All {quiet} passed")
     } else if badges
         .iter()
         .filter(is_seen)
         .all(|badge| badge.holds != Holds::Yes)
     {
-        format!("{quiet} hold")
+        format!("{quiet} passed")
     } else {
-        format!("{quiet} more hold")
+        format!("{quiet} more passed")
     };
     let toggle = {
         let all = all.clone();
@@ -105,15 +110,42 @@ pub fn Verdicts(props: &VerdictsProps) -> Html {
                 }
             </ul>
             if let Some(badge) = shown {
-                <div class="evidence" role="status">
-                    <p><b>{ &badge.name }{ ": " }</b>{ badge.says }</p>
-                    if let Some(evidence) = badge.evidence.filter(|evidence| !badge.says.contains(&evidence.says)) {
-                        <p>{ &evidence.says }</p>
-                    }
-                </div>
+                { details(badge, props) }
             }
         </section>
     }
+}
+
+/// The explanation of an open badge, with the editor of an SLO.
+fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
+    html! {
+        <div class="evidence">
+            <div role="status">
+                <p><b>{ &badge.name }{ ": " }{ word(badge.holds) }{ ". " }</b>{ badge.says }</p>
+                if let Some(evidence) = badge.evidence.filter(|evidence| !badge.says.contains(&evidence.says)) {
+                    <p>{ &evidence.says }</p>
+                }
+            </div>
+            { slo_editor(badge, props).unwrap_or_default() }
+        </div>
+    }
+}
+
+fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
+    let want = badge.key.strip_prefix(WANTED)?;
+    let index = props
+        .summary
+        .objectives
+        .iter()
+        .position(|one| one.want == want)?;
+    let name = format!("objectives.{index}.want");
+    let entry = Entry::find(props.entries.as_ref()?, &name);
+    let mut control = plain_control(name, "Edit SLO", Editor::Text, want.to_owned());
+    "Enter a metric and a bound, such as p99 <= 250ms, or a verdict id."
+        .clone_into(&mut control.help);
+    Some(
+        html! { <div class="slo explained"><Control key={index} {control} {entry} dispatch={props.dispatch.clone()} /></div> },
+    )
 }
 
 /// Objectives first, then verdicts that are not among them already.
@@ -185,13 +217,15 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
     html! {
         <li key={badge.key.clone()}>
             <button type="button" {class} aria-expanded={expanded.to_string()} onclick={act}>
-                { icon.draw() }{ &badge.name }
-                <span class="unseen">{ ", " }{ word(badge.holds) }</span>
-                if let Some(evidence) = badge.evidence {
-                    <u>{ "at " }{ moment(evidence.at) }</u>
-                }
+                { icon.draw() }
+                <span>
+                    { &badge.name }{ ": " }{ word(badge.holds) }
+                    if let Some(evidence) = badge.evidence.filter(|_| badge.holds == Holds::No) {
+                        { " " }<u>{ "at " }{ moment(evidence.at) }</u>
+                    }
+                </span>
                 if let Some(before) = badge.before {
-                    <small>{ format!("A: {}", word(before)) }</small>
+                    <small>{ format!("(A: {})", word(before)) }</small>
                 }
             </button>
         </li>
@@ -200,8 +234,8 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
 
 fn word(holds: Holds) -> &'static str {
     match holds {
-        Holds::Yes => "holds",
-        Holds::No => "violated",
-        Holds::Undecided => "undecided",
+        Holds::Yes => "passed",
+        Holds::No => "failed",
+        Holds::Undecided => "inconclusive",
     }
 }

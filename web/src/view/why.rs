@@ -1,4 +1,4 @@
-//! Why slow requests are slow: their time beside that of usual ones, and each of the slowest as a waterfall. Below that, why
+//! Latency breakdown of slow requests: their time beside that of usual ones, and each of the slowest as a waterfall. Below that, why
 //! requests failed and events were late.
 
 use netsplit_core::experiment::RequestGoal;
@@ -52,7 +52,7 @@ pub fn Why(props: &WhyProps) -> Html {
         .filter(|why| why.slow.requests > 0);
     html! {
         <div class="view why" ref={place}>
-            <h3>{ "Why slow requests are slow" }</h3>
+            <h3>{ "Latency breakdown of slow requests" }</h3>
             if let Some(why) = known.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
                 { scene::draw(&why::bars(why, width), Vec::new()) }
@@ -61,13 +61,13 @@ pub fn Why(props: &WhyProps) -> Html {
                     <p class="hint">{ &request.says }{ " " }{ inquest(why, request, &props.dispatch) }</p>
                     { scene::draw(&why::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
-                        <p class="hint">{ format!("{} more rows are left out.", request.more) }</p>
+                        <p class="hint">{ format!("Rows not shown: {}.", request.more) }</p>
                     }
                 } else {
-                    <p class="nothing">{ "There was none." }</p>
+                    <p class="nothing">{ "No request matches this selection." }</p>
                 }
             } else {
-                <p class="nothing">{ if props.why.is_some() { "There was nothing to measure." } else { "The run is made again, to follow its requests." } }</p>
+                <p class="nothing">{ if props.why.is_some() { "This run has no completed requests to analyse." } else { "Rerunning the simulation to trace its requests\u{2026}" } }</p>
             }
             if let Some(why) = &props.why {
                 { failures(&why.failures, &props.dispatch) }
@@ -94,7 +94,7 @@ fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let rows = failures.causes.iter().map(row).collect();
     html! {
         if failures.failed > 0 {
-            { section("Why requests failed", &failures.says, ["Cause", "Share", "Example"], rows) }
+            { section("Why requests failed", &failures.says, ["Cause", "Percentage", "Example"], rows) }
         }
     }
 }
@@ -109,7 +109,7 @@ fn events(events: &views::EventDelays) -> Html {
     section(
         "Why events are late",
         &events.says,
-        ["Part", "Slowest 1 %", "Typical"],
+        ["Stage", "Slowest 1 %", "Typical"],
         rows,
     )
 }
@@ -158,7 +158,7 @@ fn requests(
         <div class="row">
             <h4 id="shown">{ &why.shows }</h4>
             if wanted != WantedRequests::Slowest {
-                <button type="button" class="tiny" onclick={back}>{ "the slowest instead" }</button>
+                <button type="button" class="tiny" onclick={back}>{ "Show the slowest requests" }</button>
             }
         </div>
         <div class="buttons" role="group" aria-labelledby="shown">
@@ -181,5 +181,5 @@ fn inquest(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
         let topic = Topic::Inevitable(RequestGoal { request, within }.text());
         dispatch.dispatch(Action::Study(Some(topic)));
     };
-    html! { <button type="button" class="link" {onclick}>{ "When was that decided?" }</button> }
+    html! { <button type="button" class="link" {onclick}>{ "When did this become inevitable?" }</button> }
 }

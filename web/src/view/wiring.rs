@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use netsplit_core::editor::Edit;
+use netsplit_core::figures::DIAGRAM;
 use netsplit_core::formats::Format;
 use netsplit_core::session::{Request, Response};
 use wasm_bindgen::JsCast;
@@ -176,17 +177,20 @@ fn use_inside(state: &Handle, engine: &Engine) {
     });
 }
 
-/// The figure follows the cursor.
+/// The figure follows the cursor. The request is sent before the page renders, so that the worker and the page work in parallel.
 #[hook]
 fn use_figure(state: &Handle, engine: &Engine) {
-    let engine = engine.clone();
-    let wanted = (state.shown, state.cursor, state.wanted_figure().to_owned());
-    use_effect_with(wanted, move |wanted| {
-        let (run, at, id) = wanted.clone();
-        if run > 0 {
-            engine.ask(Request::Figure { run, at, id });
-        }
-    });
+    let (run, id) = (state.shown, state.wanted_figure());
+    // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
+    let at = (id != DIAGRAM).then_some(state.cursor);
+    let is_due = run > 0 && (at.is_some() || !state.is_dragging());
+    let sent = use_mut_ref(|| None);
+    let wanted = Some((run, at, id.to_owned()));
+    if is_due && *sent.borrow() != wanted {
+        sent.replace(wanted);
+        let (at, id) = (state.cursor, id.to_owned());
+        engine.ask(Request::Figure { run, at, id });
+    }
 }
 
 /// Where the time of slow requests went, while that is seen. The run is made again for it, so a slider comes to rest first.
@@ -336,14 +340,14 @@ fn obey(command: Command, state: &Handle, engine: &Engine) {
 pub(super) fn use_root(state: &Handle, drawn: bool) {
     let says = if state.broken || !state.issues.0.is_empty() {
         "error"
-    } else if state.shown == 0 || !drawn {
+    } else if state.drawn_run() == 0 || !drawn {
         "loading"
-    } else if state.shown == state.run && !state.is_changing() {
+    } else if state.drawn_run() == state.run && !state.is_changing() {
         "ready"
     } else {
         "running"
     };
-    use_effect_with((says, state.shown), |(says, run)| {
+    use_effect_with((says, state.drawn_run()), |(says, run)| {
         let root = browser::root();
         // An attribute with a plain name can always be set.
         let _ = root.set_attribute("data-state", says);

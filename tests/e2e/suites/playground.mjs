@@ -1,0 +1,122 @@
+// The standard sliders, figures, SLO editing, fault switches, learning paths and the navigation bar.
+
+import assert from "node:assert/strict";
+import { deflateRawSync } from "node:zlib";
+import { afterRun, button, control, diagram, dialog, inspector, metrics, node, offer, sheet, slider, small, typed, violations } from "../page.mjs";
+
+const DESKTOP = { viewport: { width: 1440, height: 900 } };
+const PHONE = { viewport: { width: 390, height: 844 } };
+
+const scenario = () => ({
+  ...small(),
+  faults: [{ name: "outage", fault: "crash", target: "db", at: "1s", lasts: "500ms" }],
+  objectives: [{ want: "p99 <= 1ms" }],
+  story: {
+    figure: "queue:app",
+    opens_at: "1.2s",
+    tiles: ["p50", "availability", "p99"],
+    tries: [
+      { says: "Slow the network. Is the median affected?", answer: "Yes, by four hops.", set: { "network.latency": "20ms" } },
+      { says: "Read the log.", shows: [{ tab: "log" }] },
+    ],
+  },
+});
+
+const link = (query = "", design = scenario()) => `?${query}#s1=${deflateRawSync(JSON.stringify(design)).toString("base64url")}`;
+
+async function enter(field, text) {
+  await field.fill(text);
+  await field.press("Enter");
+}
+
+/** Waits until the top and bottom of an element are on screen and not covered. */
+const inSight = (page, selector) =>
+  page.waitForFunction((wanted) => {
+    const element = document.querySelector(wanted);
+    const box = element?.getBoundingClientRect();
+    return box && [box.top + 3, box.bottom - 3].every((y) => element.contains(document.elementFromPoint(box.x + box.width / 2, y)));
+  }, selector);
+
+export const tests = {
+  "a scenario opens on its figure, and the link follows the switcher": async (world) => {
+    const page = await world.open(link(), DESKTOP);
+    await inSight(page, ".mechanism");
+    assert.equal(await page.locator("[data-figure]").getAttribute("data-figure"), "queue:app");
+    assert.notEqual(await page.locator(".mechanism figcaption").textContent(), "");
+    assert.deepEqual(Object.keys(await metrics(page)), ["p50", "availability", "p99"]);
+    assert.deepEqual(await violations(page), []);
+    await page.getByLabel("All figures").selectOption("queue:db");
+    await page.locator('[data-figure="queue:db"]').waitFor();
+    await button(page, "Architecture diagram").click();
+    await diagram(page).waitFor();
+    await page.waitForURL(/figure=diagram/);
+  },
+
+  "a selected node has its own sliders below the standard ones": async (world) => {
+    const page = await world.open(link("select=app"), DESKTOP);
+    assert.equal(await page.locator(".standard input[type=range]").count(), 4);
+    await inSight(page, '[data-control="errors@app"]');
+    await inSight(page, ".standard");
+    const before = await metrics(page);
+    await afterRun(page, () => enter(typed(page, "errors@app"), "90%"));
+    assert.ok(Number((await metrics(page)).availability) < 20, "a value beyond the slider's end applies");
+    await afterRun(page, () => slider(page, "errors@app").press("Home"));
+    assert.deepEqual(await metrics(page), before);
+    await node(page, "db").click();
+    await inspector(page).locator('[data-control="latency@db"]').waitFor();
+  },
+
+  "an SLO is edited in place": async (world) => {
+    const page = await world.open(link(), DESKTOP);
+    await page.locator(".badge", { hasText: /1ms: failed$/ }).click();
+    await enter(typed(page, "objectives.0.want"), "p99 <= soon");
+    await control(page, "objectives.0.want").locator(".refusal", { hasText: "soon" }).waitFor();
+    await afterRun(page, () => enter(typed(page, "objectives.0.want"), "p99 <= 1s"));
+    await page.locator(".badge[aria-expanded=true]", { hasText: /1s: passed$/ }).waitFor();
+  },
+
+  "a fault is switched off and on": async (world) => {
+    const page = await world.open(link(), DESKTOP);
+    const before = await metrics(page);
+    await afterRun(page, () => page.getByRole("switch", { name: /^enable fault/i, checked: true }).click());
+    assert.equal(Number((await metrics(page)).availability), 100);
+    await afterRun(page, () => page.getByRole("switch", { name: /^enable fault/i, checked: false }).click());
+    assert.deepEqual(await metrics(page), before);
+  },
+
+  "a try reveals its answer, the values before it, and the view that it opens": async (world) => {
+    const page = await world.open(link(), DESKTOP);
+    const { p50 } = await metrics(page);
+    assert.equal(await page.locator(".answer").count(), 0);
+    await afterRun(page, () => offer(page, 0).click());
+    await page.getByText("Yes, by four hops.").waitFor();
+    assert.equal(await page.locator("[data-metric=p50] .before").textContent(), `before: ${p50} ms`);
+    await offer(page, 1).click();
+    await inSight(page, ".panel .tabs");
+    await inSight(page, ".panel .log");
+  },
+
+  "a phone shows the sliders with the figure, and the broken node first": async (world) => {
+    const page = await world.open(link(), PHONE);
+    await sheet(page, "Controls").click();
+    await inSight(page, ".mechanism .canvas");
+    await inSight(page, ".standard");
+    await button(page, "Diagram").click();
+    await inSight(page, '[data-diagram] [data-node="db"]');
+    assert.deepEqual(await violations(page), []);
+  },
+
+  "learning paths and the navigation bar lead on": async (world) => {
+    const page = await world.open("?lab=quorum", PHONE);
+    const path = page.getByRole("navigation", { name: "Learning path" });
+    await path.getByText("Replication, 2 of 5").waitFor();
+    await path.getByRole("link", { name: "Next" }).click();
+    await path.getByText("Replication, 3 of 5").waitFor();
+    const site = page.getByRole("navigation", { name: "Site" });
+    await site.getByRole("button", { name: "Menu" }).click();
+    const addresses = await site.getByRole("link").evaluateAll((links) => links.map((one) => one.href));
+    assert.deepEqual(addresses, ["check/", "docs/", "validate/"].map((folder) => world.address(folder)));
+    await site.getByRole("button", { name: "New design" }).click();
+    await dialog(page).waitFor();
+  },
+};

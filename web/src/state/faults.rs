@@ -1,0 +1,181 @@
+//! The faults of a design as the page lists them, and the latency and failure sliders of a single node or call.
+//!
+//! Such a slider stands for a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
+
+use netsplit_core::params::{Kind, capital};
+use netsplit_core::scenario::{ControlState, Document, Editor};
+use netsplit_core::session::{Design, Intention};
+use serde_json::{Value, json};
+
+/// The faults of a design, as written.
+#[derive(Debug, Default)]
+pub struct FaultList(Vec<Value>);
+
+impl FaultList {
+    /// Reads the list without validating the scenario.
+    pub fn of(design: &Design) -> Self {
+        let document = (design.faults > 0).then(|| Document::parse(design.text()).ok());
+        let faults = |document: Document| document.get("faults")?.as_array().cloned();
+        Self(document.flatten().and_then(faults).unwrap_or_default())
+    }
+
+    /// False if the fault is switched off.
+    pub fn is_enabled(&self, index: usize) -> bool {
+        self.0
+            .get(index)
+            .is_some_and(|fault| fault["enabled"] != false)
+    }
+
+    /// The path of a fault: by its name if it has one.
+    pub fn path(&self, index: usize) -> String {
+        match self.text(index, "name") {
+            Some(name) => format!("faults.{name}"),
+            None => format!("faults.{index}"),
+        }
+    }
+
+    /// Kind and target of a fault, for faults that the run does not describe.
+    pub fn label(&self, index: usize) -> String {
+        let kind = match self.text(index, "fault").unwrap_or_default() {
+            "cut" => "Network partition".to_owned(),
+            kind => capital(kind),
+        };
+        match self.text(index, "target").or(self.text(index, "name")) {
+            Some(subject) => format!("{kind}: {subject}"),
+            None => kind,
+        }
+    }
+
+    /// True if the last fault stands for the slider of a node or call.
+    pub fn ends_with_slider(&self) -> bool {
+        let name = self.0.last().and_then(|fault| fault["name"].as_str());
+        name.is_some_and(|name| name.starts_with(SLIDER_PREFIX))
+    }
+
+    fn text(&self, index: usize, key: &str) -> Option<&str> {
+        self.0.get(index)?[key].as_str()
+    }
+
+    fn position(&self, name: &str) -> Option<usize> {
+        self.0.iter().position(|fault| fault["name"] == name)
+    }
+}
+
+/// A slider of one node, instance or call.
+#[derive(Debug)]
+pub struct PartSlider {
+    /// The kind of fault that it sets.
+    pub fault: &'static str,
+    key: &'static str,
+    label: &'static str,
+    kind: Kind,
+}
+
+/// Latency first, then the failure sliders in order of preference.
+pub static PART_SLIDERS: [PartSlider; 3] = [
+    PartSlider {
+        fault: "latency",
+        key: "add",
+        label: "Added latency",
+        kind: Kind::Time,
+    },
+    PartSlider {
+        fault: "errors",
+        key: "share",
+        label: "Error rate",
+        kind: Kind::Share,
+    },
+    PartSlider {
+        fault: "loss",
+        key: "share",
+        label: "Packet loss",
+        kind: Kind::Share,
+    },
+];
+
+/// Start of the name of a slider's fault.
+const SLIDER_PREFIX: &str = "added-";
+
+/// End of every slider: 500 ms or 50 %. Typed values may be larger.
+const SLIDER_END: f64 = 0.5;
+
+impl PartSlider {
+    /// The slider and the part of a control named like `latency@app`.
+    pub(super) fn named(name: &str) -> Option<(&'static Self, &str)> {
+        let (fault, part) = name.split_once('@')?;
+        let slider = PART_SLIDERS.iter().find(|slider| slider.fault == fault)?;
+        Some((slider, part))
+    }
+
+    fn fault_name(&self, part: &str) -> String {
+        let part = part.replace("->", "-to-").replace('/', "-");
+        format!("{SLIDER_PREFIX}{}-{part}", self.fault)
+    }
+
+    /// The slider of a part with its current value.
+    pub fn control(&self, part: &str, faults: &FaultList) -> ControlState {
+        let index = faults.position(&self.fault_name(part));
+        let enabled = index.filter(|index| faults.is_enabled(*index));
+        let value = enabled.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
+        let value = value.unwrap_or(0.0);
+        let editor = Editor::Slider {
+            kind: self.kind,
+            min: 0.0,
+            max: SLIDER_END,
+            magnitude: Some(value),
+            logarithmic: false,
+            step: None,
+        };
+        let name = format!("{}@{part}", self.fault);
+        ControlState {
+            help: format!("Applies to {part} only, for the whole run."),
+            original: self.kind.print(0.0),
+            ..plain_control(name, self.label, editor, self.kind.print(value))
+        }
+    }
+
+    /// The change that gives the slider a value: it adds, edits or removes the fault.
+    pub(super) fn intention(&self, part: &str, text: &str, faults: &FaultList) -> Intention {
+        let name = self.fault_name(part);
+        let magnitude = self.kind.parse(text);
+        match (faults.position(&name), magnitude == Ok(0.0)) {
+            (None, true) => Intention::Change(Vec::new()),
+            (Some(index), true) => Intention::Remove(index as u32),
+            (Some(index), false) => {
+                let mut settings = vec![(format!("faults.{name}.{}", self.key), text.to_owned())];
+                if !faults.is_enabled(index) {
+                    settings.push((format!("faults.{name}.enabled"), "true".to_owned()));
+                }
+                Intention::Change(settings)
+            }
+            (None, false) => {
+                let mut fault = match part.split_once("->") {
+                    Some((from, to)) => json!({ "from": [from], "to": [to] }),
+                    None if self.fault == "errors" => json!({ "target": part }),
+                    None => json!({ "from": [part] }),
+                };
+                fault["fault"] = self.fault.into();
+                fault["name"] = name.into();
+                fault[self.key] =
+                    magnitude.map_or_else(|_| text.into(), |value| self.kind.value(value));
+                Intention::Intervene(fault.to_string(), 0.0)
+            }
+        }
+    }
+}
+
+/// A control that the page defines itself.
+pub fn plain_control(name: String, label: &str, editor: Editor, text: String) -> ControlState {
+    ControlState {
+        name,
+        label: label.to_owned(),
+        help: String::new(),
+        editor,
+        original: text.clone(),
+        text,
+        optional: false,
+        live: false,
+        standard: None,
+        labels: Vec::new(),
+    }
+}
