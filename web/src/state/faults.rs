@@ -96,6 +96,9 @@ pub static PART_SLIDERS: [PartSlider; 3] = [
 /// Start of the name of a slider's fault.
 const SLIDER_PREFIX: &str = "added-";
 
+/// Maximum length of a name in a scenario.
+const MAX_NAME: usize = 40;
+
 /// End of every slider: 500 ms or 50 %. Typed values may be larger.
 const SLIDER_END: f64 = 0.5;
 
@@ -109,7 +112,14 @@ impl PartSlider {
 
     fn fault_name(&self, part: &str) -> String {
         let part = part.replace("->", "-to-").replace('/', "-");
-        format!("{SLIDER_PREFIX}{}-{part}", self.fault)
+        let name = format!("{SLIDER_PREFIX}{}-{part}", self.fault);
+        if name.len() <= MAX_NAME {
+            return name;
+        }
+        // A checksum keeps shortened names apart.
+        let mix = |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(u32::from(byte));
+        let start: String = name.chars().take(MAX_NAME - 9).collect();
+        format!("{start}-{:08x}", name.bytes().fold(0, mix))
     }
 
     /// The slider of a part with its current value.
@@ -177,5 +187,19 @@ pub fn plain_control(name: String, label: &str, editor: Editor, text: String) ->
         live: false,
         standard: None,
         labels: Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_part_names_give_valid_and_distinct_fault_names() {
+        let [one, other] = ["eu", "us"].map(|region| {
+            PART_SLIDERS[0].fault_name(&format!("order-service->payment-gateway-{region}"))
+        });
+        assert_ne!(one, other);
+        assert!(netsplit_core::params::is_item_name(&one), "{one}");
     }
 }
