@@ -67,7 +67,9 @@ impl State {
         names: Vec<FigureName>,
         figure: Option<Box<Figure>>,
     ) {
-        if run < self.first_run.max(self.figure_run) {
+        // A link that compares runs A first, but the figure that it names belongs to B.
+        let is_of_a = self.figure_run == 0 && self.baseline.is_some() && run < self.run;
+        if is_of_a || run < self.first_run.max(self.figure_run) {
             return;
         }
         if self.figure_run == 0 {

@@ -162,9 +162,9 @@ fn OverTime(props: &OverTimeProps) -> Html {
                 <h3>{ &chart.title }</h3>
                 <span class="gap" />
                 if chart.id == "latency" {
-                    <button type="button" class="tiny" aria-label={format!("{}: explain the latency at the cursor", chart.title)} onclick={why}>{ "why?" }</button>
+                    <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the cursor?", chart.title)} onclick={why}>{ "why?" }</button>
                 }
-                <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: logarithmic axis", chart.title)}
+                <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
                     onclick={flip(|manner| manner.log = !manner.log)}>{ "log" }</button>
                 <button type="button" class="tiny" aria-pressed={manner.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
                     onclick={flip(|manner| manner.table = !manner.table)}>{ "table" }</button>

@@ -28,7 +28,7 @@ pub(super) fn use_reveal(state: &State, is_shown: bool) {
 fn scroll_to(target: Reveal) {
     // Each is brought into sight in turn, so the last one wins where both do not fit.
     let selectors: &[&str] = match target {
-        Reveal::Results => &[".page .tiles", ".page .canvas"],
+        Reveal::Results => &[".page .canvas", ".page .tiles"],
         Reveal::Verdict => &[".page .verdicts"],
         Reveal::Panel => &[".page .panel"],
     };

@@ -106,7 +106,7 @@ fn compare(state: &Handle) -> Html {
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Search(None))))}>{ "Find a failure" }</button>
                 if let Some(want) = state.violated() {
                     <button type="button" data-study="" onclick={move |_| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want.clone()))))}>
-                        { "When did failure become inevitable?" }
+                        { "When was failure inevitable?" }
                     </button>
                 }
             </div>
