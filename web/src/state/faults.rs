@@ -2,7 +2,7 @@
 //!
 //! Such a slider stands for a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
-use netsplit_core::params::{Kind, capital};
+use netsplit_core::params::Kind;
 use netsplit_core::scenario::{ControlState, Document, Editor};
 use netsplit_core::session::{Design, Intention};
 use serde_json::{Value, json};
@@ -28,21 +28,9 @@ impl FaultList {
 
     /// The path of a fault: by its name if it has one.
     pub fn path(&self, index: usize) -> String {
-        match self.text(index, "name") {
+        match self.0.get(index).and_then(|fault| fault["name"].as_str()) {
             Some(name) => format!("faults.{name}"),
             None => format!("faults.{index}"),
-        }
-    }
-
-    /// Kind and target of a fault, for faults that the run does not describe.
-    pub fn label(&self, index: usize) -> String {
-        let kind = match self.text(index, "fault").unwrap_or_default() {
-            "cut" => "Network partition".to_owned(),
-            kind => capital(kind),
-        };
-        match self.text(index, "target").or(self.text(index, "name")) {
-            Some(subject) => format!("{kind}: {subject}"),
-            None => kind,
         }
     }
 
@@ -50,10 +38,6 @@ impl FaultList {
     pub fn ends_with_slider(&self) -> bool {
         let name = self.0.last().and_then(|fault| fault["name"].as_str());
         name.is_some_and(|name| name.starts_with(SLIDER_PREFIX))
-    }
-
-    fn text(&self, index: usize, key: &str) -> Option<&str> {
-        self.0.get(index)?[key].as_str()
     }
 
     fn position(&self, name: &str) -> Option<usize> {

@@ -65,14 +65,13 @@ fn entry(
     let path = format!("{}.enabled", list.path(position));
     let problem = Entry::find(&props.entries, &path).and_then(|entry| entry.problem);
     let is_enabled = list.is_enabled(position);
-    // The run does not describe a fault that is switched off or has no duration.
-    let span = props
-        .summary
-        .faults
-        .iter()
-        .find(|fault| fault.origin == index);
-    let label = span.map_or_else(|| list.label(position), |span| span.label.clone());
-    let start = span.filter(|_| is_enabled).map(|span| span.from);
+    let mut spans = props.summary.faults.iter();
+    let Some(span) = spans.find(|fault| fault.origin == index) else {
+        return Html::default();
+    };
+    // A fault that never starts is placed at the end of the run.
+    let start = Some(span.from).filter(|from| is_enabled && *from < props.summary.duration);
+    let label = &span.label;
     let send = |action: Box<dyn Fn() -> Action>| {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
@@ -96,7 +95,7 @@ fn entry(
                     <button type="button" class="link" onclick={send(Box::new(move || Action::Seek(from)))}>{ format!("{from:.2} s") }</button>
                 }
                 <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle}>
-                    { &label }
+                    { label }
                     if is_enabled && start.is_none() { { " (no effect)" } }
                 </button>
                 <span class="gap" />
