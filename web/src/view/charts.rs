@@ -242,7 +242,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
         };
         html! {
             <button key={index} type="button" class="entry" aria-pressed={shown.to_string()} onclick={flip}>
-                <i class={format!("swatch s{}", index % 6 + 1)} />{ &chart.lines[index].name }{ " " }<b>{ value }</b>
+                <i class={format!("swatch s{}", chart::color(chart, index))} />{ &chart.lines[index].name }{ " " }<b>{ value }</b>
             </button>
         }
     };
