@@ -31,10 +31,9 @@
 
   const reasons = (error) =>
     opaque
-      ? "Netsplit may not load its program here: this frame is sandboxed without allow-same-origin, and the site does not " +
-        "offer the program to other origins. Either the frame's sandbox has to be \"allow-scripts allow-same-origin\", or the host of " +
-        "Netsplit has to answer with Access-Control-Allow-Origin: *."
-      : "Netsplit could not start. It needs a browser with WebAssembly (any current one), and the whole site: " + error;
+      ? "Netsplit cannot load because this iframe is sandboxed without allow-same-origin. Set " +
+        "sandbox=\"allow-scripts allow-same-origin\" on the iframe, or serve Netsplit with the header Access-Control-Allow-Origin: *."
+      : "Netsplit could not start. Check that your browser supports WebAssembly and that all files of the site are deployed. " + error;
 
   /** Decoded bytes received so far. The total is the uncompressed size: Content-Length counts compressed bytes. */
   let received = 0;
@@ -53,7 +52,28 @@
     showProgress();
     root.dataset.link = plain ? "" : "changed";
   };
-  if (!told && !framed && !location.hash && !opaque && /^[a-z0-9-]+$/.test(lab)) tell().catch(() => {});
+  const isLab = !location.hash && /^[a-z0-9-]+$/.test(lab);
+  if (isLab && !told && !framed && !opaque) tell().catch(() => {});
+
+  /** Shows the lab's static picture in an embed until the simulator has drawn its own. */
+  const showPoster = () => {
+    const src = address(`./labs/${lab}${innerWidth < 520 ? ".narrow" : ""}.svg`);
+    const poster = Object.assign(document.createElement("img"), { src, className: "e-poster", alt: "Static preview of the lab" });
+    poster.onerror = () => poster.remove();
+    document.getElementById("shell").append(poster);
+  };
+  if (isLab && framed) showPoster();
+
+  /** Resolves when any part of this frame is in the viewport of the top page. */
+  const visible = () =>
+    new Promise((resolve) => {
+      const observer = new IntersectionObserver((entries) => {
+        if (!entries.some((entry) => entry.isIntersecting)) return;
+        observer.disconnect();
+        resolve();
+      });
+      observer.observe(root);
+    });
 
   /** A worker that reads its script while the program is on its way; where none can be started, the program tries another way. */
   let worker;
@@ -110,7 +130,7 @@
   };
 
   const start = async () => {
-    await painted();
+    await Promise.all([painted(), self !== top && visible()]);
     // A worker of an opaque origin is the program's own affair.
     if (!opaque) hire();
     try {

@@ -12,27 +12,22 @@
       for (const { name, value } of this.attributes) {
         if (!own.includes(name) && !name.startsWith("data-")) url.searchParams.set(name, value);
       }
-      const way = { href: url, textContent: this.title || "Open in Netsplit" };
-      // React wants its children unchanged.
-      this.attachShadow({ mode: "open" }).append(this.firstElementChild ? make("slot") : make("a", way));
       url.searchParams.set("embed", "1");
       const height = parseFloat(this.getAttribute("height"));
       this.style.cssText += `;display:block;min-height:${height || 560}px`;
-      const watch = new IntersectionObserver((entries) => {
-        if (!entries.some((entry) => entry.isIntersecting)) return;
-        watch.disconnect();
-        this.open(url, height > 0);
-      }, { rootMargin: "300px" });
-      watch.observe(this);
-    }
-
-    open(url, fixed) {
-      const frame = make("iframe", { src: url, title: this.title || "A lab of Netsplit", allow: "clipboard-write" });
+      const frame = make("iframe", { loading: "lazy", src: url, title: this.title || "Netsplit lab", allow: "clipboard-write" });
       frame.style.cssText = `width:100%;border:0;display:block;height:${this.style.minHeight}`;
-      this.shadowRoot.replaceChildren(frame);
+      // The lab's picture shows through until the frame paints.
+      const lab = url.searchParams.get("lab");
+      const size = this.clientWidth < 520 ? ".narrow" : "";
+      if (/^[a-z0-9-]+$/.test(lab ?? "") && !url.hash) {
+        frame.style.background = `url("${home}labs/${lab}${size}.svg") 50% 30%/min(680px,96%) no-repeat`;
+      }
+      // React wants its children unchanged.
+      this.attachShadow({ mode: "open" }).append(frame);
       addEventListener("message", ({ source, data }) => {
         const told = source === frame.contentWindow && data?.netsplit === "resize" && data.height > 0;
-        if (told && !fixed) frame.style.height = this.style.minHeight = Math.ceil(data.height) + "px";
+        if (told && !(height > 0)) frame.style.height = this.style.minHeight = Math.ceil(data.height) + "px";
       });
     }
   }

@@ -12,7 +12,7 @@ worker.onmessage = ({ data: [question, answer, problem] }) => {
   problem === undefined ? resolve(answer) : reject(problem);
 };
 worker.onerror = () => {
-  for (const { reject } of waiting.values()) reject("It could not be loaded: reload the page.");
+  for (const { reject } of waiting.values()) reject("The advisor could not be loaded. Reload the page.");
   waiting.clear();
 };
 
@@ -38,7 +38,7 @@ const lab = (id) => element("a", { href: `?lab=${id}`, textContent: `Lab: ${id.r
 /** An element of a dialog: `scenarios` is what was chosen when it tells of a `change`. */
 class Guidance extends HTMLElement {
   async connectedCallback() {
-    this.replaceChildren(element("p", { className: "nothing", role: "status", textContent: "One moment." }));
+    this.replaceChildren(element("p", { className: "nothing", role: "status", textContent: "Loading…" }));
     try {
       await this.show();
     } catch (reason) {
@@ -65,14 +65,14 @@ class Advice extends Guidance {
     const hint = (textContent) => element("p", { className: "hint", textContent });
     const list = element("ol", { className: "advice" }, ...advice.map((one) => this.#finding(one)));
     const failed = element("ol", { className: "advice failures" }, ...failures.map((one) => this.#failure(scenario, one)));
-    const unchecked = "This scenario takes too long to run here, so its SLOs are not checked and no change is measured. Use netsplit lint.";
+    const unchecked = "This scenario is too large to analyse in the browser, so its SLOs were not checked and fixes were not measured. Run netsplit lint on the command line instead.";
     const checked = failures.length
       ? [element("h3", { textContent: "Checks that did not pass" }), failed]
       : [hint(seeds ? `No SLO or verdict failed on ${seeds === 1 ? "1 seed" : `${seeds} seeds`}.` : unchecked)];
     const says = advice.length
-      ? "These are risks, and a lab may show one on purpose. Choose a change: the run before it is pinned, and every figure shows the difference."
-      : "No classic mistake was found.";
-    this.replaceChildren(...checked, element("h3", { textContent: "Advice, by measured benefit" }), hint(says), list);
+      ? "These findings are risks; a lab may include one on purpose. Select a fix to apply it and compare the results with the current design."
+      : "No common design mistakes were found.";
+    this.replaceChildren(...checked, element("h3", { textContent: "Recommendations, ranked by measured benefit" }), hint(says), list);
     const measured = [];
     for (const [place, item] of [...list.children].entries()) {
       if (!this.isConnected) return;
@@ -91,7 +91,7 @@ class Advice extends Guidance {
       {},
       element("p", {}, element("code", { textContent: path }), ` ${problem}.`),
       element("ul", { className: "remarks" }, ...causes.map((cause) => element("li", { textContent: `Cause: ${cause}.` }))),
-      ...(noCure ? [element("p", { textContent: `${noCure}.${change ? " This came closest:" : ""}` })] : []),
+      ...(noCure ? [element("p", { textContent: `${noCure}.${change ? " The most effective change was:" : ""}` })] : []),
       ...(change ? this.#change(scenario, change) : []),
       ...(change?.lab ? [element("p", { className: "source" }, lab(change.lab))] : []),
     );
@@ -103,7 +103,7 @@ class Advice extends Guidance {
       "li",
       {},
       element("p", {}, element("code", { textContent: path }), ` ${problem}.`),
-      element("ul", { className: "remarks worth" }, element("li", { textContent: "Measuring the fix." })),
+      element("ul", { className: "remarks worth" }, element("li", { textContent: "Measuring the effect of the fix…" })),
       element("p", { className: "source" }, lab(id), `. ${source}`),
     );
   }
@@ -127,14 +127,14 @@ class Beginning extends Guidance {
 
   async show() {
     const { questions, paths } = await ask("questions");
-    const begin = element("button", { type: "button", className: "primary", textContent: "Begin with it" });
-    begin.onclick = () => this.#begin("A design of my own", this.#answers);
+    const begin = element("button", { type: "button", className: "primary", textContent: "Create this design" });
+    begin.onclick = () => this.#begin("My design", this.#answers);
     this.replaceChildren(
-      element("p", { className: "hint", textContent: "Sensible, resilient designs to begin with. Depart from them where you have a reason." }),
+      element("p", { className: "hint", textContent: "Or start from a template with resilient defaults, and adapt it to your system." }),
       element("ul", { className: "cards" }, ...paths.map((path) => element("li", {}, this.#path(path)))),
       element("h3", { textContent: "Or answer a few questions" }),
       ...questions.map((question) => this.#question(question)),
-      element("h3", { textContent: "What follows" }),
+      element("h3", { textContent: "Recommended design decisions" }),
       this.#decisions,
       element("div", { className: "buttons" }, begin),
     );

@@ -57,7 +57,7 @@ async function collect(addresses) {
   };
   const here = (name) => new URL(name, self.registration.scope).href;
   const labs = (name) => here(`./labs/${name}`);
-  const pages = ["./glossary/", "./reference/", "./plain.css"].map(here);
+  const pages = ["./glossary/", "./reference/", "./plain.css", "./paths.css"].map(here);
   for (const address of [...addresses, labs("index.json"), ...pages]) await add(address);
   const list = await kept.match(labs("index.json"));
   for (const { id } of list ? await list.json() : []) for (const kind of ["json", "svg"]) await add(labs(`${id}.${kind}`));

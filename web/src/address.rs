@@ -67,10 +67,13 @@ pub fn here_with(name: &str, value: &str) -> String {
 
 /// A whole link to the present settings; to what is seen now if `at` says so.
 pub fn link(state: &State, at: bool, view: &[(&str, String)]) -> String {
+    let is_diagram = view.contains(&("view", "diagram".to_owned()));
     let view = view
         .iter()
         .map(|(name, value)| ((*name).to_owned(), value.clone()));
-    let seen = if at { state.seen() } else { Vec::new() };
+    let mut seen = if at { state.seen() } else { Vec::new() };
+    // A figure in the link would take the place of the diagram.
+    seen.retain(|(name, _)| !(is_diagram && name == "figure"));
     base() + &state.address(at, view.chain(seen).collect())
 }
 

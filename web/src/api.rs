@@ -42,7 +42,11 @@ pub fn run(
 pub fn parse(link: &JsValue, labs: &Map, revisions: &Map) -> Result<JsValue, JsValue> {
     let link = match link.as_string() {
         Some(text) => follow(&text, Catalog { labs, revisions }),
-        None => Err(refused("link", link, "text, such as \"?lab=start&seed=7\"")),
+        None => Err(refused(
+            "link",
+            link,
+            "a string such as \"?lab=start&seed=7\"",
+        )),
     };
     parsed(link.map_err(|issues| thrown(&issues))?)
 }
@@ -68,7 +72,11 @@ impl Catalog<'_> {
     /// The scenario of a lab revision.
     fn revision(self, file: &str) -> Result<Document, Issues> {
         let text = self.revisions.get(&file.into()).as_string();
-        let missing = || Issue::whole(format!("the site's labs.json lacks the revision {file}"));
+        let missing = || {
+            Issue::whole(format!(
+                "the lab revision {file} is missing from the site's labs.json"
+            ))
+        };
         Document::parse(&text.ok_or_else(missing)?)
     }
 }
@@ -143,8 +151,7 @@ fn follow(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
 
 /// An object as JSON.
 fn json(scenario: &JsValue) -> Result<String, Issues> {
-    let allowed =
-        "a scenario { \"v\": 1, ... } as an object or as JSON, the name of a lab, or a link";
+    let allowed = "a scenario object or JSON string, a lab id, or a link";
     let text = JSON::stringify(scenario)
         .ok()
         .and_then(|text| text.as_string());
@@ -163,7 +170,11 @@ fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
         .filter_map(|name| name.as_string())
     {
         if !OPTIONS.contains(&name.as_str()) {
-            return Err(refused("options", &name.into(), "seed, set and sample"));
+            return Err(refused(
+                "options",
+                &name.into(),
+                "the key seed, set or sample",
+            ));
         }
     }
     Ok(Some(object))
@@ -185,11 +196,11 @@ fn whole(value: &JsValue) -> Option<u32> {
 }
 
 fn seed_of(value: &JsValue) -> Result<u32, Issues> {
-    whole(value).ok_or_else(|| refused("options.seed", value, "a whole number up to 4294967295"))
+    whole(value).ok_or_else(|| refused("options.seed", value, "an unsigned 32-bit integer"))
 }
 
 fn sample_of(value: &JsValue) -> Result<u32, Issues> {
-    let allowed = "a whole number from 1 to 4294967295";
+    let allowed = "an unsigned 32-bit integer of at least 1";
     let sample = whole(value).filter(|of| *of > 0);
     sample.ok_or_else(|| refused("options.sample", value, allowed))
 }
@@ -199,7 +210,7 @@ fn settings(options: &Object) -> Result<Vec<(String, String)>, Issues> {
     let Some(all) = given(options, "set") else {
         return Ok(Vec::new());
     };
-    let allowed = "an object with the values of controls or paths, by name";
+    let allowed = "an object that maps control names or paths to values";
     let all = object(&all).ok_or_else(|| refused("options.set", &all, allowed))?;
     let entry = |name: JsValue| {
         let value = Reflect::get(&all, &name).unwrap_or_default();
@@ -208,7 +219,7 @@ fn settings(options: &Object) -> Result<Vec<(String, String)>, Issues> {
             .as_string()
             .or_else(|| value.as_f64().map(|number| number.to_string()))
             .or_else(|| value.as_bool().map(|flag| flag.to_string()));
-        let allowed = "text, a number or a flag";
+        let allowed = "a string, a number or a boolean";
         let text = text.ok_or_else(|| refused(&format!("options.set.{name}"), &value, allowed))?;
         Ok((name, text))
     };
@@ -220,7 +231,7 @@ fn refused(path: &str, found: &JsValue, allowed: &str) -> Issues {
         || found.js_typeof().as_string().unwrap_or_default(),
         |text| format!("\"{text}\""),
     );
-    let problem = format!("found {found}, allowed is {allowed}");
+    let problem = format!("expected {allowed}, found {found}");
     Issue {
         path: path.to_owned(),
         problem,

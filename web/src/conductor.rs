@@ -130,9 +130,9 @@ impl Reporting for Search {
     fn report(&self) -> Report {
         let runs = self.tried();
         let stage = if self.finding().is_some() {
-            format!("Found in run {runs}")
+            format!("Found a failure in run {runs}")
         } else if self.shrinks() {
-            format!("Found in run {runs}; now the smallest scenario that still fails is looked for")
+            format!("Found a failure in run {runs}; shrinking it to a minimal scenario")
         } else {
             without_finding(self)
         };
@@ -153,7 +153,7 @@ fn without_finding(search: &Search) -> String {
     if search.outcome() == Holds::No {
         let violated = search.violated_before().join(", ");
         sentences.push(format!(
-            "Already violated without added faults, and not searched for: {violated}"
+            "Excluded from the search because they fail without added faults: {violated}"
         ));
     }
     let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
@@ -163,8 +163,8 @@ fn without_finding(search: &Search) -> String {
         ));
     }
     sentences.push(match search.bound() {
-        Some(bound) if search.outcome() == Holds::No => format!("Other violations in {bound}"),
-        Some(bound) => format!("Violations in {bound}"),
+        Some(bound) if search.outcome() == Holds::No => format!("Other checks fail in {bound}"),
+        Some(bound) => format!("Checks fail in {bound}"),
         None if search.is_over() => "No run passed, so there is no confidence bound".to_owned(),
         None => "No run has passed yet".to_owned(),
     });
@@ -198,7 +198,10 @@ impl Reporting for Inquest {
         let stage = if self.is_over() {
             self.says().trim_end_matches('.').to_owned()
         } else {
-            format!("{known} moments are known, each by {} runs", EXTENT.lucks)
+            format!(
+                "Branch points measured so far: {known}, with {} runs each",
+                EXTENT.lucks
+            )
         };
         Report {
             stage,

@@ -144,11 +144,11 @@ impl Engine {
     /// Gives the program to a worker that takes the place of the one before.
     fn employ(&self, worker: Option<Worker>) {
         let Some(worker) = worker else {
-            return self.say_broken("this browser does not allow a worker here");
+            return self.say_broken("the browser blocked its Web Worker");
         };
         let (heard, failed) = (Rc::downgrade(&self.0), Rc::downgrade(&self.0));
         let hear = move |event| Self::with(&heard, |engine| engine.hear(&event));
-        let fail = move || Self::with(&failed, |engine| engine.replace("it stopped with an error"));
+        let fail = move || Self::with(&failed, |engine| engine.replace("its worker crashed"));
         instruct(&worker, "startWorker", hear, fail);
         let mut line = self.0.borrow_mut();
         line.worker = Some(worker);
@@ -182,7 +182,7 @@ impl Engine {
         let hangs = (owes || waits) && now() - line.heard > GIVEN_UP;
         drop(line);
         if hangs {
-            self.replace("it did not answer for ten seconds");
+            self.replace("its worker did not respond for 10 seconds");
         }
     }
 
@@ -210,7 +210,7 @@ impl Engine {
     fn say_broken(&self, why: &str) {
         let tell = self.0.borrow().tell.clone();
         let sentence =
-            format!("The simulation was stopped: {why}. Change something, or run it again.");
+            format!("The simulation was stopped: {why}. Change a setting or run it again.");
         tell.emit(Report::Broke(sentence));
     }
 }

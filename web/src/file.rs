@@ -16,7 +16,8 @@ pub fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
     // One that is too large is not read at all: it might not fit into the memory.
     let bytes = blob.size();
     if bytes > LONGEST as f64 {
-        let problem = format!("{name}: found a file of {bytes} bytes, allowed are {LONGEST}");
+        let problem =
+            format!("{name}: expected a file of at most {LONGEST} bytes, found {bytes} bytes");
         dispatch.dispatch(Action::Show(None));
         return dispatch.dispatch(Action::Problem(problem));
     }

@@ -112,7 +112,7 @@ async fn source(query: String, fragment: String) -> Result<Source, Missing> {
         Some(id) => match text(&id, &home).await {
             Ok(Some(text)) => Some(Ok(text)),
             Ok(None) => Some(Err(format!(
-                "there is no lab called \"{}\". Browse them under Labs.",
+                "there is no lab called \"{}\"; open Labs to see the list",
                 shorten(&id)
             ))),
             Err(cause) => return Err(missing(unreachable(&id, &cause))),
@@ -148,7 +148,8 @@ pub async fn revisions(
     for revision in Link::revisions_of(query, fragment) {
         let file = revision.file_name();
         let text = read(&format!("{home}labs/{file}")).await;
-        let text = text.and_then(|text| text.ok_or_else(|| format!("the host has no {file}")));
+        let text =
+            text.and_then(|text| text.ok_or_else(|| format!("{file} was not found on the server")));
         let text = text.map_err(|cause| unreachable(revision.lab, &cause))?;
         texts.push((revision.engine, text));
     }
@@ -164,7 +165,7 @@ async fn text(id: &str, home: &str) -> Result<Option<String>, String> {
 }
 
 fn unreachable(id: &str, cause: &str) -> String {
-    format!("the lab \"{}\" could not be fetched: {cause}", shorten(id))
+    format!("the lab \"{}\" could not be loaded: {cause}", shorten(id))
 }
 
 /// The labs of a site, in the order of the gallery.
@@ -173,8 +174,8 @@ fn unreachable(id: &str, cause: &str) -> String {
 /// A sentence, if they could not be fetched.
 pub async fn list(home: &str) -> Result<Vec<Listed>, String> {
     let text = read(&format!("{home}labs/index.json")).await?;
-    let text = text.ok_or("the host has no list of labs")?;
-    serde_json::from_str(&text).map_err(|cause| format!("the list of labs cannot be read: {cause}"))
+    let text = text.ok_or("labs/index.json was not found on the server")?;
+    serde_json::from_str(&text).map_err(|cause| format!("labs/index.json is invalid: {cause}"))
 }
 
 /// True for what a file of a lab may be called.
@@ -193,7 +194,7 @@ pub async fn read(address: &str) -> Result<Option<String>, String> {
     let failed = |cause: JsValue| {
         let cause = cause.dyn_into::<js_sys::Error>();
         cause.map_or_else(
-            |_| "no answer".to_owned(),
+            |_| "the server did not respond".to_owned(),
             |cause| String::from(cause.message()),
         )
     };
@@ -203,7 +204,7 @@ pub async fn read(address: &str) -> Result<Option<String>, String> {
     }
     if !response.ok() {
         return Err(format!(
-            "the host answers with status {}",
+            "the server responded with HTTP status {}",
             response.status()
         ));
     }

@@ -16,6 +16,7 @@ pub mod guidance;
 pub mod keys;
 pub mod labs;
 pub mod late;
+mod pace;
 pub mod pictures;
 pub mod player;
 pub mod policies;

@@ -15,6 +15,17 @@ use crate::theme::Theme;
 /// Pixels of a file for one of the page: letters stay sharp when the picture is enlarged.
 const SHARP: f64 = 2.0;
 
+/// The name of the architecture diagram among the pictures.
+pub(crate) const DIAGRAM: &str = "Diagram";
+
+/// The file format of an exported picture.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Format {
+    Svg,
+    Png,
+    Gif,
+}
+
 /// A picture that is drawn on the page.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Picture {
@@ -62,7 +73,7 @@ pub fn all() -> Vec<Picture> {
 /// The heading above a picture, or the tab that it stands in.
 fn title(drawn: &Element) -> String {
     if drawn.has_attribute("data-diagram") {
-        return "Diagram".to_owned();
+        return DIAGRAM.to_owned();
     }
     let figure = drawn.closest("figure, .study").ok().flatten();
     let heading = figure.and_then(|figure| figure.query_selector("h2, h3").ok()?);
@@ -88,39 +99,43 @@ impl Picture {
         Some(format!("{head}><style>{style}</style>{ground}{shapes}"))
     }
 
-    /// Saves it as SVG.
-    pub fn save(&self, theme: Theme) {
-        if let Some(text) = self.standalone(theme) {
-            browser::save(&self.file("svg"), "image/svg+xml", &text);
-        }
-    }
-
-    /// Saves it as PNG.
-    pub fn save_pixels(&self, theme: Theme) {
-        let (file, text) = (self.file("png"), self.standalone(theme));
+    /// Saves it as SVG or PNG.
+    pub(crate) fn save(&self, theme: Theme, format: Format) {
         let place = self.drawn.get_bounding_client_rect();
-        spawn_local(async move {
-            let size = (place.width() * SHARP, place.height() * SHARP);
-            let canvas = painted(&text.unwrap_or_default(), size).await;
-            let offer = move |blob: JsValue| {
-                if let Ok(blob) = blob.dyn_into::<Blob>() {
-                    browser::offer(&file, &blob);
-                }
-            };
-            if let Some(canvas) = canvas {
-                let _ = canvas.to_blob(Closure::once_into_js(offer).unchecked_ref());
-            }
-        });
-    }
-
-    fn file(&self, extension: &str) -> String {
-        let name = self.name.to_lowercase().replace(' ', "-");
-        format!("{name}.{extension}")
+        if let Some(text) = self.standalone(theme) {
+            save(&self.name, text, (place.width(), place.height()), format);
+        }
     }
 }
 
+/// Saves SVG text as it is, or as a PNG.
+pub(crate) fn save(title: &str, text: String, (width, height): (f64, f64), format: Format) {
+    let name = file_stem(title);
+    if format == Format::Svg {
+        return browser::save(&format!("{name}.svg"), "image/svg+xml", &text);
+    }
+    spawn_local(async move {
+        let canvas = painted(&text, (width * SHARP, height * SHARP)).await;
+        let offer = move |blob: JsValue| {
+            if let Ok(blob) = blob.dyn_into::<Blob>() {
+                browser::offer(&format!("{name}.png"), &blob);
+            }
+        };
+        if let Some(canvas) = canvas {
+            let _ = canvas.to_blob(Closure::once_into_js(offer).unchecked_ref());
+        }
+    });
+}
+
+/// A title as a file name without its extension: `Raft: Database` gives `raft-database`.
+pub(crate) fn file_stem(title: &str) -> String {
+    let words = title.split(|letter: char| letter.is_ascii() && !letter.is_ascii_alphanumeric());
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    words.join("-").to_ascii_lowercase()
+}
+
 /// An address that holds a drawing itself.
-pub fn as_address(text: &str) -> String {
+fn as_address(text: &str) -> String {
     format!(
         "data:image/svg+xml,{}",
         String::from(encode_uri_component(text))

@@ -12,6 +12,7 @@ use yew::UseReducerDispatcher;
 
 use crate::browser::{now, prefers, window};
 use crate::engine::Engine;
+use crate::pace::Pace;
 use crate::shared::Shared;
 use crate::state::{Action, State};
 
@@ -31,7 +32,7 @@ const FEW: usize = 12;
 const LEAP: f64 = 0.1;
 
 /// A run that is played, the moment it starts from, and the speed.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Playback {
     /// Number of the run.
     pub run: u32,
@@ -41,6 +42,8 @@ pub struct Playback {
     pub duration: f64,
     /// Seconds of the run in a second.
     pub speed: f64,
+    /// The time ranges that play in slow motion.
+    pub(crate) pace: Pace,
 }
 
 /// Plays until it is dropped.
@@ -71,13 +74,13 @@ impl Player {
     ) -> Self {
         let calm = prefers("(prefers-reduced-motion: reduce)");
         let tape = Rc::new(RefCell::new(Tape {
-            playback,
             beat: if calm { CALM_BEAT } else { BEAT },
             frames: VecDeque::new(),
             asked: playback.from,
             waiting: false,
             cursor: playback.from,
             shown: now(),
+            playback,
         }));
         let own = Rc::clone(&tape);
         let pulse = Pulse::start(move || {
@@ -110,7 +113,8 @@ impl Tape {
     fn turn(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
         let passed = ((now - self.shown) / 1000.0).min(self.beat.max(LEAP));
         // Half a beat of patience keeps pictures of a steady clock from coming in ones and twos.
-        let reached = self.cursor + (passed + self.beat / 2.0) * self.playback.speed;
+        let distance = (passed + self.beat / 2.0) * self.playback.speed;
+        let reached = self.playback.pace.advance(self.cursor, distance);
         let mut frame = None;
         while self.frames.front().is_some_and(|next| next.at <= reached) {
             frame = self.frames.pop_front();
@@ -135,7 +139,8 @@ impl Tape {
         self.waiting = true;
         let mut at = Vec::with_capacity(BATCH);
         while at.len() < BATCH && self.asked < duration {
-            self.asked = (self.asked + self.beat * speed).min(duration);
+            let next = self.playback.pace.advance(self.asked, self.beat * speed);
+            self.asked = next.min(duration);
             at.push(self.asked);
         }
         Some(Request::Frames { run, at })
@@ -197,6 +202,7 @@ mod tests {
                 from: 0.0,
                 duration: 1.0,
                 speed,
+                pace: Pace::default(),
             },
             beat: BEAT,
             frames: VecDeque::new(),
@@ -224,6 +230,21 @@ mod tests {
         assert_eq!(at.last(), Some(&1.0));
         tape.waiting = false;
         assert_eq!(tape.ask(), None);
+    }
+
+    #[test]
+    fn a_short_event_gets_frames_with_and_without_reduced_motion() {
+        for (beat, expected) in [(BEAT, 240), (CALM_BEAT, 8)] {
+            let mut tape = tape(0.05);
+            tape.beat = beat;
+            tape.playback.pace = Pace::new(1.0, &[(0.5, String::new())], &[(0.5, 0.005)]);
+            let mut inside = 0_usize;
+            while let Some(Request::Frames { at, .. }) = tape.ask() {
+                inside += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
+                tape.waiting = false;
+            }
+            assert!(inside.abs_diff(expected) <= 1, "{inside} frames");
+        }
     }
 
     #[test]

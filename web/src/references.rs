@@ -99,7 +99,7 @@ impl References {
         let figures = reference.figures.len();
         if samples.is_empty() || !samples.len().is_multiple_of(figures.max(1)) {
             let problem = format!(
-                "found {} samples, allowed are {figures} for each run",
+                "expected a positive multiple of {figures} as the number of samples, found {}",
                 samples.len()
             );
             return Err(thrown(&Issue::whole(problem).into()));
@@ -117,7 +117,7 @@ impl References {
         let found = self.0.references.get(index as usize);
         found.ok_or_else(|| {
             let problem = format!(
-                "found {index}, allowed are {} references from 0 on",
+                "expected a reference index below {}, found {index}",
                 self.0.references.len()
             );
             Issue::whole(problem).into()

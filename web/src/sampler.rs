@@ -112,7 +112,7 @@ fn run(designs: &[Result<Design, String>], place: Place) -> Sample {
     let answers = match designs.get(place.design as usize) {
         Some(Ok(design)) => Ok(design.run(place.seed)),
         Some(Err(refusal)) => Err(refusal.clone()),
-        None => Err("there is no such design".to_owned()),
+        None => Err("the worker did not receive this design".to_owned()),
     };
     Sample { place, answers }
 }

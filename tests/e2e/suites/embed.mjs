@@ -1,11 +1,19 @@
 // The page inside somebody else's.
 
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { host } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, button, diagram, state } from "../page.mjs";
+import { deflateRawSync } from "node:zlib";
+import { SITE, host } from "../harness.mjs";
+import { BUTTON, CONTROL, LAB, button, cursor, diagram, metrics, small, state, violations } from "../page.mjs";
+
+/** The figure of an embed, or its architecture diagram. */
+const PICTURE = ".e-pane svg.p-scene";
+
+/** Frame sizes at which every lab must fit. */
+const SIZES = [[700, 420], [700, 560], [360, 560]];
+const SMALL = { viewport: { width: 700, height: 420 } };
 
 /** A page of somebody else's shows the run in its frame. */
 async function framed(world, where) {
@@ -13,7 +21,7 @@ async function framed(world, where) {
   await page.goto(`${world.origin}${where}?lab=${LAB}&embed=1`);
   const frame = page.frameLocator("iframe");
   await frame.locator('html[data-state="ready"]').waitFor();
-  await frame.locator("svg[data-diagram]").first().waitFor();
+  await frame.locator(PICTURE).first().waitFor();
   return page;
 }
 
@@ -74,14 +82,112 @@ const scripts = Object.entries(SCRIPTS).map(([name, script]) => [
   },
 ]);
 
+/** Runs in the page, after a resize has been drawn. Returns the ways in which the embed does not fit. */
+async function misfits(picture) {
+  for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const { scrollWidth, scrollHeight } = document.scrollingElement;
+  const pane = document.querySelector(".e-pane").getBoundingClientRect();
+  const drawn = document.querySelector(picture).getBoundingClientRect();
+  const isOutside = (element) => {
+    const { left, right, bottom, width } = element.getBoundingClientRect();
+    return width === 0 || left < 0 || right > innerWidth || bottom > innerHeight;
+  };
+  const parts = all(".e-head > *, .play, [data-timeline], .t-narration, [data-control] :is(input, select, button), [data-metric], summary b");
+  const [controls, sliders, numbers] = ["[data-control]", "[data-control] [type=range]", "[data-metric]"].map((one) => all(one).length);
+  return [
+    (scrollWidth > innerWidth || scrollHeight > innerHeight) && `the content is ${scrollWidth}x${scrollHeight}`,
+    (pane.width < 320 || pane.height < 220) && `the figure's box is ${pane.width}x${pane.height}`,
+    (drawn.width < 100 || drawn.width > pane.width + 1 || drawn.height > pane.height + 1) && `the figure is ${drawn.width}x${drawn.height}`,
+    (sliders < 1 || controls > 3) && `${controls} controls, of which ${sliders} are sliders`,
+    (numbers < 2 || numbers > 3) && `${numbers} numbers`,
+    ...parts.filter(isOutside).map((element) => `${element.outerHTML.slice(0, 60)} is out of sight`),
+    ...all("[role=alert]").map((alert) => alert.textContent),
+  ].filter(Boolean);
+}
+
+async function everyLabFits(world) {
+  const labs = JSON.parse(readFileSync(path.join(SITE, "labs", "index.json"), "utf8"));
+  assert.ok(labs.length > 60);
+  const page = await world.fresh();
+  const problems = [];
+  for (const { id } of labs) {
+    await page.goto(world.address(`?lab=${id}&embed=1`));
+    await page.locator(`html[data-state=ready] ${PICTURE}`).waitFor();
+    for (const [width, height] of SIZES) {
+      await page.setViewportSize({ width, height });
+      for (const problem of await page.evaluate(misfits, PICTURE)) problems.push(`${id} at ${width}x${height}: ${problem}`);
+    }
+  }
+  assert.deepEqual(problems, []);
+}
+everyLabFits.minutes = 8;
+
 export const tests = {
   ...Object.fromEntries(scripts),
+
+  "every lab fits without scrolling": everyLabFits,
+
+  "a frame shows its static picture, and downloads the engine only when it is seen": async (world) => {
+    const page = await world.fresh();
+    const binaries = [];
+    page.on("request", (request) => request.url().endsWith(".wasm") && binaries.push(request.url()));
+    const frame = `<iframe title="A lab" width="700" height="420" style="margin-top:3000px" src="${world.address(`?lab=${LAB}&embed=1`)}"></iframe>`;
+    await page.goto(world.address("glossary/"));
+    await page.setContent(frame);
+    const poster = page.frameLocator("iframe").getByRole("img", { name: "Static preview of the lab" });
+    await poster.evaluate((image) => image.decode());
+    assert.equal(await poster.getAttribute("src"), world.address(`labs/${LAB}.svg`));
+    // A frame that has not painted starts after two seconds.
+    await page.waitForTimeout(2500);
+    assert.deepEqual(binaries, []);
+    await page.locator("iframe").scrollIntoViewIfNeeded();
+    await poster.waitFor({ state: "detached" });
+    assert.equal(binaries.length, 1);
+  },
+
+  "a failed check says so, and opens its explanation": async (world) => {
+    const page = await world.open("?lab=start&embed=1", SMALL);
+    const outcome = page.locator(".e-checks summary");
+    assert.match(await outcome.innerText(), /: failed/);
+    await outcome.click();
+    await page.getByRole("listitem").filter({ hasText: ": failed" }).first().waitFor();
+    assert.deepEqual(await violations(page), []);
+  },
+
+  "view, controls, tiles and a baseline choose what is shown": async (world) => {
+    const link = "?lab=start&embed=1&controls=rate&tiles=p99,nonsense&baseline=attempts%3D2";
+    const page = await world.open(`${link}&view=both`, SMALL);
+    await page.locator("[data-chart] svg").waitFor();
+    assert.equal(await page.locator(PICTURE).count(), 2);
+    assert.deepEqual(await page.locator("[data-control]").evaluateAll((all) => all.map((one) => one.dataset.control)), ["rate"]);
+    assert.deepEqual(Object.keys(await metrics(page)), ["p99"]);
+    await page.locator("[data-metric]").getByText("(A: ").waitFor();
+    await page.getByRole("alert").getByText('no metric "nonsense"').waitFor();
+    await page.goto(world.address(`${link}&view=diagram`));
+    await diagram(page).waitFor();
+    assert.equal(await page.locator("[data-chart]").count(), 0);
+  },
+
+  "a short event can be jumped to, scrubbed and played in slow motion": async (world) => {
+    const cues = [{ at: "1s", lasts: "5ms", says: "An election" }];
+    const page = await world.open(`?embed=1&t=0s#s1=${deflateRawSync(JSON.stringify({ ...small(), story: { cues } })).toString("base64url")}`, SMALL);
+    await button(page, "Next cue").click();
+    await page.getByText("An election").first().waitFor();
+    assert.equal(await cursor(page), 1);
+    await page.getByRole("slider", { name: "Time within this event" }).press("ArrowRight");
+    const scrubbed = await cursor(page);
+    assert.ok(scrubbed > 1 && scrubbed < 1.0002, `scrubbed to ${scrubbed} s`);
+    await button(page, BUTTON.play).click();
+    await page.getByText("Slow motion").waitFor();
+  },
 
   "released attributes become link parameters, except those of the element itself": async (world) => {
     const parameters = {
       lab: "start", attempts: "2", seed: "7", t: "12s", e: "1", view: "both", controls: "rate,attempts", theme: "dark", autoplay: "0",
       from: "2s", to: "20s", tab: "charts", select: "db", stretch: "3s-4s", proof: "conservation", chart: "availability",
       baseline: "attempts=1", "name-a": "Once", "name-b": "Twice", tiles: "p99,availability", step: "1",
+      figure: "diagram", "global.latency": "50ms", "global.loss": "1%", "global.errors": "5%", "global.load": "2",
     };
     const own = { height: "420", title: "A lab", class: "wide", id: "lab", style: "margin:0", slot: "figure", "data-note": "x" };
     const attributes = Object.entries({ ...own, ...parameters }).map(([name, value]) => `${name}="${value}"`);
@@ -112,10 +218,13 @@ export const tests = {
     assert.match(await frame.getAttribute("src"), new RegExp(`${CONTROL.name}=${CONTROL.high}.*embed=1`));
   },
 
-  "an element without a height is as high as its lab": async (world) => {
+  "an element without a height is 560 pixels high, and the frame asks for that": async (world) => {
     const page = await posted(world, { link: `?lab=${LAB}` });
     await frameOf(page).waitFor();
-    await page.waitForFunction(() => document.querySelector("netsplit-lab").clientHeight > 600);
+    const requested = page.evaluate(() => new Promise((resolve) => addEventListener("message", ({ data }) => data.netsplit && resolve(data))));
+    await page.locator("netsplit-lab iframe").evaluate((frame) => (frame.style.height = "450px"));
+    assert.deepEqual(await requested, { netsplit: "resize", height: 560 });
+    assert.equal(await height(page), 560);
   },
 
   "an element is a link with a picture where scripts do not run": async (world) => {
@@ -131,7 +240,7 @@ export const tests = {
   "an embed shows the run without the furniture": async (world) => {
     const page = await world.open(`?lab=${LAB}&embed=1`, { viewport: { width: 800, height: 500 } });
     assert.equal(await state(page), "ready");
-    assert.ok(await diagram(page).isVisible(), "the diagram is to be seen");
+    await page.locator(PICTURE).waitFor();
     assert.equal(await button(page, BUTTON.labs).isVisible(), false, "there is no gallery");
     const width = await page.evaluate(() => document.scrollingElement.scrollWidth);
     assert.ok(width <= 800, "nothing sticks out sideways");
@@ -151,7 +260,7 @@ export const tests = {
     const page = await framed(world, "/opaque");
     const frame = page.frameLocator("iframe");
     assert.equal(await frame.locator("html").evaluate(() => self.origin), "null");
-    await frame.locator(`[data-control="${CONTROL.name}"] input[type=range]`).press("Home");
+    await frame.locator("[data-control] input[type=range]").first().press("ArrowRight");
     await frame.locator('html[data-state="ready"][data-run="2"]').waitFor();
   },
 

@@ -43,7 +43,9 @@ async function written(world) {
   const page = await world.open("?lab=start&attempts=2");
   await button(page, BUTTON.share).click();
   const text = (name) => dialog(page).getByLabel(name, { exact: true }).inputValue();
-  return `Before.\n\n${await text("Frame")}\n\n${await text("Element")}\n\nAfter.\n`;
+  const element = await text("Web component");
+  assert.ok(element.length < 800, `the snippet has ${element.length} characters`);
+  return `Before.\n\n${await text("iframe")}\n\n${element}\n\nAfter.\n`;
 }
 
 async function generate({ files, prepare, command }, post, folder) {
@@ -60,7 +62,8 @@ async function read(world, origin) {
   world.blog = origin;
   world.absent = /favicon/;
   await page.goto(origin);
-  for (const frame of ["iframe[loading]", "netsplit-lab iframe"]) {
+  for (const frame of ["iframe[frameborder]", "netsplit-lab iframe"]) {
+    await page.locator(frame).scrollIntoViewIfNeeded();
     const ready = page.frameLocator(frame).locator('html[data-state="ready"]');
     assert.equal(await ready.locator('[data-control="attempts"] input[type=text]').inputValue(), "2");
   }

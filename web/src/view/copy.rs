@@ -30,7 +30,7 @@ pub(super) fn Copy(props: &CopyProps) -> Html {
                 said.set(if worked {
                     "Copied"
                 } else {
-                    "Select it and press Ctrl+C"
+                    "Select the text and press Ctrl+C"
                 });
             });
         })

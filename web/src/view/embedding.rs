@@ -2,16 +2,13 @@
 
 use std::rc::Rc;
 
-use netsplit_picture::diagram::{self, Marks};
-use netsplit_picture::layout::{Direction, Layout};
-use netsplit_picture::svg;
 use yew::prelude::*;
 
 use super::chosen;
 use super::share::Snippet;
-use super::tiles::FEW;
+use crate::address;
+use crate::embed::{self, Embed};
 use crate::state::State;
-use crate::{address, pictures};
 
 /// Properties of the builder.
 #[derive(Properties, PartialEq)]
@@ -23,21 +20,21 @@ pub struct EmbeddingProps {
 }
 
 /// Parts of a page that can be chosen, each with its name and the value in links; the first is what a link without it shows.
-const PICTURES: [(&str, &str); 3] = [
-    ("Diagram and charts", "both"),
+const PICTURES: [(&str, &str); 4] = [
+    ("Figure", ""),
+    ("Figure and chart", "both"),
     ("Diagram", "diagram"),
-    ("Charts", "charts"),
+    ("Chart", "charts"),
 ];
 
 /// Themes, in the same way.
-const THEMES: [(&str, &str); 3] = [
-    ("as the reader has it", "auto"),
-    ("light", "light"),
-    ("dark", "dark"),
-];
+const THEMES: [(&str, &str); 3] = [("Automatic", "auto"), ("Light", "light"), ("Dark", "dark")];
 
 /// Heights in pixels.
-const HEIGHTS: [u32; 4] = [400, 560, 720, 900];
+const HEIGHTS: [u32; 4] = [420, 560, 720, 900];
+
+/// The number of leading metrics that are always offered.
+const OFFERED_METRICS: usize = 6;
 
 /// Choices of the writer.
 #[derive(Clone, PartialEq)]
@@ -46,23 +43,34 @@ struct Manner {
     theme: usize,
     height: u32,
     plays: bool,
-    /// Names of the controls that are left out.
-    without: Vec<String>,
-    /// Ids of the metrics whose tiles are left out.
-    hidden: Vec<String>,
+    /// Names of the controls that are shown.
+    controls: Vec<String>,
+    /// Ids of the metrics that are shown.
+    tiles: Vec<String>,
+}
+
+impl Manner {
+    /// The choices that need no link parameter.
+    fn initial(state: &State) -> Self {
+        let embed = Embed::of(state.design());
+        let controls = embed.shown_controls(state.design());
+        let summary = state.summary.as_ref();
+        let metrics = summary.map(|summary| embed.shown_metrics(&state.outline, summary, &[]));
+        Self {
+            pictures: 0,
+            theme: 0,
+            height: HEIGHTS[1],
+            plays: false,
+            controls: controls.iter().map(|one| one.name.clone()).collect(),
+            tiles: metrics.iter().flatten().map(|one| one.id.clone()).collect(),
+        }
+    }
 }
 
 /// The builder.
 #[component]
 pub fn Embedding(props: &EmbeddingProps) -> Html {
-    let manner = use_state(|| Manner {
-        pictures: 0,
-        theme: 0,
-        height: HEIGHTS[1],
-        plays: false,
-        without: Vec::new(),
-        hidden: Vec::new(),
-    });
+    let manner = use_state(|| Manner::initial(&props.state));
     let seen = use_state_eq(|| false);
     let open = {
         let seen = seen.clone();
@@ -74,15 +82,15 @@ pub fn Embedding(props: &EmbeddingProps) -> Html {
         address::link(&props.state, props.moment, &view)
     };
     let (plain, framed) = (link(&[]), link(&[("embed", "1".to_owned())]));
-    let [frame, element] = texts(&props.state, &manner, props.moment, &plain, &framed);
+    let [frame, element] = texts(&props.state, &manner, &plain, &framed);
     html! {
         <>
-            <h3>{ "In your own page" }</h3>
+            <h3>{ "Embed in a page" }</h3>
             { choices(&manner) }
             { controls(&props.state, &manner) }
-            { ticks("Tiles", &tiles(&props.state), &manner, |manner| &mut manner.hidden) }
-            <Snippet name="Frame" text={frame} />
-            <Snippet name="Element" text={element} />
+            { ticks("Metrics", &tiles(&props.state, &manner), &manner, |manner| &mut manner.tiles) }
+            <Snippet name="iframe" text={frame} />
+            <Snippet name="Web component" text={element} />
             <div class="buttons"><button type="button" aria-expanded={seen.to_string()} onclick={open}>{ "Preview" }</button></div>
             if *seen {
                 <iframe class="preview" key={framed.clone()} src={framed.clone()} title="Preview" height={manner.height.to_string()} />
@@ -103,16 +111,12 @@ fn view(manner: &Manner, state: &State) -> Vec<(&'static str, String)> {
     if manner.plays {
         view.push(("autoplay", "1".to_owned()));
     }
-    if !manner.without.is_empty() {
-        let names = state.design().controls.iter().map(|control| &control.name);
-        let names = names.filter(|name| !manner.without.contains(name));
-        let names: Vec<_> = names.map(String::as_str).collect();
-        view.push(("controls", names.join(",")));
+    let initial = Manner::initial(state);
+    if manner.controls != initial.controls {
+        view.push(("controls", manner.controls.join(",")));
     }
-    if !manner.hidden.is_empty() {
-        let ids = tiles(state).into_iter().map(|(id, _)| id.to_owned());
-        let ids: Vec<_> = ids.filter(|id| !manner.hidden.contains(id)).collect();
-        view.push(("tiles", ids.join(",")));
+    if manner.tiles != initial.tiles {
+        view.push(("tiles", manner.tiles.join(",")));
     }
     view
 }
@@ -150,51 +154,46 @@ fn choices(manner: &UseStateHandle<Manner>) -> Html {
     let plays = changed(manner, |manner, _: Event| manner.plays = !manner.plays);
     html! {
         <div class="tools">
-            { list("Shows", names(&PICTURES), manner.pictures, |manner, index| manner.pictures = index) }
-            { list("Colours", names(&THEMES), manner.theme, |manner, index| manner.theme = index) }
+            { list("View", names(&PICTURES), manner.pictures, |manner, index| manner.pictures = index) }
+            { list("Theme", names(&THEMES), manner.theme, |manner, index| manner.theme = index) }
             { list("Height", heights.collect(), height.unwrap_or(0), |manner, index| manner.height = HEIGHTS[index]) }
-            <label class="check"><input type="checkbox" checked={manner.plays} onchange={plays} />{ "Plays at once" }</label>
+            <label class="check"><input type="checkbox" checked={manner.plays} onchange={plays} />{ "Autoplay" }</label>
         </div>
     }
 }
 
 /// The controls that readers get.
 fn controls(state: &State, manner: &UseStateHandle<Manner>) -> Html {
-    let all = state
-        .design()
-        .controls
-        .iter()
-        .map(|own| (&*own.name, &*own.label));
-    let all: Vec<_> = all.collect();
-    ticks("Controls for readers", &all, manner, |manner| {
-        &mut manner.without
-    })
+    let all = embed::all_controls(state.design()).into_iter();
+    let all: Vec<_> = all.map(|own| (&*own.name, &*own.label)).collect();
+    ticks("Controls", &all, manner, |manner| &mut manner.controls)
 }
 
-/// Ids and names of the metrics that have a tile.
-fn tiles(state: &State) -> Vec<(&str, &str)> {
+/// Ids and names of the metrics to choose from: the first few, the story's and the chosen ones.
+fn tiles<'a>(state: &'a State, manner: &Manner) -> Vec<(&'a str, &'a str)> {
     let metrics = state.summary.iter().flat_map(|summary| &summary.metrics);
-    metrics
-        .take(FEW)
-        .map(|own| (&*own.id, &*own.name))
-        .collect()
+    let is_named = |id| state.outline.tiles.contains(id) || manner.tiles.contains(id);
+    let offered = metrics
+        .enumerate()
+        .filter(|(index, own)| *index < OFFERED_METRICS || is_named(&own.id));
+    offered.map(|(_, own)| (&*own.id, &*own.name)).collect()
 }
 
-/// A box for each name and label; `left_out` gives the names of those that are not ticked.
+/// A box for each name and label; `ticked` gives the names of those that are ticked.
 fn ticks(
     legend: &'static str,
     all: &[(&str, &str)],
     manner: &UseStateHandle<Manner>,
-    left_out: fn(&mut Manner) -> &mut Vec<String>,
+    ticked: fn(&mut Manner) -> &mut Vec<String>,
 ) -> Html {
     let mut now = (**manner).clone();
-    let now = left_out(&mut now);
+    let now = ticked(&mut now);
     let one = |&(name, label): &(&str, &str)| {
         let own = name.to_owned();
-        let checked = !now.contains(&own);
+        let checked = now.contains(&own);
         let flip = changed(manner, move |manner, _: Event| {
-            left_out(manner).retain(|one| *one != own);
-            left_out(manner).extend(checked.then(|| own.clone()));
+            ticked(manner).retain(|one| *one != own);
+            ticked(manner).extend((!checked).then(|| own.clone()));
         });
         html! { <label key={name} class="check"><input type="checkbox" {checked} onchange={flip} />{ label }</label> }
     };
@@ -206,7 +205,7 @@ fn ticks(
 }
 
 /// The texts for a frame and for an element of our own. They are MDX as well as HTML: every tag is closed, and none has a style.
-fn texts(state: &State, manner: &Manner, moment: bool, plain: &str, framed: &str) -> [String; 2] {
+fn texts(state: &State, manner: &Manner, plain: &str, framed: &str) -> [String; 2] {
     let (title, home, height) = (
         escaped(&state.outline.title),
         address::base(),
@@ -223,29 +222,18 @@ fn texts(state: &State, manner: &Manner, moment: bool, plain: &str, framed: &str
          <netsplit-lab link=\"{}\" title=\"{title}\" height=\"{height}\"><a href=\"{}\">{}</a></netsplit-lab>",
         escaped(&format!("?{query}")),
         escaped(plain),
-        inside(state, moment, &title),
+        inside(state, &title),
     );
     [frame, element]
 }
 
-/// The picture that stands in for the frame, or the title. The site has that of each lab as it opens; any other is part of the text.
-fn inside(state: &State, moment: bool, title: &str) -> String {
-    let is_other = state.is_changed() || moment && state.moves > 0;
-    let lab = state.lab.as_ref().filter(|_| !is_other);
-    let of_site = lab.map(|lab| format!("{}labs/{lab}.svg", address::base()));
-    match of_site.or_else(|| drawn(state)) {
-        Some(source) => format!("<img src=\"{source}\" alt=\"{title}\" width=\"100%\" />"),
-        None => title.to_owned(),
-    }
-}
-
-/// The diagram at the cursor, as an address.
-fn drawn(state: &State) -> Option<String> {
-    let topology = &state.summary.as_ref()?.topology;
-    let layout = Layout::of(topology, Direction::Across);
-    let scene = diagram::draw(topology, &layout, state.frame.as_ref()?, &Marks::default());
-    let text = svg::standalone(&scene, pictures::colours(state.theme));
-    Some(pictures::as_address(&text))
+/// The fallback where scripts do not run: the site's picture of the lab, or the title of any other design.
+fn inside(state: &State, title: &str) -> String {
+    let Some(lab) = &state.lab else {
+        return title.to_owned();
+    };
+    let home = address::base();
+    format!("<img src=\"{home}labs/{lab}.svg\" alt=\"{title}\" width=\"100%\" />")
 }
 
 fn escaped(text: &str) -> String {

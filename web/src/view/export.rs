@@ -1,11 +1,12 @@
-//! Exports of the page: pictures, and a film of the diagram.
+//! Exports of the page: figures, the diagram and charts as SVG or PNG, and a time range as a GIF.
 
 use netsplit_picture::number::trimmed;
 use yew::prelude::*;
 
 use super::film::{Film, FilmProps};
-use super::{chosen, typed};
-use crate::pictures::{self, Picture};
+use super::study::choice;
+use super::typed;
+use crate::pictures::{self, DIAGRAM, Format, Picture};
 use crate::state::State;
 
 /// Properties of the pictures.
@@ -18,93 +19,118 @@ pub struct ExportProps {
 /// Shortest film, in shares of the run.
 const SHORTEST: f64 = 1e-6;
 
+/// A picture that can be exported.
+#[derive(Clone)]
+struct Subject {
+    title: String,
+    /// Its id, if it is a figure.
+    figure: Option<String>,
+    /// Its element, if it is saved as the page shows it.
+    drawn: Option<Picture>,
+}
+
+/// The figure or diagram that is shown, then the other pictures.
+fn subjects(state: &State) -> Vec<Subject> {
+    let subject = |title: &str, figure, drawn| Subject {
+        title: title.to_owned(),
+        figure,
+        drawn,
+    };
+    let mut all = Vec::new();
+    for picture in pictures::all() {
+        all.push(subject(&picture.name, None, Some(picture.clone())));
+    }
+    if all.iter().all(|one| one.title != DIAGRAM) {
+        all.insert(0, subject(DIAGRAM, None, None));
+    }
+    for name in state.figures.iter() {
+        let is_shown = state.figure.as_ref().is_some_and(|one| one.name == *name);
+        let index = if is_shown { 0 } else { all.len() };
+        all.insert(index, subject(&name.title, Some(name.id.clone()), None));
+    }
+    all
+}
+
 /// Pictures of the page, and a film of a stretch.
 #[component]
 pub fn Export(props: &ExportProps) -> Html {
-    let theme = props.state.theme;
-    let all = use_memo((), |()| pictures::all());
-    let place = use_state_eq(|| 0);
-    let choose = {
-        let place = place.clone();
-        Callback::from(move |event: Event| place.set(chosen(&event).parse().unwrap_or(0)))
+    let state = &props.state;
+    let (cursor, duration) = (state.cursor, state.duration());
+    let all = use_memo((), |()| subjects(state));
+    let index = use_state_eq(|| 0);
+    let film = use_state(|| None::<(u32, FilmProps)>);
+    let start = if cursor < duration { cursor } else { 0.0 };
+    let ends = use_state(|| [start, (start + duration / 4.0).min(duration)]);
+    let (Some(subject), Some(summary)) = (all.get(*index), &state.summary) else {
+        return Html::default();
     };
-    let save = |save: fn(&Picture, crate::theme::Theme)| {
-        let (all, place) = (all.clone(), *place);
-        Callback::from(move |_: MouseEvent| {
-            if let Some(picture) = all.get(place) {
-                save(picture, theme);
-            }
-        })
+    let [from, to] = *ends;
+    let is_range = from >= 0.0 && to <= duration && to - from > duration * SHORTEST;
+    let can_run =
+        state.is_current() && (subject.figure.is_some() || subject.title.starts_with(DIAGRAM));
+    let button = |label: &'static str, format| {
+        let is_gif = format == Format::Gif;
+        let drawn = subject.drawn.clone().filter(|_| !is_gif);
+        let enabled = drawn.is_some() || can_run && (is_range || !is_gif);
+        let job = FilmProps {
+            design: state.design().clone(),
+            seed: state.seed(),
+            summary: summary.clone(),
+            stretch: if is_gif { (from, to) } else { (cursor, cursor) },
+            theme: state.theme,
+            title: subject.title.clone(),
+            figure: subject.figure.clone(),
+            format,
+        };
+        let film = film.clone();
+        let onclick = Callback::from(move |_: MouseEvent| match &drawn {
+            Some(picture) => picture.save(job.theme, format),
+            None => film.set(Some((
+                film.as_ref().map_or(0, |last| last.0 + 1),
+                job.clone(),
+            ))),
+        });
+        html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }
     };
+    let names = all.iter().enumerate();
+    let names = names.map(|(index, one)| (index.to_string(), one.title.clone()));
+    let setter = index.setter();
+    let choose = Callback::from(move |text: String| setter.set(text.parse().unwrap_or(0)));
     html! {
         <>
-            <h3>{ "Pictures" }</h3>
-            <div class="buttons">
-                <select aria-label="Picture" onchange={choose}>{ for all.iter().enumerate().map(|(index, picture)| html! {
-                    <option key={index} value={index.to_string()} selected={index == *place}>{ &picture.name }</option>
-                }) }</select>
-                <button type="button" onclick={save(Picture::save)}>{ "SVG" }</button>
-                <button type="button" onclick={save(Picture::save_pixels)}>{ "PNG" }</button>
+            <h3>{ "Export a picture" }</h3>
+            <div class="buttons film">
+                { choice("Picture", &index.to_string(), names.collect(), &choose) }
+                { button("SVG", Format::Svg) }
+                { button("PNG", Format::Png) }
             </div>
-            if props.state.is_current() { <Stretch state={props.state.clone()} /> }
+            <div class="buttons film">
+                { time_field("Animate from", &ends, 0, duration) }
+                { time_field("to", &ends, 1, duration) }
+                { button("GIF", Format::Gif) }
+            </div>
+            if let Some((number, props)) = &*film { <Film key={*number} ..props.clone() /> }
         </>
     }
 }
 
-/// The stretch that is filmed, and the film.
-#[component]
-fn Stretch(props: &ExportProps) -> Html {
-    let state = &props.state;
-    let duration = state.duration();
-    let from = if state.cursor < duration {
-        state.cursor
-    } else {
-        0.0
-    };
-    let ends = use_state(|| [from, (from + duration / 4.0).min(duration)]);
-    let film = use_state(|| None::<(u32, FilmProps)>);
-    let field = |place: usize, name: &'static str| {
-        let changed = {
-            let ends = ends.clone();
-            Callback::from(move |event: InputEvent| {
-                if let Ok(seconds) = typed(&event).parse::<f64>() {
-                    let mut next = *ends;
-                    next[place] = seconds;
-                    ends.set(next);
-                }
-            })
-        };
-        html! {
-            <label>{ name }{ " " }<input type="number" min="0" max={duration.to_string()} step="any" value={trimmed(&format!("{:.3}", ends[place])).to_owned()} oninput={changed} />{ " s" }</label>
+/// The field for one end of the time range.
+fn time_field(
+    label: &'static str,
+    ends: &UseStateHandle<[f64; 2]>,
+    end: usize,
+    duration: f64,
+) -> Html {
+    let value = trimmed(&format!("{:.3}", ends[end])).to_owned();
+    let ends = ends.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        if let Ok(seconds) = typed(&event).parse::<f64>() {
+            let mut next = *ends;
+            next[end] = seconds;
+            ends.set(next);
         }
-    };
-    let [from, to] = *ends;
-    let is_possible = from >= 0.0 && to <= duration && to - from > duration * SHORTEST;
-    let start = {
-        let (film, state) = (film.clone(), state.clone());
-        Callback::from(move |_: MouseEvent| {
-            let number = film.as_ref().map_or(0, |(number, _)| number + 1);
-            let summary = state.summary.clone();
-            film.set(summary.map(|summary| {
-                let props = FilmProps {
-                    design: state.design().clone(),
-                    seed: state.seed(),
-                    summary,
-                    stretch: (from, to),
-                    theme: state.theme,
-                };
-                (number, props)
-            }));
-        })
-    };
+    });
     html! {
-        <>
-            <div class="buttons film">
-                { field(0, "Film from") }
-                { field(1, "to") }
-                <button type="button" disabled={!is_possible} onclick={start}>{ "GIF" }</button>
-            </div>
-            if let Some((number, props)) = &*film { <Film key={*number} ..props.clone() /> }
-        </>
+        <label>{ label }{ " " }<input type="number" min="0" max={duration.to_string()} step="any" {value} {oninput} />{ " s" }</label>
     }
 }

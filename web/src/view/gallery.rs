@@ -1,7 +1,9 @@
 //! The gallery: every lab, by family.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::presets::{Listed, QUESTIONS, family_title, search};
+use netsplit_core::presets::{
+    LEARNING_PATHS, LearningPath, Listed, QUESTIONS, family_title, search,
+};
 use yew::prelude::*;
 
 use super::Dispatch;
@@ -49,30 +51,31 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     };
     html! {
         <Modal title="Labs" on_close={close}>
+            <link rel="stylesheet" href={format!("{}paths.css", address::base())} />
             <label class="search">
                 <span>{ "Search" }</span>
                 <input type="search" value={(*wanted).clone()} oninput={search} />
             </label>
             <p class="hint elsewhere">
-                <button type="button" class="link" onclick={begin}>{ "Begin a design of your own" }</button>
-                { " from a few answers, or from a place where many begin." }
+                <button type="button" class="link" onclick={begin}>{ "New design" }</button>
+                { ": start from a template, a questionnaire or a blank diagram." }
             </p>
             { match &*list {
-                List::Coming => html! { <p class="nothing" role="status">{ "The list of labs is on its way." }</p> },
+                List::Coming => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
                 List::Failed(why) => html! {
                     <div class="refused" role="alert">
-                        <p>{ format!("The list of labs could not be fetched: {why}.") }</p>
+                        <p>{ format!("The list of labs could not be loaded: {why}.") }</p>
                         <button type="button" onclick={again}>{ "Try again" }</button>
                     </div>
                 },
                 List::Here(all) => families(all, &wanted, props),
             } }
             <p class="hint elsewhere">
-                <a href="./labs/">{ "All labs as a page" }</a>
-                { ". Is it right? " }
-                <a href="./validate/">{ "Published figures, expected and measured" }</a>
-                { ", in your browser. And a real system? " }
-                <a href="./check/">{ "Check a history of Jepsen" }</a>{ "." }
+                <a href="./labs/">{ "Browse all labs" }</a>
+                { ", " }
+                <a href="./validate/">{ "compare the simulator with published results" }</a>
+                { ", or " }
+                <a href="./check/">{ "check a Jepsen history from a real system" }</a>{ "." }
             </p>
         </Modal>
     }
@@ -113,8 +116,12 @@ fn families(all: &[Listed], wanted: &str, props: &GalleryProps) -> Html {
     };
     html! {
         <>
+            <section class="family">
+                <h3>{ "Learning paths" }</h3>
+                <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all, props)) }</div>
+            </section>
             <details class="family questions">
-                <summary>{ "By question" }</summary>
+                <summary>{ "Find a lab by question" }</summary>
                 <ul>{ for QUESTIONS.iter().map(|(question, id)| html! {
                     <li key={*id}><a href={format!("?lab={id}")} onclick={opens(id, props)}>{ *question }</a></li>
                 }) }</ul>
@@ -124,17 +131,30 @@ fn families(all: &[Listed], wanted: &str, props: &GalleryProps) -> Html {
     }
 }
 
+/// The labs of a path in order, each under the pattern name with which its title starts.
+fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> Html {
+    let step = |id: &&str| {
+        let lab = all.iter().find(|lab| lab.id == *id)?;
+        let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
+        let name = lab.title.split(':').next().unwrap_or(id);
+        Some(html! {
+            <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, props)}>{ name }</a></li>
+        })
+    };
+    html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol></div> }
+}
+
 fn sought(all: &[Listed], wanted: &str, props: &GalleryProps) -> Html {
     let (found, is_near) = search(all, wanted);
     if found.is_empty() {
-        return html! { <p class="nothing">{ "No lab has these words." }</p> };
+        return html! { <p class="nothing">{ "No lab matches your search." }</p> };
     }
     html! {
         <>
             if is_near {
-                <p class="nothing">{ "No lab has these words. These have some that are spelled alike." }</p>
+                <p class="nothing">{ "No lab matches exactly. These labs match a similar spelling." }</p>
             }
-            { group("Found".to_owned(), found, props) }
+            { group("Results".to_owned(), found, props) }
         </>
     }
 }

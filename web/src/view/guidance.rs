@@ -37,17 +37,17 @@ pub fn Guidance(props: &GuidanceProps) -> Html {
     let choose = Callback::from(move |event: Event| chosen(&event, &dispatch));
     let dispatch = props.dispatch.clone();
     let blank = move |_: MouseEvent| {
-        file::show("The design", &palette().blank.to_string(), &dispatch);
+        file::show("New design", &palette().blank.to_string(), &dispatch);
         dispatch.dispatch(Action::Editor(true));
     };
     html! {
-        <Modal title={if props.design.is_some() { "What will hurt" } else { "A design of your own" }} on_close={close}>
+        <Modal title={if props.design.is_some() { "Design advice" } else { "New design" }} on_close={close}>
             if *missing {
-                <p class="refused" role="alert">{ "This part of the page could not be loaded. Close it, and try again." }</p>
+                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your connection, then open it again." }</p>
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {
-                <p><button type="button" class="do" onclick={blank}>{ "Draw it yourself" }</button>{ " Begin with a client and a service, and add what you have." }</p>
+                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". It has one client and one service; add the rest in the editor." }</p>
                 <netsplit-beginning onchange={choose} />
             }
         </Modal>
@@ -58,7 +58,7 @@ pub fn Guidance(props: &GuidanceProps) -> Html {
 fn chosen(event: &Event, dispatch: &Dispatch) {
     let texts = late::texts_of(event, "scenarios");
     match texts.as_slice() {
-        [design] => file::show("The design", design, dispatch),
+        [design] => file::show("New design", design, dispatch),
         [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
         _ => {}
     }

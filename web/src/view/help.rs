@@ -24,35 +24,39 @@ pub fn Help(props: &HelpProps) -> Html {
     html! {
         <Modal title="Help" on_close={close}>
             <p>
-                { "A whole distributed system runs here as a simulation. Drag a slider, or select a part of the \
-                   picture and break it: the run is computed anew from its start, and every number, chart and verdict \
-                   belongs to what you see. The same link always shows the same run." }
+                { "Netsplit simulates a distributed system in your browser. Drag a slider, or select a node or call in the \
+                   architecture diagram to inject a fault. Every change reruns the simulation from the start and updates all \
+                   metrics, charts and verdicts. Runs are deterministic: the same link always gives the same results." }
             </p>
-            <h3>{ "Keys" }</h3>
+            <h3>{ "Keyboard shortcuts" }</h3>
             <table class="keys">
-                <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Effect" }</th></tr></thead>
+                <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Action" }</th></tr></thead>
                 <tbody>
                     { for BINDINGS.iter().map(|binding| html! {
                         <tr key={binding.keys}><td><kbd>{ binding.keys }</kbd></td><td>{ binding.says }</td></tr>
                     }) }
                 </tbody>
             </table>
-            <h3>{ "Signs" }</h3>
+            <h3>{ "Diagram legend" }</h3>
             { scene::draw(&diagram::key(), Vec::new()) }
             <h3>{ "Sliders" }</h3>
             <p>
-                { "Arrows move by one step, Page Up and Page Down by ten; a double click resets. A number can be typed \
-                   with its unit: 250ms, 0.1%, 300/s. A dot marks what differs from the lab." }
+                { "The arrow keys move a slider by one step, and Page Up and Page Down by ten. Double-click a slider to reset it. \
+                   You can also type a value with its unit, such as 250ms, 0.1% or 300/s. A dot marks a value that differs from the lab's default." }
             </p>
-            <h3>{ "Elsewhere" }</h3>
+            <h3>{ "Playback" }</h3>
             <p>
-                { "Words with dots below explain themselves; " }<a href="./glossary/">{ "the glossary" }</a>{ " has all of them. " }
-                { "The Share dialog puts a lab into a post. A program can run scenarios too: " }
-                <a href="./api/">{ "from your own page" }</a>{ ", by the same simulation. " }
-                <a href="./reference/">{ "The reference" }</a>{ " has all that a scenario may say. " }
-                <a href="./validate/">{ "Expected and measured" }</a>
-                { " shows how it fares beside published figures. Have you tested a system of your own? " }
-                <a href="./check/">{ "Check its history" }</a>{ ", from Jepsen or anything else." }
+                { "Diamonds on the timeline mark cues: the key events of a lab. Playback slows down around each cue. \
+                   During a very short event, such as an election, a slider below the clock scrubs through that event." }
+            </p>
+            <h3>{ "Learn more" }</h3>
+            <p>
+                { "Hover over a term with a dotted underline to see its definition, or read " }<a href="./glossary/">{ "the glossary" }</a>{ ". " }
+                { "Use Share to embed a lab in a post. " }
+                <a href="./api/">{ "The JavaScript API" }</a>{ " runs scenarios from your own code. " }
+                <a href="./reference/">{ "The reference" }</a>{ " lists every scenario key. " }
+                <a href="./validate/">{ "The validation page" }</a>{ " compares the simulator with published results. " }
+                <a href="./check/">{ "The history checker" }</a>{ " checks the consistency of a history recorded from a real system, for example by Jepsen." }
             </p>
             <p class="source">{ format!("Netsplit {}, engine {}", env!("CARGO_PKG_VERSION"), netsplit_core::ENGINE) }</p>
         </Modal>

@@ -32,7 +32,7 @@ pub struct ShareProps {
 /// Formats of a run, each with its name here.
 const FORMATS: [(&str, Format); 5] = [
     ("History (Jepsen, EDN)", Format::Edn),
-    ("History (JSON lines)", Format::Jsonl),
+    ("History (JSON Lines)", Format::Jsonl),
     ("Charts (CSV)", Format::Csv),
     ("Trace (Perfetto)", Format::Perfetto),
     ("Diagram (Mermaid)", Format::Mermaid),
@@ -57,24 +57,24 @@ pub fn Share(props: &ShareProps) -> Html {
         <Modal title="Share" on_close={close}>
             <label class="check">
                 <input type="checkbox" checked={*moment} onchange={toggle} />
-                { format!("Open at {}, with what is open here", super::moment(props.state.cursor)) }
+                { format!("Link to the current view and time ({})", super::moment(props.state.cursor)) }
             </label>
             if length > TOO_LONG {
-                <p class="caution">{ "This link is too long for many programs. Save the scenario as a file instead." }</p>
+                <p class="caution">{ "This link is too long for many browsers and chat apps. Save the scenario as a file instead." }</p>
             } else if length > LONG {
-                <p class="caution">{ format!("This link has {length} characters: some programs cut it short.") }</p>
+                <p class="caution">{ format!("This link is {length} characters long. Some apps may truncate it.") }</p>
             }
             <Snippet name="Link" text={link.clone()} />
             <Snippet name="Markdown" text={format!("[{title}]({link})")} />
             <Embedding state={props.state.clone()} moment={*moment} />
-            <h3>{ "File" }</h3>
+            <h3>{ "Scenario file" }</h3>
             <div class="buttons">
                 <button type="button" onclick={save(props)}>{ "Save as .json" }</button>
                 { open(props) }
             </div>
-            <p class="source">{ "A file can also be dropped anywhere on the page." }</p>
+            <p class="source">{ "You can also drop a scenario file anywhere on the page." }</p>
             <Export state={props.state.clone()} />
-            <h3>{ "The run for other tools" }</h3>
+            <h3>{ "Export the run" }</h3>
             <div class="buttons">{ for FORMATS.iter().map(|(name, format)| html! {
                 <button key={*name} type="button" onclick={props.on_write.reform(|_| *format)}>{ *name }</button>
             }) }
@@ -158,7 +158,7 @@ fn open(props: &ShareProps) -> Html {
     });
     html! {
         <label class="file">
-            { "Open a .json" }
+            { "Open a .json file" }
             <input type="file" accept=".json,application/json" onchange={chosen} />
         </label>
     }

@@ -3,6 +3,7 @@
 use netsplit_core::session::Outline;
 use netsplit_core::summary::Summary;
 use netsplit_core::time::Span;
+use netsplit_picture::number::trimmed;
 use netsplit_picture::time_axis::TimeAxis;
 use netsplit_picture::timeline::{self, TimelineOptions};
 use yew::prelude::*;
@@ -10,6 +11,7 @@ use yew::prelude::*;
 use super::icon::{Icon, icon_button};
 use super::size::use_size;
 use super::{Dispatch, by_hand, moment, pointer, typed};
+use crate::pace::Pace;
 use crate::scene;
 use crate::shared::Shared;
 use crate::state::{Action, FASTEST, SLOWEST};
@@ -38,8 +40,11 @@ pub struct TimelineProps {
 /// The bar that is clicked and dragged.
 const TRACK: &str = "[data-timeline]";
 
-/// Height of the picture in pixels.
-const HEIGHT: f64 = 76.0;
+/// The pointer snaps to a cue within this many pixels.
+const SNAP: f64 = 5.0;
+
+/// Steps of the slider that scrubs through a slow-motion event.
+const EVENT_STEPS: f64 = 100.0;
 
 /// Share of the run that Page Up and Page Down go, and the arrows with Shift.
 const PAGE: f64 = 0.1;
@@ -54,55 +59,116 @@ const SPEEDS: f64 = 80.0;
 #[component]
 pub fn Timeline(props: &TimelineProps) -> Html {
     let step = |forward: bool| props.on_step.reform(move |_: MouseEvent| forward);
-    let play = {
-        let (dispatch, playing) = (props.dispatch.clone(), props.playing);
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing)))
-    };
-    let here = props.event.as_ref().filter(|(at, _)| *at == props.cursor);
-    let event = match here {
-        Some((_, says)) => Some(says.clone()),
-        None => event(&props.summary, &props.outline, props.cursor),
-    };
-    let (icon, name) = if props.playing {
-        (Icon::Pause, "Pause")
-    } else {
-        (Icon::Play, "Play")
-    };
+    let pace = Pace::of(&props.outline);
     html! {
-        <section class="time" aria-label="Time">
+        <section class="time t-bar" aria-label="Timeline">
+            { narration(props, &pace) }
             <div class="transport">
                 { icon_button(Icon::Previous, "Previous event", false, step(false)) }
-                <button type="button" class="play" aria-label={name} title={name} onclick={play}>{ icon.draw() }</button>
+                { play(props) }
                 { icon_button(Icon::Next, "Next event", false, step(true)) }
                 { speed(props) }
             </div>
             <Track ..props.clone() />
-            <div class="now">
-                <p><b>{ moment(props.cursor) }</b><span>{ format!(" of {} s", props.summary.duration) }</span></p>
-                <p class="event" title={event.clone()}>{ event }</p>
-            </div>
+            { clock(props, &pace) }
         </section>
     }
 }
 
+/// The timeline of an embed: no speed and no stepping.
+#[component]
+pub(super) fn CompactTimeline(props: &TimelineProps) -> Html {
+    let pace = Pace::of(&props.outline);
+    html! {
+        <section class="t-compact" aria-label="Timeline">
+            { narration(props, &pace) }
+            { play(props) }
+            <Track ..props.clone() />
+            { clock(props, &pace) }
+        </section>
+    }
+}
+
+fn play(props: &TimelineProps) -> Html {
+    let (dispatch, playing) = (props.dispatch.clone(), props.playing);
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing));
+    let (icon, name) = if playing {
+        (Icon::Pause, "Pause")
+    } else {
+        (Icon::Play, "Play")
+    };
+    html! { <button type="button" class="play" aria-label={name} title={name} {onclick}>{ icon.draw() }</button> }
+}
+
+/// The line that narrates the run, with a button that jumps to the next cue, or from the last cue to the first.
+fn narration(props: &TimelineProps, pace: &Pace) -> Html {
+    let cursor = props.cursor;
+    let stepped = props.event.clone().filter(|(at, _)| *at == cursor);
+    let shown = stepped.or_else(|| event(&props.summary, &props.outline, cursor));
+    let cues = props.outline.cues.iter().map(|(at, _)| *at);
+    let later = cues.clone().filter(|at| *at > cursor + 1e-9);
+    let next = later.reduce(f64::min).or_else(|| cues.reduce(f64::min));
+    let jump = next.map(|at| {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
+    });
+    html! {
+        <div class="t-narration">
+            <p>
+                if let Some((at, says)) = shown {
+                    <b>{ trimmed(&format!("{at:.3}")).to_owned() }{ " s " }</b>{ says }
+                }
+            </p>
+            if props.playing && pace.is_slow(cursor) {
+                <span class="t-slow">{ "Slow motion" }</span>
+            } else if let Some(onclick) = jump {
+                <button type="button" class="link" {onclick}>{ "Next cue" }</button>
+            }
+        </div>
+    }
+}
+
+/// The simulated time. A slow-motion event is narrower than a pixel of the track, so it gets a slider of its own.
+fn clock(props: &TimelineProps, pace: &Pace) -> Html {
+    let cursor = props.cursor;
+    let Some((from, to)) = pace.event(cursor) else {
+        return html! {
+            <div class="t-clock"><b>{ moment(cursor) }</b><span>{ format!("of {} s", props.summary.duration) }</span></div>
+        };
+    };
+    let step = (to - from) / EVENT_STEPS;
+    let time = format!("{cursor:.*} s", if step < 1e-3 { 5 } else { 3 });
+    let dispatch = props.dispatch.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let position = typed(&event).parse::<u32>().map_or(0.0, f64::from);
+        dispatch.dispatch(Action::Seek((from + position * step).min(to)));
+    });
+    html! {
+        <div class="t-clock">
+            <b>{ &time }</b>
+            <input type="range" min="0" max={EVENT_STEPS.to_string()} value={((cursor - from) / step).round().to_string()} {oninput}
+                aria-label="Time within this event" title="Scrub through this event" aria-valuetext={time.clone()} />
+        </div>
+    }
+}
+
 /// The last event before the cursor: a moment of the story, or a fault that began or ended; nothing before the first.
-fn event(summary: &Summary, outline: &Outline, cursor: f64) -> Option<String> {
+fn event(summary: &Summary, outline: &Outline, cursor: f64) -> Option<(f64, String)> {
     let cues = outline.cues.iter().cloned();
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {
-        let over = format!("over: {}", fault.label);
+        let over = format!("{} (ended)", fault.label);
         [(fault.from, fault.label.clone()), (fault.to, over)]
     });
     let before = faults.chain(cues).filter(|(at, _)| *at <= cursor);
     // Of several at one moment the story's own words come last, and count.
-    let (at, says) = before.max_by(|(one, _), (other, _)| one.total_cmp(other))?;
-    Some(format!("{at} s: {says}"))
+    before.max_by(|(one, _), (other, _)| one.total_cmp(other))
 }
 
 /// The run as a slider.
 #[component]
 fn Track(props: &TimelineProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (place, (width, height)) = use_size();
     let summary = &props.summary;
     let (cursor, duration) = (props.cursor, summary.duration);
     let grip = use_mut_ref(|| None::<Grip>);
@@ -116,7 +182,7 @@ fn Track(props: &TimelineProps) -> Html {
             if let Some(at) = under(&event).filter(|_| event.button() == 0) {
                 grip.replace(Grip::on(&event, &props.summary, at));
                 pointer::capture(&event, TRACK);
-                seek(&props, grip.borrow().as_ref(), at);
+                seek(&props, grip.borrow().as_ref(), at, width);
             }
         })
     };
@@ -124,7 +190,7 @@ fn Track(props: &TimelineProps) -> Html {
         let (grip, props) = (grip.clone(), props.clone());
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = under(&event).filter(|_| event.buttons() == 1) {
-                seek(&props, grip.borrow().as_ref(), at);
+                seek(&props, grip.borrow().as_ref(), at, width);
             }
         })
     };
@@ -148,12 +214,12 @@ fn Track(props: &TimelineProps) -> Html {
         })
     };
     html! {
-        <div class="track" ref={place} data-timeline="" role="slider" tabindex="0" aria-label="Moment"
+        <div class="track" ref={place} data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
             aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
             aria-valuetext={format!("{} of {duration} s", moment(cursor))}
             {onpointerdown} {onpointermove} {onpointerup} {onkeydown}>
             if width > 0.0 {
-                { picture(props, width) }
+                { picture(props, width, height) }
             }
         </div>
     }
@@ -191,17 +257,23 @@ impl Grip {
     }
 }
 
-/// Moves the cursor to the pointer, or to where the fault would begin that it holds.
-fn seek(props: &TimelineProps, grip: Option<&Grip>, at: f64) {
+/// Moves the cursor to the pointer or a cue next to it, or to where the fault would begin that it holds.
+fn seek(props: &TimelineProps, grip: Option<&Grip>, at: f64, width: f64) {
     let duration = props.summary.duration;
+    let (mut target, mut reach) = (by_hand(at, duration), SNAP * duration / width.max(1.0));
+    for (cue, _) in &props.outline.cues {
+        if (cue - at).abs() < reach {
+            (target, reach) = (*cue, (cue - at).abs());
+        }
+    }
     let at = match grip {
         Some(grip) => grip.start(at, duration),
-        None => by_hand(at, duration),
+        None => target,
     };
     props.dispatch.dispatch(Action::Seek(at));
 }
 
-fn picture(props: &TimelineProps, width: f64) -> Html {
+fn picture(props: &TimelineProps, width: f64, height: f64) -> Html {
     let summary = &props.summary;
     let evidence = summary
         .verdicts
@@ -210,7 +282,7 @@ fn picture(props: &TimelineProps, width: f64) -> Html {
     let evidence: Vec<_> = evidence.map(|evidence| evidence.at).collect();
     let scene = timeline::draw(&TimelineOptions {
         width,
-        height: HEIGHT,
+        height,
         duration: summary.duration,
         cursor: props.cursor,
         faults: &summary.faults,
@@ -248,7 +320,7 @@ fn speed(props: &TimelineProps) -> Html {
     };
     let said = format!("{}\u{d7}", short(props.speed));
     html! {
-        <label class="speed" title="Speed: seconds of the run in a second">
+        <label class="speed" title="Playback speed: simulated seconds per second">
             <span class="unseen">{ "Speed" }</span>
             <input type="range" min="0" max={SPEEDS.to_string()} step="1" value={position.to_string()} aria-valuetext={said.clone()} {oninput} />
             <span>{ said }</span>

@@ -214,6 +214,7 @@ fn use_playing(state: &Handle, engine: &Engine, player: Rc<RefCell<Option<Player
             from: state.cursor,
             duration: state.duration(),
             speed: *speed,
+            pace: crate::pace::Pace::of(&state.outline),
         };
         let next = playing.then(|| Player::start(playback, engine, state.dispatcher()));
         // The one before stops here.
@@ -387,7 +388,7 @@ pub(super) fn use_embed(state: &Handle, embed: &Embed, height: f64) {
     let on = embed.on && height > 0.0;
     use_effect_with((on, height.to_bits()), move |(on, _)| {
         if *on {
-            embed::tell_height(height);
+            embed::tell_height(height.max(embed::DEFAULT_HEIGHT));
         }
     });
     let (dispatch, play) = (state.dispatcher(), embed.autoplay && state.shown > 0);

@@ -38,7 +38,7 @@ pub(super) fn Check(props: &StudyCardProps) -> Html {
                 { table(&answers) }
             }
             if let [a, b] = links.as_slice() {
-                <Snippet name="In a terminal" text={format!("netsplit compare '{a}' '{b}' --seeds {SEEDS}")} />
+                <Snippet name="CLI command" text={format!("netsplit compare '{a}' '{b}' --seeds {SEEDS}")} />
             }
         </div>
     }
@@ -54,7 +54,7 @@ fn refusals(samples: &Samples) -> Html {
     let refused = refused.filter_map(|(design, name)| Some((name, samples.refusal(design)?)));
     html! {
         { for refused.map(|(name, says)| html! {
-            <p key={*name} class="refused" role="alert">{ format!("{name} cannot be run. {says}") }</p>
+            <p key={*name} class="refused" role="alert">{ format!("{name} is invalid. {says}") }</p>
         }) }
     }
 }
@@ -67,10 +67,10 @@ fn table(answers: &[Vec<Answers>]) -> Html {
     let both = answers.len() == 2;
     let runs = b.len();
     let says = if both {
-        "Means with their intervals of 95 % confidence, both under the same luck. A difference is grey unless its interval leaves out zero: \
-         chance explains it."
+        "Means with 95 % confidence intervals. A and B run on the same seeds. A difference is grey if its interval includes zero, \
+         which means that it is not statistically significant."
     } else {
-        "Means with their intervals of 95 % confidence. Pin a run as A to see the difference that a change makes."
+        "Means with 95 % confidence intervals. To measure the effect of a change, pin a run as baseline A first."
     };
     html! {
         <>
@@ -78,7 +78,7 @@ fn table(answers: &[Vec<Answers>]) -> Html {
             <table class="compared">
                 <thead>
                     <tr>
-                        <th scope="col">{ format!("{runs} seeds") }</th>
+                        <th scope="col">{ format!("{runs} seed{}", if runs == 1 { "" } else { "s" }) }</th>
                         if both {
                             <th scope="col">{ "A" }</th>
                             <th scope="col">{ "B" }</th>
@@ -89,7 +89,7 @@ fn table(answers: &[Vec<Answers>]) -> Html {
                     </tr>
                 </thead>
                 <tbody>
-                    { heading("Holds on", both) }
+                    { heading("Runs passed", both) }
                     { for seeds::judged(b).into_iter().map(|name| judged(name, answers)) }
                 </tbody>
                 <tbody>
@@ -156,8 +156,8 @@ fn judged(name: &str, answers: &[Vec<Answers>]) -> Html {
         let says = match count(Holds::Undecided) {
             0 if yes + no == 0 => "not checked".to_owned(),
             0 => format!("{yes} of {runs}"),
-            _ if yes + no == 0 => "undecided".to_owned(),
-            undecided => format!("{yes} of {runs} ({undecided} undecided)"),
+            _ if yes + no == 0 => "inconclusive".to_owned(),
+            undecided => format!("{yes} of {runs} ({undecided} inconclusive)"),
         };
         html! { <td class={(no > 0).then_some("broken")}>{ says }</td> }
     };

@@ -38,10 +38,10 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
     let request = Some(&want).filter(|want| !study.violated.contains(want));
     html! {
         <div ref={place}>
-            { choice("Violated", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
+            { choice("Failed check", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
             <p class="hint">
-                { "Up to some moment the run is made again as it was, and from then on with other luck. Where it fails whatever \
-                   the luck, the failure was inevitable." }
+                { "Netsplit replays the run up to a branch point, then continues it with different seeds. The failure is \
+                   inevitable from the first point at which every continuation fails." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
@@ -49,7 +49,7 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
                 <Chances moments={moments.clone()} dispatch={props.dispatch.clone()} />
             }
             if let Some(link) = links.last() {
-                <Snippet name="In a terminal" text={format!("netsplit inevitable '{link}' --for '{want}'")} />
+                <Snippet name="CLI command" text={format!("netsplit inevitable '{link}' --for '{want}'")} />
             }
         </div>
     }
@@ -73,7 +73,7 @@ fn Chances(props: &ChancesProps) -> Html {
         .map(|(value, mean)| (value, Some(mean)))
         .unzip();
     let chances = chart::Sweep {
-        metric: "Chance of the failure",
+        metric: "Failure probability",
         unit: Unit::Share,
         values: &values,
         means: &means,
@@ -94,7 +94,7 @@ fn Chances(props: &ChancesProps) -> Html {
                     { scene::draw(&chart::sweep(&chances, width, HEIGHT), Vec::new()) }
                 }
             </div>
-            <p class="hint">{ "Choose a moment to see in the log what happened there." }</p>
+            <p class="hint">{ "Select a point to open the log at that time." }</p>
         </>
     }
 }

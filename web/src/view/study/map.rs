@@ -39,7 +39,7 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
     let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
     let place = use_in_sight(study.number, first.is_some());
     let Some(pairs) = pairs else {
-        return html! { <p class="hint" ref={place}>{ "This takes two controls with a range." }</p> };
+        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different sliders." }</p> };
     };
     let metric = first.and_then(|first| metric(first, chosen.as_deref()));
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
@@ -54,8 +54,8 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
     html! {
         <div ref={place}>
             <div class="tools">
-                { choice("Across", &names[0], controls(props), &another(0)) }
-                { choice("Up", &names[1], controls(props), &another(1)) }
+                { choice("X axis", &names[0], controls(props), &another(0)) }
+                { choice("Y axis", &names[1], controls(props), &another(1)) }
                 if let Some((first, metric)) = first.zip(metric) {
                     { choice("Metric", &metric.id, metrics(first), &Callback::from(move |id| chosen.set(Some(id)))) }
                 }
@@ -118,9 +118,9 @@ fn Field(props: &FieldProps) -> Html {
                 }
             </div>
             if !missed.is_empty() {
-                <p class="tips">{ format!("Crossed out: misses {missed}.") }</p>
+                <p class="tips">{ format!("Crossed-out cells fail an SLO: {missed}.") }</p>
             }
-            <p class="hint">{ format!("Means of {SEEDS} seeds. Choose a pair to set both controls.") }</p>
+            <p class="hint">{ format!("Each cell is the mean of {SEEDS} seeds. Select a cell to set both controls.") }</p>
         </>
     }
 }

@@ -25,6 +25,8 @@ use crate::pool::{Pool, Task};
 use crate::shared::Shared;
 use crate::state::{Action, Study, Sweep, Topic};
 
+pub(super) use sweep::choice;
+
 /// Properties of the card.
 #[derive(Clone, Properties, PartialEq)]
 pub struct StudyCardProps {
@@ -43,11 +45,11 @@ pub struct StudyCardProps {
 pub fn StudyCard(props: &StudyCardProps) -> Html {
     let place = use_node_ref();
     let title = match props.study.topic {
-        Topic::Check => "Over many seeds",
-        Topic::Sweep(_) => "Over the range of a control",
-        Topic::Map(_) => "Over the ranges of two controls",
+        Topic::Check => "Results over many seeds",
+        Topic::Sweep(_) => "Parameter sweep",
+        Topic::Map(_) => "Two-parameter sweep",
         Topic::Search(_) => "Find a failure",
-        Topic::Inevitable(_) => "When was it decided?",
+        Topic::Inevitable(_) => "When did the failure become inevitable?",
     };
     {
         let place = place.clone();
@@ -164,7 +166,7 @@ fn progress<T: Task>(props: &StudyCardProps, work: &Work<T>, current: bool) -> H
         <div class="tools">
             <button type="button" onclick={press}>{ if is_over { "Run again" } else { "Cancel" } }</button>
             if !is_over {
-                <progress aria-label="Runs that have ended" max={all.to_string()} value={done.to_string()} />
+                <progress aria-label="Completed runs" max={all.to_string()} value={done.to_string()} />
             }
             <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ task.says(current) }</span>
         </div>

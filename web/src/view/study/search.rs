@@ -25,18 +25,19 @@ pub(super) fn Search(props: &StudyCardProps) -> Html {
     html! {
         <div ref={place}>
             <p class="hint">
-                { "Runs with other luck, and with up to three random faults each: crashes, cuts, pauses, slow work, lost messages, wrong clocks, outages \
-                   that outlast the design's timeouts, zone loss and permanent loss of a replica. The first that breaks what holds now is made as small as it can be and still fail." }
+                { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, \
+                   clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When a run fails a check that \
+                   passes now, the search shrinks that run to a minimal failing scenario." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
             if let Some(finding) = finding {
                 { found(props, finding) }
             } else {
-                { notes("Fault space searched; the result says nothing about faults outside it", &trials.report.space) }
+                { notes("Faults searched (the result does not cover other faults)", &trials.report.space) }
             }
             if let Some(link) = links.last() {
-                <Snippet name="In a terminal" text={format!("netsplit search '{link}'")} />
+                <Snippet name="CLI command" text={format!("netsplit search '{link}'")} />
             }
         </div>
     }
@@ -57,17 +58,17 @@ pub(super) fn notes(heading: &str, lines: &[String]) -> Html {
 fn found(props: &StudyCardProps, finding: &Found) -> Html {
     let faults = &finding.faults;
     let takes = match faults.len() {
-        0 => "It takes no fault: other luck is enough.",
-        1 => "It takes one fault:",
-        _ => "It takes these faults:",
+        0 => "No added fault is needed.",
+        1 => "One added fault triggers the failure:",
+        _ => "These added faults trigger the failure:",
     };
     let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());
     let open = move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), Manner::Own));
     html! {
         <div class="found" data-found={finding.want.clone()}>
-            <p><b>{ &finding.want }</b>{ format!(" is violated on seed {}. {takes}", finding.seed) }</p>
+            <p><b>{ &finding.want }</b>{ format!(" failed on seed {}. {takes}", finding.seed) }</p>
             <ul>{ for faults.iter().map(|fault| html! { <li key={fault.clone()}>{ fault }</li> }) }</ul>
-            <button type="button" onclick={open}>{ "Open it" }</button>
+            <button type="button" onclick={open}>{ "Open the failing run" }</button>
         </div>
     }
 }

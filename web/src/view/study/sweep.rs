@@ -42,7 +42,7 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
     let place = use_in_sight(study.number, first.is_some());
     let Some(swept) = &*swept else {
-        return html! { <p class="hint" ref={place}>{ "This scenario has no control with a range. Its parameters are in the inspector: select a part of the picture." }</p> };
+        return html! { <p class="hint" ref={place}>{ "This scenario has no slider to sweep. Select a node or call in the diagram to edit its parameters." }</p> };
     };
     let metric = first.and_then(|first| metric(first, chosen.as_deref()));
     html! {
@@ -69,7 +69,7 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
                     limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (links.last(), metric) {
-                <Snippet name="In a terminal" text={command(link, swept, metric, range.seeds())} />
+                <Snippet name="CLI command" text={command(link, swept, metric, range.seeds())} />
             }
         </div>
     }
@@ -173,7 +173,7 @@ fn second(props: &StudyCardProps, first: &str) -> Html {
         let names = [first.clone(), second];
         dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
     });
-    choice("and", "", others, &choose)
+    choice("Second control", "", others, &choose)
 }
 
 fn refusals(swept: &state::Sweep, samples: &Samples) -> Html {
@@ -181,7 +181,7 @@ fn refusals(swept: &state::Sweep, samples: &Samples) -> Html {
     let refused = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
     html! {
         { for refused.map(|(value, says)| html! {
-            <p key={value.clone()} class="refused" role="alert">{ format!("At {value} it cannot be run. {says}") }</p>
+            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid at {value}. {says}") }</p>
         }) }
     }
 }
@@ -192,7 +192,7 @@ pub(super) fn truncations(samples: &Samples) -> Html {
     html! {
         if count > 0 {
             <p class="refused" role="alert">
-                { format!("Inconclusive where runs reached the browser's limits (truncated runs: {count}). Shorten the run, or use the command line.") }
+                { format!("Some results are inconclusive because runs reached the browser's limits (truncated runs: {count}). Shorten the run or use the CLI.") }
             </p>
         }
     }
@@ -207,7 +207,7 @@ fn command(link: &str, swept: &state::Sweep, metric: &Metric, seeds: u32) -> Str
 }
 
 /// A choice among names, each with what is shown of it.
-pub(super) fn choice(
+pub(in crate::view) fn choice(
     label: &'static str,
     chosen: &str,
     all: Vec<(String, String)>,
@@ -217,7 +217,7 @@ pub(super) fn choice(
     html! {
         <label>
             { label }{ " " }
-            <select {onchange}>
+            <select aria-label={label} {onchange}>
                 { for all.into_iter().map(|(name, shown)| html! {
                     <option key={name.clone()} value={name.clone()} selected={name == chosen}>{ shown }</option>
                 }) }
@@ -270,7 +270,7 @@ fn Course(props: &CourseProps) -> Html {
             { for props.limits.iter().map(|limit| html! {
                 <p key={limit.want.clone()} class="tips">{ limit.says(values, &props.means) }</p>
             }) }
-            <p class="hint">{ format!("Means of {} seeds with their intervals of 95 % confidence. Choose a value to set the control.", props.seeds) }</p>
+            <p class="hint">{ format!("Each point is the mean of {} seeds, with its 95 % confidence interval. Select a point to set the control.", props.seeds) }</p>
         </>
     }
 }

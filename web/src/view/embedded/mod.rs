@@ -1,0 +1,77 @@
+//! The layout of an embed: one figure, a few sliders, a few numbers and a play button.
+
+mod results;
+mod stage;
+
+use yew::prelude::*;
+
+use super::banner::Banner;
+use super::beside::Differences;
+use super::controls::Control;
+use super::step::Step;
+use super::timeline::CompactTimeline;
+use super::wiring::Handle;
+use crate::address;
+use crate::embed::Embed;
+use crate::state::{Entry, State};
+
+/// The content of an embed.
+pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
+    let dispatch = state.dispatcher();
+    html! {
+        <main class="e-frame">
+            <header class="e-head">
+                <h1>{ &state.outline.title }</h1>
+                <a href={address::link(state, true, &[])} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
+            </header>
+            <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={dispatch.clone()} />
+            { errors(state, embed) }
+            { stage::draw(state, embed, step) }
+            if let Some(summary) = &state.summary {
+                <CompactTimeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
+                    playing={state.playing} speed={state.speed()} on_step={Callback::noop()} dispatch={dispatch.clone()} />
+            }
+            { controls(state, embed) }
+            if let Some(baseline) = &state.baseline {
+                <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()} names={state.names.clone()} {dispatch} />
+            }
+            { results::draw(state, embed) }
+        </main>
+    }
+}
+
+/// Invalid settings, a truncated run, and metrics that the link names in vain.
+fn errors(state: &State, embed: &Embed) -> Html {
+    let mut lines: Vec<_> = state.issues.0.iter().map(ToString::to_string).collect();
+    if !lines.is_empty() {
+        let heading = match state.summary {
+            Some(_) => "These settings are invalid. The results are from the last valid run.",
+            None => "This scenario is invalid.",
+        };
+        lines.insert(0, heading.to_owned());
+    }
+    if let Some(summary) = &state.summary {
+        lines.extend(summary.truncated.clone());
+        for id in embed.tiles.iter().flatten() {
+            if summary.metric(id).is_none() {
+                lines.push(format!("This run has no metric \"{id}\"."));
+            }
+        }
+    }
+    html! {
+        if !lines.is_empty() {
+            <div class="e-errors" role="alert">{ for lines.iter().map(|line| html! { <p>{ line }</p> }) }</div>
+        }
+    }
+}
+
+fn controls(state: &Handle, embed: &Embed) -> Html {
+    let shown = embed.shown_controls(state.design());
+    html! {
+        if !shown.is_empty() {
+            <section class="controls e-controls" aria-label="Controls">{ for shown.into_iter().map(|control| html! {
+                <Control key={control.name.clone()} control={control.clone()} entry={Entry::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
+            }) }</section>
+        }
+    }
+}

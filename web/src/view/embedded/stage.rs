@@ -1,0 +1,175 @@
+//! The pictures of an embed. Each is drawn for the box that the layout leaves to it.
+
+use netsplit_core::figures::DIAGRAM;
+use netsplit_core::frame::Frame;
+use netsplit_core::summary::{Chart, Summary};
+use netsplit_picture::chart::{self, ChartOptions};
+use netsplit_picture::diagram::{self, Marks, Selected};
+use netsplit_picture::layout::{Direction, Layout};
+use yew::prelude::*;
+
+use crate::embed::{Embed, Pictures};
+use crate::scene;
+use crate::shared::Shared;
+use crate::state::{Baseline, Selection, State, Tab};
+use crate::view::coarse;
+use crate::view::figure::FigureView;
+use crate::view::panel::Panel;
+use crate::view::size::use_size;
+use crate::view::step::Step;
+use crate::view::study::choice;
+use crate::view::wiring::Handle;
+
+/// The largest scale of the architecture diagram.
+const MAX_SCALE: f64 = 1.15;
+
+pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
+    let Some((summary, frame)) = state.summary.clone().zip(state.frame.clone()) else {
+        return html! { <div class="e-stage" /> };
+    };
+    let is_asked = state.tab != Tab::Charts || state.chart.is_some();
+    let has_detail = match embed.pictures {
+        Pictures::Figure => is_asked,
+        Pictures::Diagram => false,
+        Pictures::Both | Pictures::Charts => true,
+    };
+    html! {
+        <div class={classes!("e-stage", (!state.issues.0.is_empty()).then_some("e-stale"))}>
+            if embed.pictures != Pictures::Charts {
+                <div class="e-pane">{ picture(state, embed, summary.clone(), frame) }</div>
+            }
+            if has_detail && step >= Step::Panel {
+                <div class="e-pane">{ detail(state, summary) }</div>
+            }
+        </div>
+    }
+}
+
+fn picture(state: &State, embed: &Embed, summary: Shared<Summary>, frame: Shared<Frame>) -> Html {
+    let wants_figure = embed.allows_figure() && state.wanted_figure() != DIAGRAM;
+    match state.figure.clone().filter(|_| wants_figure) {
+        Some(figure) => html! { <FigureView {figure} /> },
+        None => {
+            html! { <FittedDiagram {summary} {frame} selection={state.selection.clone()} is_fallback={wants_figure} /> }
+        }
+    }
+}
+
+/// One chart, or the tab that the link or its try opens.
+fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
+    let baseline = state.baseline.clone();
+    if state.tab == Tab::Charts {
+        let cursor = coarse(state.cursor, summary.duration);
+        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.chart.clone()} /> };
+    }
+    let why = state.why.clone().filter(|(run, _)| *run == state.shown);
+    html! {
+        <div class="e-scroll" tabindex="0">
+            <Panel {summary} {baseline} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
+                chart={None::<String>} look={state.look.clone()} stretch={state.stretch()} why={why.map(|(_, why)| why)}
+                requests={state.requests} dispatch={state.dispatcher()} />
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FittedDiagramProps {
+    summary: Shared<Summary>,
+    frame: Shared<Frame>,
+    selection: Option<Selection>,
+    /// True if it stands in for a figure, which may arrive in a moment.
+    is_fallback: bool,
+}
+
+/// The architecture diagram, in the direction that needs less shrinking.
+#[component]
+fn FittedDiagram(props: &FittedDiagramProps) -> Html {
+    let (place, (width, height)) = use_size();
+    let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
+    let topology = &props.summary.topology;
+    let layout = use_memo((width, height, props.summary.clone()), |_| {
+        let [across, down] =
+            [Direction::Across, Direction::Down].map(|way| Layout::within(topology, way, width));
+        if scale(&down) > scale(&across) && scale(&across) < 1.0 {
+            down
+        } else {
+            across
+        }
+    });
+    let selected = props
+        .selection
+        .clone()
+        .and_then(|selection| match selection {
+            Selection::Node(name) => Some(Selected::Node(name)),
+            Selection::Call(name) => Some(Selected::Route(name)),
+            Selection::Process(name) => {
+                let index = topology.processes.iter().position(|one| one.name == name)?;
+                Some(Selected::Process(index as u32))
+            }
+        });
+    let marks = Marks {
+        selected,
+        ..Marks::default()
+    };
+    let drawn = diagram::draw(topology, &layout, &props.frame, &marks);
+    let pixels = |length: f64| (length * scale(&layout).min(MAX_SCALE)).floor().to_string();
+    let attributes = vec![
+        ("data-diagram", String::new()),
+        ("width", pixels(drawn.width)),
+        ("height", pixels(drawn.height)),
+    ];
+    html! {
+        <div class={classes!("e-diagram", props.is_fallback.then_some("e-fallback"))} ref={place}>{ scene::draw(&drawn, attributes) }</div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FittedChartProps {
+    summary: Shared<Summary>,
+    baseline: Option<Shared<Baseline>>,
+    cursor: f64,
+    /// Id of the chart to show first.
+    wanted: Option<String>,
+}
+
+/// One chart with its legend, and a list of the others.
+#[component]
+fn FittedChart(props: &FittedChartProps) -> Html {
+    let (place, (width, height)) = use_size();
+    let wanted = use_state(|| props.wanted.clone());
+    let summary = &props.summary;
+    let has_values = |chart: &&Chart| {
+        let mut values = chart.lines.iter().flat_map(|line| &line.values);
+        values.any(|value| !value.is_nan())
+    };
+    let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
+    let chosen = charts.iter().find(|one| Some(&one.id) == wanted.as_ref());
+    let Some(&shown) = chosen.or(charts.first()) else {
+        return html! { <p class="e-chart" ref={place}>{ "This run has no charts." }</p> };
+    };
+    let mut others = props.baseline.iter().flat_map(|one| &one.summary.charts);
+    let options = ChartOptions {
+        width,
+        height,
+        cursor: Some(props.cursor),
+        duration: summary.duration,
+        window: summary.window,
+        faults: &summary.faults,
+        baseline: others.find(|one| one.id == shown.id),
+        ..ChartOptions::default()
+    };
+    let names = charts.iter().map(|one| (one.id.clone(), one.title.clone()));
+    html! {
+        <div class="e-chart" data-chart={shown.id.clone()}>
+            <div class="e-legend">
+                { choice("Chart", &shown.id, names.collect(), &Callback::from(move |id| wanted.set(Some(id)))) }
+                { for shown.lines.iter().enumerate().map(|(index, line)| html! {
+                    <span><i class={format!("swatch s{}", index % 6 + 1)} />{ &line.name }</span>
+                }) }
+            </div>
+            <div class="e-plot" ref={place}>
+                if width > 0.0 { { scene::draw(&chart::draw(shown, &options), Vec::new()) } }
+            </div>
+        </div>
+    }
+}
