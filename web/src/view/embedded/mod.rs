@@ -21,8 +21,8 @@ pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
     html! {
         <main class="e-frame">
             <header class="e-head">
-                <h1>{ &state.outline.title }</h1>
                 <a href={address::link(state, true, &[])} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
+                <h1>{ &state.outline.title }</h1>
             </header>
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={dispatch.clone()} />
             { errors(state, embed) }

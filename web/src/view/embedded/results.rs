@@ -4,7 +4,7 @@ use netsplit_core::summary::{Holds, Metric, Summary};
 use yew::prelude::*;
 
 use crate::embed::Embed;
-use crate::state::State;
+use crate::state::{State, Tab};
 use crate::view::icon::Icon;
 
 /// An SLO or a verdict.
@@ -20,10 +20,12 @@ pub(super) fn draw(state: &State, embed: &Embed) -> Html {
     };
     let baseline = state.baseline.as_ref().map(|baseline| &*baseline.summary);
     let metrics = embed.shown_metrics(&state.outline, summary, &state.pointed);
+    // A verdict whose evidence has no tab of its own is explained in the list.
+    let is_open = state.look.proof.is_some() && state.tab == Tab::Charts && embed.tried.is_none();
     html! {
         <section class="e-results" aria-label="Results">
             { for metrics.into_iter().map(|metric| number(metric, baseline)) }
-            { outcome(summary, baseline) }
+            { outcome(summary, baseline, is_open) }
         </section>
     }
 }
@@ -79,7 +81,7 @@ fn word(holds: Holds) -> &'static str {
 }
 
 /// The worst outcome. It opens the list of all checks and notices.
-fn outcome(summary: &Summary, baseline: Option<&Summary>) -> Html {
+fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html {
     let (all, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
     let notices = &summary.notices;
     if all.is_empty() && notices.is_empty() {
@@ -113,7 +115,7 @@ fn outcome(summary: &Summary, baseline: Option<&Summary>) -> Html {
         html! { <li><b>{ format!("{}: {}", check.name, word(check.holds)) }{ before }</b>{ check.says }</li> }
     };
     html! {
-        <details class="e-checks">
+        <details class="e-checks" open={is_open}>
             <summary {class}>{ icon.draw() }<span>{ name }</span><b>{ status }</b></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for all.iter().map(line) }

@@ -1,6 +1,5 @@
 //! The pictures of an embed. Each is drawn for the box that the layout leaves to it.
 
-use netsplit_core::figures::DIAGRAM;
 use netsplit_core::frame::Frame;
 use netsplit_core::summary::{Chart, Summary};
 use netsplit_picture::chart::{self, ChartOptions};
@@ -46,12 +45,9 @@ pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
 }
 
 fn picture(state: &State, embed: &Embed, summary: Shared<Summary>, frame: Shared<Frame>) -> Html {
-    let wants_figure = embed.allows_figure() && state.wanted_figure() != DIAGRAM;
-    match state.figure.clone().filter(|_| wants_figure) {
+    match state.figure.clone().filter(|_| embed.allows_figure()) {
         Some(figure) => html! { <FigureView {figure} /> },
-        None => {
-            html! { <FittedDiagram {summary} {frame} selection={state.selection.clone()} is_fallback={wants_figure} /> }
-        }
+        None => html! { <FittedDiagram {summary} {frame} selection={state.selection.clone()} /> },
     }
 }
 
@@ -77,8 +73,6 @@ struct FittedDiagramProps {
     summary: Shared<Summary>,
     frame: Shared<Frame>,
     selection: Option<Selection>,
-    /// True if it stands in for a figure, which may arrive in a moment.
-    is_fallback: bool,
 }
 
 /// The architecture diagram, in the direction that needs less shrinking.
@@ -119,7 +113,7 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         ("height", pixels(drawn.height)),
     ];
     html! {
-        <div class={classes!("e-diagram", props.is_fallback.then_some("e-fallback"))} ref={place}>{ scene::draw(&drawn, attributes) }</div>
+        <div class="e-diagram" ref={place}>{ scene::draw(&drawn, attributes) }</div>
     }
 }
 

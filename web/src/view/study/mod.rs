@@ -49,7 +49,7 @@ pub fn StudyCard(props: &StudyCardProps) -> Html {
         Topic::Sweep(_) => "Parameter sweep",
         Topic::Map(_) => "Two-parameter sweep",
         Topic::Search(_) => "Find a failure",
-        Topic::Inevitable(_) => "When did the failure become inevitable?",
+        Topic::Inevitable(_) => "When did failure become inevitable?",
     };
     {
         let place = place.clone();
