@@ -36,13 +36,15 @@ const frameOf = (page) => page.frameLocator("netsplit-lab iframe").locator('html
 const height = async (page) => Math.round((await page.locator("netsplit-lab").boundingBox()).height);
 
 /**
- * Opens a post with this markup on another origin, and returns the address of its frame once the lab has run. The post's host also
- * serves another widget's script, `widget/embed.js`.
+ * Opens a post with this markup on another origin, and returns what `use` makes of its page. The post's host also serves another
+ * widget's script, `widget/embed.js`.
+ * @template T
  * @param {import("../harness.mjs").World} world
  * @param {string} markup
- * @returns {Promise<URL>}
+ * @param {(page: import("playwright-core").Page) => Promise<T>} use
+ * @returns {Promise<T>}
  */
-async function frameAddress(world, markup) {
+async function withPost(world, markup, use) {
   const folder = mkdtempSync(path.join(tmpdir(), "netsplit-embed-"));
   mkdirSync(path.join(folder, "widget"));
   writeFileSync(path.join(folder, "widget", "embed.js"), "");
@@ -52,13 +54,19 @@ async function frameAddress(world, markup) {
     world.blog = blog.origin;
     const page = await world.fresh();
     await page.goto(blog.origin);
-    await frameOf(page).waitFor();
-    return new URL(await page.locator("netsplit-lab iframe").getAttribute("src"));
+    return await use(page);
   } finally {
     blog.server.close();
     rmSync(folder, { recursive: true });
   }
 }
+
+/** The address of the element's frame in a post with this markup, once the lab has run. */
+const frameAddress = (world, markup) =>
+  withPost(world, markup, async (page) => {
+    await frameOf(page).waitFor();
+    return new URL(await page.locator("netsplit-lab iframe").getAttribute("src"));
+  });
 
 /** The site on a host that sends CORS headers, which a module script needs. */
 const openSite = (world) => `${world.origin}/open/`;
@@ -129,21 +137,21 @@ export const tests = {
   "every lab fits without scrolling": everyLabFits,
 
   "a frame shows its static picture, and downloads the engine only when it is seen": async (world) => {
-    const page = await world.fresh();
-    const binaries = [];
-    page.on("request", (request) => request.url().endsWith(".wasm") && binaries.push(request.url()));
     const frame = `<iframe title="A lab" width="700" height="420" style="margin-top:3000px" src="${world.address(`?lab=${LAB}&embed=1`)}"></iframe>`;
-    await page.goto(world.address("glossary/"));
-    await page.setContent(frame);
-    const poster = page.frameLocator("iframe").getByRole("img", { name: "Static preview of the lab" });
-    await poster.evaluate((image) => image.decode());
-    assert.equal(await poster.getAttribute("src"), world.address(`labs/${LAB}.svg`));
-    // A frame that has not painted starts after two seconds.
-    await page.waitForTimeout(2500);
-    assert.deepEqual(binaries, []);
-    await page.locator("iframe").scrollIntoViewIfNeeded();
-    await poster.waitFor({ state: "detached" });
-    assert.equal(binaries.length, 1);
+    await withPost(world, frame, async (page) => {
+      const inside = page.frameLocator("iframe");
+      const binaries = () =>
+        inside.locator("html").evaluate(() => performance.getEntriesByType("resource").filter(({ name }) => name.endsWith(".wasm")).length);
+      const poster = inside.getByRole("img", { name: "Static preview of the lab" });
+      assert.equal(await poster.getAttribute("src"), world.address(`labs/${LAB}.svg`));
+      // Without the wait for visibility, a frame that has not painted would start after two seconds.
+      await page.waitForTimeout(3000);
+      assert.equal(await binaries(), 0);
+      assert.ok(await poster.evaluate((image) => image.naturalWidth > 0));
+      await page.locator("iframe").scrollIntoViewIfNeeded();
+      await poster.waitFor({ state: "detached" });
+      assert.equal(await binaries(), 1);
+    });
   },
 
   "a failed check says so, and opens its explanation": async (world) => {

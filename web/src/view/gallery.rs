@@ -131,12 +131,20 @@ fn families(all: &[Listed], wanted: &str, props: &GalleryProps) -> Html {
     }
 }
 
-/// The labs of a path in order, each under the pattern name with which its title starts.
+/// The labs of a path in order, each under the pattern name that starts its title, or its whole title if that name is ambiguous.
 fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> Html {
     let step = |id: &&str| {
         let lab = all.iter().find(|lab| lab.id == *id)?;
         let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
-        let name = lab.title.split(':').next().unwrap_or(id);
+        let short = lab.title.split(':').next();
+        let is_alike = |other: &Listed| {
+            other.id != lab.id
+                && path.labs.contains(&&*other.id)
+                && other.title.split(':').next() == short
+        };
+        let name = short
+            .filter(|_| !all.iter().any(is_alike))
+            .unwrap_or(&lab.title);
         Some(html! {
             <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, props)}>{ name }</a></li>
         })

@@ -40,7 +40,7 @@ pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
     }
 }
 
-/// Invalid settings, a truncated run, and metrics that the link names in vain.
+/// Invalid settings, a truncated run, and unknown metrics in the link.
 fn errors(state: &State, embed: &Embed) -> Html {
     let mut lines: Vec<_> = state.issues.0.iter().map(ToString::to_string).collect();
     if !lines.is_empty() {
