@@ -119,7 +119,7 @@ fn verdict(report: &Report) -> String {
     let holds = match judged.holds() {
         Holds::Yes => true,
         Holds::No => false,
-        Holds::Undecided => return "Not decided".to_owned(),
+        Holds::Undecided => return "Inconclusive".to_owned(),
     };
     let of_two = |well: &str, badly: &str| if holds { well } else { badly }.to_owned();
     match judged {
@@ -130,12 +130,13 @@ fn verdict(report: &Report) -> String {
                 of_two(&capital(&level), &format!("Not {level}"))
             }
             Workload::MultiRegister => of_two("Linearizable", "Not linearizable"),
-            Workload::LongFork => of_two("No long fork", "A long fork"),
-            Workload::Bank => of_two("The bank adds up", "The bank does not add up"),
-            Workload::Counter => of_two("The counter is right", "The counter is wrong"),
-            Workload::Set | Workload::Queue => {
-                of_two("Nothing is lost", "Elements are lost or made up")
-            }
+            Workload::LongFork => of_two("No long fork", "Long fork found"),
+            Workload::Bank => of_two("Bank invariants satisfied", "Bank invariants violated"),
+            Workload::Counter => of_two("Counter bounds satisfied", "Counter bounds violated"),
+            Workload::Set | Workload::Queue => of_two(
+                "No lost or unexpected elements",
+                "Lost or unexpected elements found",
+            ),
         },
     }
 }
@@ -165,7 +166,7 @@ fn of_workload(judged: &JudgedWorkload) -> Json {
         "says": match circle.len() {
             0 => first.to_owned(),
             1 => format!("{name}."),
-            _ => format!("{name}: each of these transactions must come before the next, in a circle.{remark}"),
+            _ => format!("{name}: these transactions form a forbidden dependency cycle.{remark}"),
         },
         "circle": circle,
         "others": faults.collect::<Vec<_>>(),
@@ -226,7 +227,7 @@ mod tests {
         assert_eq!(found["counts"], json!([4, 2, 1, 1]));
         let says = found["says"].as_str().unwrap();
         assert!(
-            says.starts_with("Read by client 1 on line 6 returned 1, but"),
+            says.starts_with("The read by client 1 on line 6 returned value 1, but"),
             "{says}"
         );
         assert_eq!(found["rows"][2]["last"], true);
@@ -271,7 +272,7 @@ mod tests {
         assert_eq!(found["verdict"], "Not serializable");
         assert_eq!(
             found["says"],
-            "Write skew (G2-item): each of these transactions must come before the next, in a circle."
+            "Write skew (G2-item): these transactions form a forbidden dependency cycle."
         );
         assert_eq!(found["circle"].as_array().map(Vec::len), Some(2));
         assert_eq!(found["counts"], json!([3, 1, 2, 0]));

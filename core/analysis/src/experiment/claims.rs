@@ -124,7 +124,10 @@ impl ClaimGroup {
 impl Member {
     fn new(index: usize, claim: &Claim, seeds: u32, catalogue: &Catalogue) -> Result<Self, Issues> {
         let Some(want) = claim.holds.as_ref().or(claim.violates.as_ref()) else {
-            return Err(Issue::whole("a claim says either what holds or what it violates").into());
+            return Err(Issue::whole(
+                "expected a claim with either `holds` or `violates`, found both or neither",
+            )
+            .into());
         };
         Ok(Self {
             claim: index,

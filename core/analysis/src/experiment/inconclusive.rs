@@ -42,7 +42,7 @@ impl Inconclusive {
         Some(Self {
             cause: InconclusiveCause::Truncated,
             want: None,
-            says: format!("The {limit} limit truncated the run at {end:.3} s."),
+            says: format!("The run reached the {limit} limit and was truncated at {end:.3} s."),
         })
     }
 
@@ -50,7 +50,7 @@ impl Inconclusive {
         Self {
             cause: InconclusiveCause::Invalid,
             want: None,
-            says: format!("The scenario could not be planned: {issues}"),
+            says: format!("The scenario is invalid: {issues}"),
         }
     }
 
@@ -58,7 +58,7 @@ impl Inconclusive {
         Self {
             cause: InconclusiveCause::Undecided,
             want: Some(want.to_owned()),
-            says: format!("{want} was not decided. {says}"),
+            says: format!("{want} is inconclusive. {says}"),
         }
     }
 }

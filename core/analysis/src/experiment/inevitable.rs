@@ -190,11 +190,11 @@ impl Inquest {
         match (self.conclusion(), self.inconclusive().runs) {
             (conclusion, 0) => conclusion.unwrap_or_default(),
             (Some(conclusion), runs) => {
-                format!(
-                    "{conclusion} This leaves out {runs} of {all} runs, which were inconclusive."
-                )
+                format!("{conclusion} Inconclusive runs are excluded ({runs} of {all}).")
             }
-            (None, runs) => format!("There is no answer: {runs} of {all} runs were inconclusive."),
+            (None, runs) => {
+                format!("The analysis is inconclusive: {runs} of {all} runs could not be checked.")
+            }
         }
     }
 
@@ -214,17 +214,17 @@ impl Inquest {
             let [from, to] = [one, other].map(|turn| turn.at.as_secs());
             let (before, behind) = (share(one), share(other));
             format!(
-                "It was decided between {from:.3} s and {to:.3} s: with other luck from the first of these moments {before} of the runs fail, from the second {behind}."
+                "The failure was determined between {from:.3} s and {to:.3} s: {before} of runs fail when reseeded at the start of this range, and {behind} when reseeded at its end."
             )
         } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
             format!(
-                "It was decided by the time it had set out: {} of the runs fail with other luck from {:.3} s on.",
+                "The failure was already determined when the request started: {} of runs fail when reseeded at {:.3} s.",
                 share(first),
                 first.at.as_secs()
             )
         } else if first.chance().share() >= LIKELY {
             format!(
-                "No moment decided it: {} of the runs fail even with other luck from the start. The reason is in the design and its faults.",
+                "The failure does not depend on the seed: {} of runs fail even when reseeded at the start. The cause is the design and its faults.",
                 share(first)
             )
         } else if last.chance().share() - first.chance().share() < RISE {
@@ -233,7 +233,7 @@ impl Inquest {
                 (f64::min(least, share), f64::max(most, share))
             });
             format!(
-                "No moment decided it: between {least:.0} and {most:.0} % of the runs fail, whenever their luck changes."
+                "No single moment determined the failure: {least:.0} to {most:.0} % of runs fail, whenever they are reseeded."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();
@@ -244,7 +244,7 @@ impl Inquest {
             let [(from, before), (to, behind)] =
                 [turns[rises], ends.unwrap_or(last)].map(|turn| (turn.at.as_secs(), share(turn)));
             format!(
-                "No single moment decided it: with other luck from {from:.3} s on {before} of the runs fail, from {to:.3} s on {behind}."
+                "The failure became likely gradually: {before} of runs fail when reseeded at {from:.3} s, and {behind} when reseeded at {to:.3} s."
             )
         })
     }
@@ -332,7 +332,7 @@ fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2]
     let (request, count) = (goal.request, recording.operations.len());
     let unknown = || {
         Issue::whole(format!(
-            "found request {request}, allowed is a number below {count}"
+            "expected a request number below {count}, found {request}"
         ))
     };
     let own = goal.find(&recording).ok_or_else(unknown)?;
@@ -406,13 +406,13 @@ fn no_failure(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) 
             format!("the run on seed {seed} is inconclusive. {says}")
         }
         None if result.inconclusive.is_empty() => {
-            let what = want.unwrap_or("every objective and verdict");
-            format!("{what} holds on seed {seed}")
+            let what = want.unwrap_or("every SLO and verdict");
+            format!("{what} passes on seed {seed}")
         }
-        None => format!("no objective or verdict fails on seed {seed}"),
+        None => format!("no SLO or verdict fails on seed {seed}"),
     };
     Issue::whole(format!(
-        "{found}; allowed is a run that fails, such as one that `netsplit search` finds"
+        "expected a failing run (`netsplit search` can find one), but {found}"
     ))
 }
 
@@ -478,7 +478,9 @@ mod tests {
         let inquest = asked(&coin("100%"), 1).unwrap();
         assert_eq!(inquest.jump(), None);
         assert!(
-            inquest.says().starts_with("No moment decided it: 100 %"),
+            inquest
+                .says()
+                .starts_with("The failure does not depend on the seed: 100 %"),
             "{}",
             inquest.says()
         );
@@ -493,10 +495,10 @@ mod tests {
         let (one, other) = inquest.jump().unwrap();
         assert_eq!([one.at.as_secs(), other.at.as_secs()], [1.002, 1.003]);
         for (want, words) in [
-            ("request 0 <= 2ms", "by the time it had set out: 100 %"),
-            ("request 0 <= 3ms", "holds on seed 1"),
-            ("request 7", "allowed is a number below 1"),
-            ("request 0 <= soon", "allowed is \"request 42\""),
+            ("request 0 <= 2ms", "when the request started: 100 %"),
+            ("request 0 <= 3ms", "passes on seed 1"),
+            ("request 7", "expected a request number below 1"),
+            ("request 0 <= soon", "expected \"request 42\""),
         ] {
             let answer = asked_for(&coin("0%"), 1, Some(want));
             let says = answer.map_or_else(|issues| issues.to_string(), |inquest| inquest.says());
@@ -508,7 +510,7 @@ mod tests {
     fn a_run_that_holds_is_refused() {
         let issues = asked(&coin("0%"), 1).unwrap_err().to_string();
         assert!(
-            issues.contains("on seed 1; allowed is a run that fails"),
+            issues.contains("expected a failing run (`netsplit search` can find one), but "),
             "{issues}"
         );
     }

@@ -51,8 +51,8 @@ fn breakers_without_timeout(plan: &Plan) -> Vec<Notice> {
     });
     endless
         .map(|(route, _)| {
-            let problem = "a breaker on a call without a timeout: one probe that gets no answer keeps it half open for ever";
-            let advice = "give the call a timeout or a deadline";
+            let problem = "this call has a circuit breaker but no timeout, so a probe that gets no response keeps the breaker half-open forever";
+            let advice = "add a timeout or a deadline to the call";
             Notice::new(&calls.child(&route.name), problem.to_owned(), advice)
         })
         .collect()

@@ -19,7 +19,7 @@ impl RequestGoal {
         let goal = Self::read(text.trim().strip_prefix("request ")?);
         let found = shorten(text);
         Some(goal.ok_or_else(|| {
-            format!("found \"{found}\", allowed is \"request 42\" or \"request 42 <= 80ms\"")
+            format!("expected \"request 42\" or \"request 42 <= 80ms\", found \"{found}\"")
         }))
     }
 

@@ -26,7 +26,7 @@ use super::{plan, summarise_plan};
 pub struct Design(Arc<Plan>);
 
 /// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
-const COMPLETES: &str = "The run completes";
+const COMPLETES: &str = "Run completion";
 
 /// The answers of one run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

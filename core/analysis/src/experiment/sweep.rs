@@ -68,14 +68,17 @@ impl Limit {
             } else {
                 (other, one)
             };
-            format!("at {} and not at {}", values[yes], values[no])
+            format!("at {} but fails at {}", values[yes], values[no])
         });
         let tips: Vec<_> = tips.collect();
         let unknown = values.iter().zip(means).filter(|(_, mean)| mean.is_none());
         let unknown: Vec<_> = unknown.map(|(value, _)| value.as_str()).collect();
         let (these, rest) = match unknown.join(", ") {
             list if list.is_empty() => ("these", list),
-            list => ("the measured", format!(" It is inconclusive at {list}.")),
+            list => (
+                "the measured",
+                format!(" The result is inconclusive at {list}."),
+            ),
         };
         let at = match means.iter().flatten().next() {
             None => return format!("{} is inconclusive at all of these values.", self.want),
@@ -83,7 +86,7 @@ impl Limit {
             Some(mean) if self.holds(mean.mean) => format!("at all of {these} values"),
             Some(_) => format!("at none of {these} values"),
         };
-        format!("On average, {} holds {at}.{rest}", self.want)
+        format!("On average, {} passes {at}.{rest}", self.want)
     }
 }
 
@@ -114,12 +117,15 @@ mod tests {
     fn an_objective_tips_between_two_values() {
         let says = |means: &[f64]| {
             let said = says(means);
-            let said = said.strip_prefix("On average, p99 <= 250ms holds at ");
+            let said = said.strip_prefix("On average, p99 <= 250ms passes at ");
             said.unwrap_or_default().to_owned()
         };
-        assert_eq!(says(&[0.1, 0.25, 0.3]), "2 and not at 3.");
-        assert_eq!(says(&[0.3, 0.2]), "2 and not at 1.");
-        assert_eq!(says(&[0.1, 0.3, 0.1]), "1 and not at 2, at 3 and not at 2.");
+        assert_eq!(says(&[0.1, 0.25, 0.3]), "2 but fails at 3.");
+        assert_eq!(says(&[0.3, 0.2]), "2 but fails at 1.");
+        assert_eq!(
+            says(&[0.1, 0.3, 0.1]),
+            "1 but fails at 2, at 3 but fails at 2."
+        );
         assert_eq!(says(&[0.1, 0.2]), "all of these values.");
         assert_eq!(says(&[0.3]), "none of these values.");
     }

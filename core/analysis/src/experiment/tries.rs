@@ -31,7 +31,7 @@ pub fn validate_tries(document: &Document) -> Result<(), Issues> {
 fn check(one: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
     if let Some(at) = one.at.filter(|at| *at > plan.duration) {
         let problem = format!(
-            "found {at}, allowed is up to the end of the run at {}",
+            "expected a time within the run (at most {}), found {at}",
             plan.duration
         );
         issues.add(&path.child("at"), problem);
@@ -63,7 +63,7 @@ fn find(shown: &Shown, plan: &Plan) -> Result<(), String> {
         Shown::Select(name) => {
             let nodes = topology.nodes.iter().map(|node| node.name.as_str());
             let known = format!(
-                "a node ({}), one of its processes, or a call",
+                "a node ({}), one of its instances, or a call",
                 listed(nodes)
             );
             (name, topology.has(name), known)
@@ -72,5 +72,5 @@ fn find(shown: &Shown, plan: &Plan) -> Result<(), String> {
     if is_there {
         return Ok(());
     }
-    Err(format!("found \"{}\", allowed is {allowed}", shorten(name)))
+    Err(format!("expected {allowed}, found \"{}\"", shorten(name)))
 }

@@ -32,7 +32,7 @@ pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>,
         Goal::Verdict(id) if !wants.contains(&id) => {
             let allowed = listed(wants.iter().map(String::as_str));
             let problem =
-                format!("this scenario has nothing to check {id} on; allowed are {allowed}");
+                format!("expected a check that applies to this scenario ({allowed}), found {id}");
             return Err(Issue::whole(problem));
         }
         Goal::Verdict(_) => {}

@@ -17,7 +17,7 @@ pub struct Magnitude {
 }
 
 /// Allowed text.
-const ALLOWED: &str = "a number, or a text such as \"287ms\", \"97.4%\" or \"100/s\"";
+const ALLOWED: &str = "a number, or a string such as \"287ms\", \"97.4%\" or \"100/s\"";
 
 impl Magnitude {
     /// Reads text.
@@ -38,7 +38,7 @@ impl Magnitude {
                 let rate = text.parse().ok();
                 rate.map(|Rate(rate)| rate).map(of(Unit::PerSecond))
             })
-            .ok_or_else(|| format!("found \"{}\", allowed is {ALLOWED}", shorten(text)))
+            .ok_or_else(|| format!("expected {ALLOWED}, found \"{}\"", shorten(text)))
     }
 }
 

@@ -147,7 +147,7 @@ impl Quantity {
                 let metrics: Vec<_> = evaluation::metrics().map(|metric| metric.id).collect();
                 let metrics = metrics.join(", ");
                 Err(format!(
-                    "found \"{}\", allowed is one of {metrics}, or nodes.., routes.., latency.., curves.., verdicts..",
+                    "expected a metric ({metrics}) or a path under nodes, routes, latency, curves or verdicts, found \"{}\"",
                     shorten(text)
                 ))
             }
@@ -166,7 +166,7 @@ impl Quantity {
                 let node = summary.nodes.iter().find(|node| node.node == *name);
                 let node = node.ok_or_else(|| missing("node", name))?;
                 let value = number.of(node);
-                value.ok_or_else(|| format!("the node {name} has no such number"))
+                value.ok_or_else(|| format!("node {name} does not report this metric"))
             }
             Self::Route(name, number) => {
                 let route = summary.routes.iter().find(|route| route.route == *name);
@@ -184,7 +184,7 @@ impl Quantity {
             }
             Self::Quantile(share) => {
                 let [found] = quantiles(&mut latencies(run), [*share]);
-                let found = found.ok_or("no request of this run had an answer")?;
+                let found = found.ok_or("no request in this run got a response")?;
                 Ok(found.as_secs())
             }
             Self::Over(bound) => over(&latencies(run), *bound),
@@ -193,9 +193,9 @@ impl Quantity {
                 let curve = curve.ok_or_else(|| missing("curve", id))?;
                 let near = |point: &&(f64, f64)| (point.0 - at).abs() <= NEAR;
                 let point = curve.points.iter().find(near);
-                point.map(|(_, value)| *value).ok_or_else(|| {
-                    format!("the curve {id} of this run has no point at that number")
-                })
+                point
+                    .map(|(_, value)| *value)
+                    .ok_or_else(|| format!("curve {id} has no point at this position"))
             }
         }
     }
@@ -215,7 +215,7 @@ fn latency(text: &str) -> Result<Quantity, String> {
     let share = percent.map(|percent| Quantity::Quantile(percent / 100.0));
     share.ok_or_else(|| {
         format!(
-            "found \"{}\", allowed is a quantile such as p99.9, or over and a time such as over.500ms",
+            "expected a percentile such as p99.9 or a threshold such as over.500ms, found \"{}\"",
             shorten(text)
         )
     })
@@ -228,7 +228,7 @@ fn latencies(run: &Run) -> Vec<Span> {
 
 fn over(latencies: &[Span], bound: Span) -> Result<f64, String> {
     if latencies.is_empty() {
-        return Err("no request of this run had an answer".to_owned());
+        return Err("no request in this run got a response".to_owned());
     }
     let longer = latencies.iter().filter(|latency| **latency > bound).count();
     Ok(longer as f64 / latencies.len() as f64)
@@ -280,7 +280,7 @@ fn named<T: Copy>(text: &str, all: &[(&'static str, T)]) -> Result<T, String> {
     found.map(|(_, found)| *found).ok_or_else(|| {
         let names: Vec<_> = all.iter().map(|(name, _)| *name).collect();
         let found = shorten(text);
-        format!("found \"{found}\", allowed is one of {}", names.join(", "))
+        format!("expected one of {}, found \"{found}\"", names.join(", "))
     })
 }
 

@@ -11,33 +11,33 @@ use super::{Magnitude, Measure, Row, Statistic, Tolerance};
 use crate::experiment::{self, Run};
 
 declare! {
-    /// References on one topic, and the scenarios in which they are measured.
+    /// A group of reference results and the scenarios that reproduce them.
     pub struct Topic {
         /// Title.
         title: String;
-        /// Subject of the figures, and what a reader has to know about them.
+        /// An introduction to the results.
         about: String = String::new();
-        /// Scenarios, by names that references use.
+        /// The scenarios, keyed by the name that references use.
         scenarios: BTreeMap<String, Value>;
-        /// References of the topic.
+        /// The reference results.
         references: Vec<Reference>;
     }
 }
 
 declare! {
-    /// One model or experiment of a source: a scenario that is run several times, and the expected figures.
+    /// A published model or experiment: a scenario to run several times, and the expected results.
     pub struct Reference {
         /// The model with its parameters.
         name: String;
-        /// Paper and section, or the closed form in words.
+        /// The paper and section, or a description of the closed-form solution.
         source: String;
-        /// Name of the scenario of this topic that is run.
+        /// The name of the scenario to run.
         scenario: String;
         /// Values to set in the scenario, by path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// A value that differs from run to run.
+        /// A parameter to vary across runs.
         sweep: Option<Sweep> = None;
-        /// Number of runs, with the seeds from 1 on.
+        /// The number of runs; seeds start at 1.
         runs: u32 = 10, in 1.0..=10_000.0;
         /// Measurements and their expected values.
         figures: Vec<Figure>;
@@ -45,7 +45,7 @@ declare! {
 }
 
 declare! {
-    /// A value that differs from run to run: the range is divided evenly, and each run takes the middle of its part.
+    /// A parameter sweep: the range is split into equal intervals, and each run uses the midpoint of one interval.
     pub struct Sweep {
         /// Path of the value, which must be a number with or without a unit.
         path: String;
@@ -61,13 +61,13 @@ declare! {
     pub struct Figure {
         /// Name.
         name: String;
-        /// Measurement of each run.
+        /// The quantity to measure in each run.
         measure: Measure;
-        /// Statistic of the samples.
+        /// The statistic that aggregates the runs.
         statistic: Statistic = Statistic::Mean;
-        /// Figure of the source.
+        /// The value that the source reports.
         expected: Magnitude;
-        /// Allowed distance from the expected value.
+        /// The allowed deviation from the expected value.
         tolerance: Tolerance = Tolerance::Errors(4.0);
     }
 }
@@ -78,8 +78,9 @@ impl Topic {
     /// # Errors
     /// Everything that is wrong with it, each with its path, what was found and what is allowed.
     pub fn parse(text: &str) -> Result<Self, Issues> {
-        let value = serde_json::from_str(text)
-            .map_err(|error| Issue::whole(format!("this is not JSON: {error}")))?;
+        let value = serde_json::from_str(text).map_err(|error| {
+            Issue::whole(format!("expected JSON, found a syntax error: {error}"))
+        })?;
         let mut issues = Issues::default();
         let topic = Self::read(&value, &Path::root(), &mut issues);
         topic.filter(|_| issues.is_empty()).ok_or(issues)
@@ -94,7 +95,7 @@ impl Topic {
             let names: Vec<_> = self.scenarios.keys().map(String::as_str).collect();
             let found = netsplit_base::params::shorten(&reference.scenario);
             let allowed = netsplit_base::params::listed(names);
-            let problem = format!("found \"{found}\", allowed is one of {allowed}");
+            let problem = format!("expected one of {allowed}, found \"{found}\"");
             return Err(reference.issue("scenario", &problem).into());
         };
         let mut document = Document::from_value(scenario.clone())?;
@@ -178,7 +179,7 @@ impl Reference {
         let figures = figures.map(|figure| format!("{} {}", figure.name, figure.expected));
         let figures: Vec<_> = figures.collect();
         format!(
-            "One of {} runs. Expected: {}.",
+            "A single run out of {}. Expected: {}.",
             self.runs,
             figures.join(", ")
         )
@@ -192,7 +193,7 @@ impl Reference {
             let part = (f64::from(run) - 0.5) / f64::from(self.runs);
             Some(kind.value(from + (to - from) * part))
         });
-        let problem = "a sweep needs the path of a number, with both ends in its unit";
+        let problem = "expected the path of a number to sweep, with `from` and `to` in the unit of that number";
         Ok(value.ok_or_else(|| self.issue("sweep", problem))?)
     }
 

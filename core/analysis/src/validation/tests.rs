@@ -139,56 +139,56 @@ fn a_sweep_goes_from_one_end_to_the_other() {
 #[test]
 fn what_cannot_be_read_is_refused_with_path_and_sentence() {
     for (path, value, part) in [
-        ("/title", json!(5), "title: found 5"),
+        ("/title", json!(5), "title: expected a string, found 5"),
         (
             "/references/0/runs",
             json!(0),
-            "references.0.runs: found 0, allowed is 1 to 10000",
+            "references.0.runs: expected 1 to 10000, found 0",
         ),
         (
             "/references/0/figures/0/measure",
             json!("maen"),
-            "references.0.figures.0.measure: found \"maen\", allowed is one of availability",
+            "references.0.figures.0.measure: expected a metric (availability",
         ),
         (
             "/references/0/figures/0/measure",
             json!("nodes.app.colour"),
-            "found \"colour\", allowed is one of utilisation",
+            "expected one of utilisation",
         ),
         (
             "/references/0/figures/0/measure",
             json!("routes.a->b.lost / 5"),
-            "found \"lost\", allowed is one of attempts",
+            "expected one of attempts",
         ),
         (
             "/references/0/figures/0/measure",
             json!("latency.p101"),
-            "found \"p101\", allowed is a quantile",
+            "expected a percentile",
         ),
         (
             "/references/0/figures/0/measure",
             json!("verdicts.right"),
-            "found \"right\", allowed is one of linearizable",
+            "expected one of linearizable",
         ),
         (
             "/references/0/figures/0/expected",
             json!("soon"),
-            "figures.0.expected: found \"soon\", allowed is a number",
+            "figures.0.expected: expected a number",
         ),
         (
             "/references/0/figures/0/tolerance",
             json!({ "nearly": 1 }),
-            "tolerance: found an object, allowed is one of {\"errors\": 4}",
+            "tolerance: expected one of {\"errors\": 4}",
         ),
         (
             "/references/0/figures/0/statistic",
             json!("mode"),
-            "found \"mode\", allowed is one of mean, median",
+            "expected one of mean, median, found \"mode\"",
         ),
         (
             "/references/0/seeds",
             json!(4),
-            "references.0.seeds: this field is not known",
+            "found the unknown key \"seeds\"",
         ),
     ] {
         let mut topic = topic();
@@ -201,7 +201,7 @@ fn what_cannot_be_read_is_refused_with_path_and_sentence() {
         Topic::parse("{")
             .unwrap_err()
             .to_string()
-            .contains("not JSON")
+            .contains("expected JSON")
     );
 }
 
@@ -209,7 +209,7 @@ fn what_cannot_be_read_is_refused_with_path_and_sentence() {
 fn a_curve_is_read_at_a_number() {
     assert!(Measure::parse("curves.freshness.52.6ms").is_ok());
     let problem = Measure::parse("curves.freshness.soon").unwrap_err();
-    assert!(problem.contains("found \"soon\", allowed is a number"));
+    assert!(problem.contains("expected a number"));
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn what_a_run_does_not_have_is_said() {
         (
             "/references/0/scenario",
             json!("two"),
-            "Constant: scenario: found \"two\", allowed is one of one",
+            "Constant: scenario: expected one of one, found \"two\"",
         ),
         (
             "/references/0/figures/0/measure",
@@ -243,7 +243,7 @@ fn what_a_run_does_not_have_is_said() {
         (
             "/scenarios/one/duration",
             json!("2 parsecs"),
-            "duration: found \"2 parsecs\"",
+            "duration: expected a time such as 250ms, 1.5s, 2min or 1h, found \"2 parsecs\"",
         ),
     ] {
         let mut value_of = topic();

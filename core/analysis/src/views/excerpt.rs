@@ -71,7 +71,7 @@ pub fn excerpt(judged: &Judged) -> Excerpt {
 fn of_keys(judged: &JudgedKeys) -> Excerpt {
     let history = &judged.history;
     let violation = judged.finding.violation.as_ref();
-    let proof = violation.map_or(&[][..], |violation| &violation.operations);
+    let proof = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
     let proof = &proof[proof.len().saturating_sub(PROOF)..];
     let key = |index: &usize| history.operations[*index].key;
     let keys: BTreeSet<u32> = proof.iter().map(key).collect();
@@ -216,13 +216,17 @@ fn arranged(
 fn note(proof: usize, shown: usize, related: usize, which: &str) -> String {
     let (others, all) = (shown - proof, related - proof);
     let rest = match (proof, others) {
-        (0, _) if shown == related => "Every operation".to_owned(),
-        (0, _) => format!("The first {shown} of {related} operations"),
-        (_, 0) => "Only the operations that show it".to_owned(),
-        (_, _) if others == all => format!("All operations{which}; those that show it are bright"),
-        (_, _) => format!("Pale are the nearest {others} of {all} other operations{which}"),
+        (0, _) if shown == related => "All operations are shown".to_owned(),
+        (0, _) => format!("The first {shown} of {related} operations are shown"),
+        (_, 0) => "Only the operations in the proof are shown".to_owned(),
+        (_, _) if others == all => {
+            format!("All operations{which} are shown, with the proof highlighted")
+        }
+        (_, _) => format!(
+            "The proof is highlighted; the nearest {others} of {all} other operations{which} are dimmed"
+        ),
     };
-    format!("{rest}. The order of events is true, distances are not.")
+    format!("{rest}. Events are in order, but time is not to scale.")
 }
 
 /// An operation in its lane; its label names the key where there are several.
@@ -259,7 +263,7 @@ fn bar(
         from: 0.0,
         to: None,
         open: operation.known().is_none(),
-        says: format!("{client} asked for {asked} on line {line} and was told: {told}"),
+        says: format!("{client} invoked {asked} on line {line}; result: {told}"),
         label,
         tone: match operation.outcome {
             Completion::Failed | Completion::Mismatch => Tone::Bad,
@@ -389,9 +393,9 @@ mod tests {
         assert_eq!(found.proof, [0, 1, 22]);
         assert_eq!(found.last, Some(22));
         assert!(
-            found
-                .note
-                .starts_with("Pale are the nearest 7 of 20 other operations."),
+            found.note.starts_with(
+                "The proof is highlighted; the nearest 7 of 20 other operations are dimmed."
+            ),
             "{}",
             found.note
         );
@@ -401,7 +405,11 @@ mod tests {
     fn without_evidence_it_is_the_beginning() {
         let found = excerpt_of(&[(0, "invoke", "write", "1"), (1, "invoke", "read", "nil")]);
         assert!(found.proof.is_empty());
-        assert!(found.note.starts_with("Every operation."), "{}", found.note);
+        assert!(
+            found.note.starts_with("All operations are shown."),
+            "{}",
+            found.note
+        );
         assert_eq!(found.places, 2);
         assert!(found.lanes[0].bars[0].open);
     }

@@ -185,43 +185,39 @@ impl Seen {
 
     fn says(&self, who: &str) -> String {
         let Self {
-            request,
-            key,
-            value,
-            from,
-            ..
+            key, value, from, ..
         } = self;
         let what = match self.kind {
-            Verb::Write | Verb::Event => format!("writes {value} to key {key}"),
+            Verb::Write | Verb::Event => format!("writes value {value} to key {key}"),
             Verb::CompareAndSet => {
                 format!(
-                    "writes {value} to key {key} if it has {}",
-                    none_or(self.expected)
+                    "writes value {value} to key {key} if the key holds {}",
+                    match self.expected {
+                        0 => "no value".to_owned(),
+                        expected => format!("value {expected}"),
+                    }
                 )
             }
             Verb::Read => format!("reads key {key}"),
         };
         let found = match (self.kind, self.outcome, value) {
-            (Verb::Read, Some(Outcome::Success), 0) => ", nothing was there".to_owned(),
-            (Verb::Read, Some(Outcome::Success), _) => format!(", got {value}"),
+            (Verb::Read, Some(Outcome::Success), 0) => ", found no value".to_owned(),
+            (Verb::Read, Some(Outcome::Success), _) => format!(", returned value {value}"),
             _ => String::new(),
         };
         let end = match self.outcome {
-            None => "without an end in this run".to_owned(),
+            None => "still in flight at the end of the run".to_owned(),
             Some(outcome) => {
                 let took = Unit::Seconds.print((self.to - *from).as_secs());
                 format!("{}{found}, after {took}", outcome.word())
             }
         };
         let open = if self.is_open() {
-            "; nobody knows whether it took effect"
+            "; it may or may not have taken effect"
         } else {
             ""
         };
-        format!(
-            "Request {request} of {who} {what} at {:.6} s: {end}{open}.",
-            from.as_secs()
-        )
+        format!("{who} {what} at {:.6} s: {end}{open}.", from.as_secs())
     }
 }
 
@@ -265,7 +261,7 @@ impl Viewer {
             total: total as u64,
             note: (inside.len() < total).then(|| {
                 let [shown, total] = [inside.len(), total].map(|n| Unit::Count.print(n as f64));
-                format!("{shown} of {total} operations are drawn; zoom in to see all.")
+                format!("Showing {shown} of {total} operations. Zoom in to see all of them.")
             }),
         }
     }
@@ -363,13 +359,7 @@ impl Viewer {
 
     pub(super) fn bar(&self, store: Option<u32>, number: u32) -> Bar {
         let seen = self.seen(store, number);
-        let operation = &self.recording.operations[seen.request as usize];
-        let client = &self.plan.shape.topology.nodes[operation.client as usize].label;
-        let who = if self.is_closed(operation.client) {
-            format!("{client}, user {}", operation.user + 1)
-        } else {
-            client.clone()
-        };
+        let who = self.caller(seen.request);
         Bar {
             request: seen.request,
             key: seen.key,
@@ -379,6 +369,22 @@ impl Viewer {
             label: seen.label(),
             says: seen.says(&who),
             tone: seen.tone(),
+        }
+    }
+
+    /// The subject of a sentence about an operation: its request and client, if it has one.
+    fn caller(&self, request: u32) -> String {
+        let Some(operation) = self.recording.operations.get(request as usize) else {
+            return "A background task".to_owned();
+        };
+        let client = &self.plan.shape.topology.nodes[operation.client as usize].label;
+        if self.is_closed(operation.client) {
+            format!(
+                "Request #{request} from {client} (user {})",
+                operation.user + 1
+            )
+        } else {
+            format!("Request #{request} from {client}")
         }
     }
 

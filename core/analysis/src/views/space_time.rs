@@ -231,20 +231,19 @@ impl Viewer {
         let print = |count: usize| Unit::Count.print(count as f64);
         let part = |what: &str, found: usize, most: usize, rest: &str| {
             let [shown, all] = [print(most), print(found)];
-            (found > most).then(|| format!("{shown} of {all} {what} are drawn, {rest}"))
+            (found > most).then(|| format!("Showing {shown} of {all} {what}, {rest}"))
         };
         let all = self.recording.operations.len();
         let traced = causal_trace.requests;
         let sampled = ((traced as usize) < all).then(|| {
             let [traced, all] = [print(traced as usize), print(all)];
             format!(
-                "The trace of this run is sampled: {traced} of {all} requests. What was not traced is missing from \
-                 causes and effects."
+                "The trace is sampled: it covers {traced} of {all} requests. Causes and effects omit the other requests."
             )
         });
-        let rest = "at regular intervals; the bars on top count all of them. Zoom in to see each.";
+        let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see each one.";
         let messages = part("messages", found.0, most.0, rest);
-        let rest = "those that are rarer than beginnings and ends of requests first.";
+        let rest = "with priority for events other than request starts and completions.";
         let events = part("events", found.1, most.1, rest);
         messages.into_iter().chain(events).chain(sampled).collect()
     }
@@ -274,8 +273,8 @@ impl Viewer {
         let way = self.plan.shape.topology.way(message.link);
         let about = match (message.request, message.attempt) {
             (NO_REQUEST, _) => String::new(),
-            (request, 0 | 1) => format!(" of request {request}"),
-            (request, attempt) => format!(" of request {request}, attempt {attempt}"),
+            (request, 0 | 1) => format!(" for request #{request}"),
+            (request, attempt) => format!(" for request #{request}, attempt {attempt}"),
         };
         let travelled = |at: Instant| Unit::Seconds.print((at - message.sent).as_secs());
         let fate = match message.end {
@@ -302,17 +301,17 @@ impl Viewer {
 
     fn event_says(&self, event: &Event) -> (String, Tone) {
         match event.what {
-            Happened::Sent(message) => (format!("sends message {message}"), Tone::Plain),
-            Happened::Received(message) => (format!("receives message {message}"), Tone::Plain),
+            Happened::Sent(message) => (format!("sends message #{message}"), Tone::Plain),
+            Happened::Received(message) => (format!("receives message #{message}"), Tone::Plain),
             Happened::Invoked(request) => {
                 let operation = &self.recording.operations[request as usize];
                 let what = match operation.kind {
                     Verb::Read => format!("reads key {}", operation.key),
                     Verb::Write | Verb::CompareAndSet | Verb::Event => {
-                        format!("writes {} to key {}", operation.value, operation.key)
+                        format!("writes value {} to key {}", operation.value, operation.key)
                     }
                 };
-                (format!("request {request} {what}"), Tone::Plain)
+                (format!("request #{request} {what}"), Tone::Plain)
             }
             Happened::Completed(request, outcome) => {
                 let tone = if outcome.is_success() {
@@ -320,7 +319,10 @@ impl Viewer {
                 } else {
                     Tone::Bad
                 };
-                (format!("request {request} ends: {}", outcome.word()), tone)
+                (
+                    format!("request #{request} completes: {}", outcome.word()),
+                    tone,
+                )
             }
             Happened::Status(status) => {
                 let tone = match status {
@@ -404,10 +406,10 @@ impl Viewer {
         let more = named.len().saturating_sub(NAMED);
         named.truncate(NAMED);
         match (named.is_empty(), more) {
-            (true, _) => "No message led to it.".to_owned(),
-            (false, 0) => format!("What led to it, the last first: {}.", named.join("; ")),
+            (true, _) => "No earlier message caused this event.".to_owned(),
+            (false, 0) => format!("Causal chain, most recent first: {}.", named.join("; ")),
             (false, _) => format!(
-                "What led to it, the last first: {}; and {more} before.",
+                "Causal chain, most recent first: {}; and {more} earlier.",
                 named.join("; ")
             ),
         }

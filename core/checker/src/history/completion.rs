@@ -95,7 +95,7 @@ pub(super) fn matching(invocation: &HistoryEvent, completion: &HistoryEvent) -> 
     Err(at_line(
         completion.line,
         format!(
-            "found {name} {} in the completion of {}, allowed is {}, with which it was invoked on line {}",
+            "expected {name} {2} in the completion of {1}, as invoked on line {3}, found {0}",
             value(found),
             invocation.function.name(),
             value(began),

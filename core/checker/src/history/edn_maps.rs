@@ -44,7 +44,7 @@ fn fields(line: u32, form: Form, options: &ReadOptions) -> Result<Fields<'_>, Is
         Form::Tagged(_, form) => return fields(line, *form, options),
         other => {
             let found = Value::from(other);
-            let problem = format!("found {found}, allowed is a map such as {{:process 0, ...}}");
+            let problem = format!("expected a map such as {{:process 0, ...}}, found {found}");
             return Err(at_line(line, problem));
         }
     };

@@ -45,7 +45,7 @@ pub(super) struct PlainEvent {
 }
 
 /// The process of events that name none.
-pub(super) const UNNAMED: &str = "without a name";
+pub(super) const UNNAMED: &str = "(unnamed)";
 
 /// Type of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -103,5 +103,5 @@ impl Function {
 /// A field that is there, but is not what it should be.
 pub(super) fn wrong(line: u32, name: &str, found: &Form, allowed: &str) -> Issue {
     let found = Value::from(found.clone());
-    at_line(line, format!("found {name} {found}, allowed is {allowed}"))
+    at_line(line, format!("expected {allowed}, found {name} {found}"))
 }

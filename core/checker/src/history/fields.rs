@@ -122,7 +122,7 @@ impl<'o> Fields<'o> {
     pub(super) fn set(&mut self, field: Field, form: Option<Form>) -> Result<(), Issue> {
         let slot = &mut self.found[field as usize];
         if slot.is_some() {
-            let problem = format!("found {} twice, allowed is each field once", field.name());
+            let problem = format!("expected unique fields, found {} twice", field.name());
             return Err(at_line(self.line, problem));
         }
         *slot = form;
@@ -138,7 +138,7 @@ impl<'o> Fields<'o> {
             let name = field.name();
             at_line(
                 self.line,
-                format!("found no {name}, required are process, type and f"),
+                format!("expected the fields process, type and f, found no {name}"),
             )
         })
     }
@@ -171,8 +171,8 @@ impl<'o> Fields<'o> {
             kind,
             function,
             value: self.take(Field::Value),
-            time: self.whole(Field::Time, "a whole number of nanoseconds, 0 or more")?,
-            index: self.whole(Field::Index, "a whole number, 0 or more")?,
+            time: self.whole(Field::Time, "a non-negative integer (nanoseconds)")?,
+            index: self.whole(Field::Index, "a non-negative integer")?,
         }))
     }
 
@@ -197,8 +197,8 @@ impl<'o> Fields<'o> {
             key: self.take(Field::Key),
             value,
             error: self.take(Field::Error).filter(is_error),
-            time: self.whole(Field::Time, "a whole number of nanoseconds, 0 or more")?,
-            index: self.whole(Field::Index, "a whole number, 0 or more")?,
+            time: self.whole(Field::Time, "a non-negative integer (nanoseconds)")?,
+            index: self.whole(Field::Index, "a non-negative integer")?,
         }))
     }
 
@@ -224,7 +224,7 @@ pub(super) fn without_value(line: u32, name: &str) -> Issue {
     at_line(
         line,
         format!(
-            "found a read that is ok without {name}, required is what it returned, or nil; where another field holds it, --read-value names that"
+            "expected the returned value or nil, found a successful read without {name}; if another field holds the value, name it with --read-value"
         ),
     )
 }

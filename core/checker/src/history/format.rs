@@ -66,7 +66,7 @@ pub(super) fn events<T>(
         Format::Json => json::entries(text, &PLAIN, of),
         Format::EdnMaps => edn_maps::entries(text, &PLAIN, of),
         Format::JepsenLog => Err(Issue::whole(
-            "found lines of a jepsen.log, allowed are JSON objects or EDN operation maps: history.edn or history.json",
+            "expected JSON objects or EDN operation maps, found a jepsen.log; use history.edn or history.json",
         )),
     }
 }
@@ -79,7 +79,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
             Entry::Record(record) => (record.invocation.line, !events.is_empty()),
         };
         if is_mixed {
-            let problem = "found an event among records of whole operations or the other way round, allowed is one of both";
+            let problem = "expected either invocation and completion events or whole-operation records, found a mix of both";
             return Err(at_line(line, problem));
         }
         match entry {
@@ -103,7 +103,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
     }
     if events.is_empty() {
         return Err(Issue::whole(
-            "The history has no operation; required is at least one invocation.",
+            "expected at least one invocation, found a history without operations",
         ));
     }
     let keys = keys::place(&mut events, options.keys)?;
@@ -118,28 +118,25 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
 
 /// First bytes of files that are not text, each with a name for such files.
 const PACKED: [(&[u8], &str); 8] = [
-    (b"\x1f\x8b", "a file compressed by gzip"),
-    (b"\x28\xb5\x2f\xfd", "a file compressed by Zstandard"),
-    (b"\xfd7zXZ\0", "a file compressed by xz"),
-    (b"BZh", "a file compressed by bzip2"),
+    (b"\x1f\x8b", "a gzip file"),
+    (b"\x28\xb5\x2f\xfd", "a Zstandard file"),
+    (b"\xfd7zXZ\0", "an xz file"),
+    (b"BZh", "a bzip2 file"),
     (b"PK\x03\x04", "a ZIP archive"),
-    (b"JEPSEN", "a test of Jepsen in its binary format"),
-    (b"\xff\xfe", "text in UTF-16"),
-    (b"\xfe\xff", "text in UTF-16"),
+    (b"JEPSEN", "a binary Jepsen test file"),
+    (b"\xff\xfe", "UTF-16 text"),
+    (b"\xfe\xff", "UTF-16 text"),
 ];
 
 fn text(bytes: &[u8]) -> Result<&str, Issue> {
     if bytes.len() > LARGEST {
         return Err(Issue::whole(format!(
-            "The history has {} bytes; allowed are at most {LARGEST}.",
+            "expected a history of at most {LARGEST} bytes, found {}",
             bytes.len()
         )));
     }
     if let Some((_, name)) = PACKED.iter().find(|(mark, _)| bytes.starts_with(mark)) {
-        return Err(at_line(
-            1,
-            format!("found {name}, allowed is text in UTF-8"),
-        ));
+        return Err(at_line(1, format!("expected UTF-8 text, found {name}")));
     }
     let text = std::str::from_utf8(bytes).map_err(|problem| not_text(bytes, problem))?;
     Ok(text.strip_prefix('\u{feff}').unwrap_or(text))
@@ -159,7 +156,7 @@ fn format(text: &str) -> Result<Format, Issue> {
     let mut marks = start.chars().filter(|c| !c.is_whitespace());
     match (marks.next(), marks.next(), marks.next()) {
         (None, ..) => Err(Issue::whole(format!(
-            "The history is empty; allowed are {FORMATS}."
+            "expected {FORMATS}, found an empty history"
         ))),
         (Some('{'), Some('"'), _) | (Some('['), Some('{'), Some('"')) => Ok(Format::Json),
         (Some('{' | '[' | '(' | '#' | '^'), ..) => Ok(Format::EdnMaps),
@@ -167,7 +164,7 @@ fn format(text: &str) -> Result<Format, Issue> {
         _ => Err(at_line(
             line,
             format!(
-                "found \"{}\", allowed are {FORMATS}",
+                "expected {FORMATS}, found \"{}\"",
                 shorten(start.lines().next().unwrap_or_default())
             ),
         )),
@@ -194,6 +191,6 @@ fn not_text(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
     let before = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
     at_line(
         before.count() as u32,
-        "found bytes that are not UTF-8, allowed is text",
+        "expected UTF-8 text, found invalid bytes",
     )
 }

@@ -66,7 +66,8 @@ fn entry(
         return Ok(None);
     }
     if options.read_value.is_some() {
-        let problem = "found a line of a jepsen.log, which has no field by name; allowed are JSON objects or EDN maps";
+        let problem =
+            "expected JSON objects or EDN maps, found a jepsen.log line, which has no named fields";
         return Err(at_line(line, problem));
     }
     let mut reader = Reader::at_line(rest, line);

@@ -65,7 +65,7 @@ fn array(text: &str) -> Result<Vec<&RawValue>, Issue> {
         refused(
             line,
             found.unwrap_or_default(),
-            "one whole JSON array",
+            "a complete JSON array",
             &error,
         )
     })
@@ -89,7 +89,7 @@ fn stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
                 };
                 let line = lines.line_at(begin);
                 let found = text[begin..].lines().next().unwrap_or_default();
-                return Err(refused(line, found, "one whole JSON object", &error));
+                return Err(refused(line, found, "a complete JSON object", &error));
             }
         }
     }
@@ -122,7 +122,7 @@ fn refused(line: u32, found: &str, allowed: &str, error: &serde_json::Error) -> 
     at_line(
         line,
         format!(
-            "found \"{}\", allowed is {allowed} ({why})",
+            "expected {allowed}, found \"{}\" ({why})",
             shorten(found.trim())
         ),
     )
@@ -181,7 +181,7 @@ struct Reader<'a> {
 impl<'a> Reader<'a> {
     fn form(&mut self, depth: u32) -> Result<Form, Issue> {
         if depth > DEEPEST {
-            let problem = format!("found deeper nesting, allowed is at most {DEEPEST} levels");
+            let problem = format!("expected at most {DEEPEST} levels of nesting, found more");
             return Err(at_line(self.line, problem));
         }
         match self.next() {
@@ -267,7 +267,7 @@ fn number(line: u32, text: &str) -> Result<Form, Issue> {
     let number = Decimal::parse(text).map(|number| Form::number(number.to_string()));
     number.ok_or_else(|| {
         let problem = format!(
-            "found the number {}, allowed is a smaller exponent",
+            "expected a number with a smaller exponent, found {}",
             shorten(text)
         );
         at_line(line, problem)
@@ -278,7 +278,7 @@ fn twice(line: u32, name: &Form) -> Issue {
     let name = shorten(&name.to_string());
     at_line(
         line,
-        format!("found {name} twice, allowed is each name of an object once"),
+        format!("expected unique object keys, found {name} twice"),
     )
 }
 

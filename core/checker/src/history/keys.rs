@@ -88,7 +88,7 @@ fn detected(events: &[HistoryEvent]) -> Result<Keys, Issue> {
             "a read invoked with",
             other.value.as_ref().unwrap_or(&Form::Nil),
             &format!(
-                "[key nil] as on line {}, or a word on how to read values: --keys tuples or --keys none",
+                "[key nil] as on line {} (or choose a format with --keys tuples or --keys none)",
                 tuple.line
             ),
         )),
@@ -115,7 +115,7 @@ fn split(event: &mut HistoryEvent) -> Result<(), Issue> {
         }
         other => {
             let found = other.unwrap_or(Form::Nil);
-            let allowed = "a tuple [key value] such as [7 3], or --keys none";
+            let allowed = "a tuple [key value] such as [7 3] (or use --keys none)";
             Err(wrong(event.line, "value", &found, allowed))
         }
     }
@@ -128,7 +128,7 @@ pub(super) fn of_records(line: u32, wanted: Keys) -> Result<Keys, Issue> {
         Keys::None => Ok(Keys::None),
         Keys::Tuples => Err(at_line(
             line,
-            "found a record of a whole operation, whose key is a field of its input; allowed is --keys field or none",
+            "expected --keys field or --keys none, found a whole-operation record, whose key is a field of its input",
         )),
     }
 }

@@ -22,7 +22,7 @@ impl FromStr for Value {
             Ok(Some(form)) => Ok(Self::from(form)),
             Err(_) if !begins_as_edn(text) => Ok(as_text()),
             Err(issue) => Err(format!(
-                "{}; a text that looks like EDN stands in quotes",
+                "{}; quote a string that looks like EDN",
                 issue.problem
             )),
         }

@@ -162,12 +162,12 @@ impl Pairing {
     fn complete(&mut self, process: u32, at: Moment, event: &HistoryEvent) -> Result<(), Issue> {
         let open = self.open[process as usize].take();
         let Some((index, invocation)) = open else {
-            return Err(unmatched(event, "which has nothing in flight"));
+            return Err(unmatched(event, "which has no operation in flight"));
         };
         if invocation.function != event.function {
             return Err(unmatched(
                 event,
-                "while another operation of it is in flight",
+                "which has a different operation in flight",
             ));
         }
         matching(&invocation, event)?;
@@ -230,9 +230,9 @@ fn call(event: &HistoryEvent) -> Result<Call, Issue> {
         (Function::Write, _) => Ok(Call::Write(value())),
         (Function::Append, Form::List(_) | Form::Set(_) | Form::Map(_) | Form::Nil) => Err(wrong(
             event.line,
-            "value of an append",
+            "append value",
             form,
-            "a text or a number",
+            "a string or a number",
         )),
         (Function::Append, _) => Ok(Call::Append(value())),
         (Function::CompareAndSet, Form::List(pair)) if pair.len() == 2 => Ok(Call::CompareAndSet {
@@ -241,9 +241,9 @@ fn call(event: &HistoryEvent) -> Result<Call, Issue> {
         }),
         (Function::CompareAndSet, other) => Err(wrong(
             event.line,
-            "value of a cas",
+            "cas value",
             other,
-            "a pair: the expected value and the new one",
+            "a pair [expected new]",
         )),
     }
 }
@@ -253,7 +253,7 @@ fn unmatched(event: &HistoryEvent, why: &str) -> Issue {
     at_line(
         event.line,
         format!(
-            "found a completion of process {process}, {why}; allowed is the completion of its last invocation"
+            "expected a completion that matches an invocation, found a completion for process {process}, {why}"
         ),
     )
 }

@@ -33,8 +33,9 @@ pub(super) struct Record {
     pub(super) has_client: bool,
 }
 
-const NANOSECONDS: &str = "a whole number of nanoseconds, 0 or more";
-const OPERATIONS: &str = "get, put, append, read, write, cas, acquire or release, or a number from 0 (get), 1 (put) to 2 (append or cas)";
+const NANOSECONDS: &str = "a non-negative integer (nanoseconds)";
+const OPERATIONS: &str =
+    "get, put, append, read, write, cas, acquire, release, 0 (get), 1 (put) or 2 (append or cas)";
 
 impl Record {
     /// Reads an operation from its fields.
@@ -51,7 +52,7 @@ impl Record {
         let function = function(&input, line)?;
         let invocation = HistoryEvent {
             line,
-            process: client.unwrap_or_else(|| format!("the caller of line {line}")),
+            process: client.unwrap_or_else(|| format!("the client on line {line}")),
             kind: Kind::Invoke,
             function,
             key: input.get(&["key", "k"]).cloned(),
@@ -69,7 +70,8 @@ impl Record {
         let completion = match returned {
             None => None,
             Some(_) if returned < called => {
-                let problem = "found a return before the call, allowed is one at or after it";
+                let problem =
+                    "expected a return time at or after the call time, found an earlier time";
                 return Err(at_line(line, problem));
             }
             Some(at) => output.completion(&invocation, at)?,
@@ -124,7 +126,7 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
     let Some(op) = input.get(&["op", "f", "operation", "function", "type", "kind"]) else {
         return Err(at_line(
             line,
-            format!("found an input without op, allowed is {OPERATIONS}"),
+            format!("expected an op ({OPERATIONS}), found an input without op"),
         ));
     };
     let found = match op {

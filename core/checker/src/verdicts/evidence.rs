@@ -6,7 +6,7 @@ use crate::history::workload::{End, Step};
 use crate::history::{self, Clock, Completion, History, Moment, Operation, Value};
 
 /// Names of the columns.
-pub const HEADINGS: [&str; 5] = ["who", "asked for", "was told", "invoked", "completed"];
+pub const HEADINGS: [&str; 5] = ["client", "operation", "result", "invoked", "completed"];
 
 /// An operation that shows a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -72,7 +72,7 @@ fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
             match step.end {
                 End::Done => step.told.to_string(),
                 End::Failed => "failed".to_owned(),
-                End::Unknown => "nothing".to_owned(),
+                End::Unknown => "unknown".to_owned(),
             },
             format!("line {}", step.line),
             String::new(),
@@ -84,8 +84,8 @@ fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
 
 /// Decisions of the reader that a person might not expect.
 pub fn remarks(judged: &JudgedKeys) -> Vec<&'static str> {
-    let keys = "values are [key value], since every read is invoked with [key nil]; --keys none takes them as they stand";
-    let order = "the order is that of the indices, which times or lines contradict";
+    let keys = "values are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally";
+    let order = "events are ordered by index, which contradicts their times or line order";
     let order = match judged.history.clock {
         Clock::Index => Some(order),
         Clock::Nanoseconds | Clock::Lines => None,
@@ -107,11 +107,11 @@ pub fn client(name: &str) -> String {
 /// The answer that the client got.
 pub fn told(options: &Options, operation: &Operation) -> String {
     match &operation.outcome {
-        Completion::Unknown => "nothing".to_owned(),
-        Completion::Done => "done".to_owned(),
+        Completion::Unknown => "unknown".to_owned(),
+        Completion::Done => "ok".to_owned(),
         Completion::Returned(value) => value.to_string(),
         Completion::Mismatch if options.failed_cas == FailedCas::Observed => {
-            "another value was there".to_owned()
+            "value mismatch".to_owned()
         }
         Completion::Mismatch | Completion::Failed => "failed".to_owned(),
     }

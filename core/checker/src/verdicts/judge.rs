@@ -39,8 +39,7 @@ impl FromStr for Judge {
         let keys = text.parse().map(Self::Keys);
         keys.or_else(|of_keys: String| {
             let workload = text.parse().map(Self::Workload);
-            workload
-                .map_err(|of_all: String| format!("{of_keys}; or for whole workloads, {of_all}"))
+            workload.map_err(|of_all: String| format!("{of_keys}; for a whole workload, {of_all}"))
         })
     }
 }
@@ -119,7 +118,7 @@ fn level_names() -> String {
 
 fn unknown_name(text: &str, levels: &str) -> String {
     format!(
-        "found \"{}\", allowed is {} for operations on keys; {levels} for transactions",
+        "expected a consistency model ({1}) or an isolation level ({levels}), found \"{0}\"",
         shorten(text),
         listed(GUARANTEES.map(|(_, name)| name)),
     )
@@ -300,7 +299,7 @@ fn level(
 /// Refuses a consistency that such a history cannot have.
 fn unfit(consistency: ConsistencyModel, of: &str, allowed: &str) -> Issue {
     Issue::whole(format!(
-        "found the consistency {}, allowed for {of} of this history is {allowed}",
+        "expected a consistency model that applies to {of} of this history ({allowed}), found {}",
         consistency.name()
     ))
 }
@@ -317,7 +316,7 @@ fn judge_keys(
         Some(ConsistencyModel::Keys(guarantee)) => guarantee,
         Some(other) => {
             let allowed = listed(GUARANTEES.map(|(_, name)| name));
-            return Err(unfit(other, "the operations on keys", &allowed));
+            return Err(unfit(other, "the key-value operations", &allowed));
         }
     };
     begins(history.operations.len());
@@ -334,7 +333,7 @@ fn judge_keys(
     let mut operations = history.operations.iter();
     if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
         finding.holds = Holds::Undecided;
-        "Undecided: no operation has observed a value, so any store would pass."
+        "Inconclusive: no operation observed a value, so any store would pass."
             .clone_into(&mut finding.says);
     }
     Ok(Judged::Keys(JudgedKeys {
@@ -405,7 +404,12 @@ mod tests {
     fn what_no_judge_knows_is_refused_as_an_operation_on_a_key() {
         let refused = judged(&event("invoke", "fly", "1")).unwrap_err();
         let problem = refused.to_string();
-        assert!(problem.starts_with("line 1: found f "), "{problem}");
+        assert!(
+            problem.starts_with(
+                "line 1: expected read, write, cas, get, put, append, acquire or release, found f "
+            ),
+            "{problem}"
+        );
     }
 
     #[test]
@@ -418,7 +422,9 @@ mod tests {
         let refused = judge(cas.as_bytes(), &question, |_| {}).unwrap_err();
         let problem = refused.to_string();
         assert!(
-            problem.starts_with("line 1: found compare-and-set"),
+            problem.starts_with(
+                "line 1: expected read or write for model register, found compare-and-set"
+            ),
             "{problem}"
         );
         let transaction = event("invoke", "txn", "[[:w 1 1]]");
@@ -445,7 +451,7 @@ mod tests {
         let refused = asked(&stale, "serializable").unwrap_err();
         assert!(
             refused.starts_with(
-                "found the consistency serializable, allowed for the operations on keys"
+                "expected a consistency model that applies to the key-value operations"
             ),
             "{refused}"
         );
@@ -454,10 +460,13 @@ mod tests {
         assert!(refused.contains("read-committed"), "{refused}");
         let bank = event("invoke", "transfer", "{}");
         let refused = asked(&bank, "serializable").unwrap_err();
-        assert!(refused.ends_with("of this history is none"), "{refused}");
+        assert!(
+            refused.ends_with("of this history (none), found serializable"),
+            "{refused}"
+        );
         let unknown = asked(&stale, "strong").unwrap_err();
         assert!(
-            unknown.starts_with("found \"strong\", allowed is linearizable"),
+            unknown.starts_with("expected a consistency model (linearizable"),
             "{unknown}"
         );
     }

@@ -8,3 +8,13 @@ pub mod linearizability;
 mod minimal;
 mod settings;
 pub mod workloads;
+
+/// A count with its noun, which has a regular plural: `1 read`, `2 reads`.
+fn counted(count: impl std::fmt::Display, noun: &str) -> String {
+    let text = format!("{count} {noun}");
+    if text.starts_with("1 ") {
+        text
+    } else {
+        text + "s"
+    }
+}

@@ -15,20 +15,20 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     } = question;
     let refuse = |found: &str, allowed: &str| {
         Err(Issue::whole(format!(
-            "found {found}, allowed for the model {} is {allowed}",
+            "expected {allowed} for model {}, found {found}",
             judge.name()
         )))
     };
     let initial = &options.initial;
     let (fits, allowed) = match judge {
         Judge::Workload(Workload::Bank | Workload::Counter) => {
-            (matches!(initial, Value::Int(_)), "a whole number")
+            (matches!(initial, Value::Int(_)), "an integer")
         }
         Judge::Workload(Workload::ListAppend | Workload::Set | Workload::Queue) => {
             let is_empty = matches!(initial, Value::Form(form) if form == "[]" || form == "#{}");
-            (is_empty, "nil or []: it starts empty")
+            (is_empty, "nil or [] (the initial state is empty)")
         }
-        Judge::Workload(Workload::LongFork) => (false, "nil: keys start absent"),
+        Judge::Workload(Workload::LongFork) => (false, "nil (keys are initially absent)"),
         Judge::Keys(Model::Mutex) => (*initial == Value::Int(1), "nil (free) or 1 (held)"),
         Judge::Workload(Workload::RwRegister | Workload::MultiRegister) | Judge::Keys(_) => {
             (true, "")
@@ -48,7 +48,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
         return refuse("--nil unknown", "--nil absent");
     }
     if options.failed_cas == FailedCas::NoEffect {
-        return refuse("--failed-cas", "no such option: it has no compare-and-set");
+        return refuse("--failed-cas", "no compare-and-set option");
     }
     if reading
         .read_value

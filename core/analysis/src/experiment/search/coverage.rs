@@ -72,7 +72,7 @@ impl Coverage {
         let mut lines = vec![
             format!("Runs of {duration} on different seeds. Random faults per run: {count}."),
             format!("Fault kinds: {}.", self.kinds.join(", ")),
-            format!("Targets: single processes of {}.", listed(&self.nodes)),
+            format!("Targets: individual instances of {}.", listed(&self.nodes)),
             format!(
                 "Temporary faults last {} to {}.",
                 time(self.lengths.0),
@@ -91,13 +91,17 @@ impl Coverage {
             let named = |one: &TimeParameter| format!("{} ({})", one.path, time(one.seconds));
             all.iter().map(named).collect()
         };
-        add("Timeouts that faults outlast", &times(&self.timeouts), None);
         add(
-            "Timeouts that need a longer run",
+            "Timeouts shorter than the longest fault",
+            &times(&self.timeouts),
+            None,
+        );
+        add(
+            "Timeouts too long to test in this run",
             &times(&self.timeouts_not_reached),
             None,
         );
-        add("Link faults on calls", &self.calls, None);
+        add("Calls that get network faults", &self.calls, None);
         add(
             "Zone loss",
             &self.zones,

@@ -110,7 +110,7 @@ impl Search {
         };
         let space = Space::new(&link.document, &*link.document.scenario()?, &plan);
         if space.is_empty() && bounds.faults.0 > 0 {
-            let problem = "nothing here can go wrong: allowed are 0 faults";
+            let problem = "expected 0 faults, because this scenario has no target for a fault";
             return Err(Issue::whole(problem).into());
         }
         let spared = link

@@ -143,8 +143,8 @@ fn what_is_violated_anyway_is_left_out() {
 #[test]
 fn only_what_is_judged_can_be_wanted() {
     for (want, part) in [
-        ("linearisable", "allowed"),
-        ("one-majority", "nothing to check one-majority on"),
+        ("linearisable", "expected"),
+        ("one-majority", "applies to this scenario"),
     ] {
         let link = Link::to(scenario(&json!([])));
         let issues = Search::new(link, bounds(1, (0, 0), Some(want))).unwrap_err();

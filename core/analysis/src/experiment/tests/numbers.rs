@@ -137,7 +137,7 @@ fn latency_of_all_is_what_users_waited() {
     };
     assert_eq!((all.holds, successes.holds), (Holds::No, Holds::Yes));
     assert!(
-        all.says.starts_with("Latency p99, all is 1.00 s."),
+        all.says.starts_with("p99 latency is 1.00 s."),
         "{}",
         all.says
     );

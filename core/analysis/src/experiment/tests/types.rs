@@ -64,13 +64,16 @@ fn what_is_no_type_is_refused() {
     let fine = "p99 <= 1s";
     let said = refused(fine, &json!(["quick", "quik"]));
     assert!(
-        said.contains("found \"quik\", allowed are the names in `requests`"),
+        said.contains("expected a request type defined in `requests`"),
         "{said}"
     );
     let said = refused(fine, &json!(["never"]));
-    assert!(said.contains("shares of 0 only"), "{said}");
+    assert!(
+        said.contains("with a `share` above 0, found only 0"),
+        "{said}"
+    );
     let said = refused("p99 of quik <= 1s", &json!(["quick"]));
     assert!(said.contains("found requests of type \"quik\""), "{said}");
     let said = refused("cost of quick <= 1", &json!(["quick"]));
-    assert!(said.contains("allowed is a metric with a bound"), "{said}");
+    assert!(said.contains("expected a metric"), "{said}");
 }

@@ -68,7 +68,7 @@ impl Viewer {
         let says = if slow.mean - usual.mean > usual.mean * HARDLY {
             self.difference(&by_place, &by_node, slow.mean - usual.mean)
         } else {
-            "Slow requests take hardly longer than usual ones.".to_owned()
+            "Slow requests take about as long as typical requests.".to_owned()
         };
         Why {
             slow,
@@ -133,9 +133,13 @@ impl Viewer {
         let most = most.unwrap_or_default();
         let [all, part] = [longer, means.more()].map(|seconds| Unit::Seconds.print(seconds));
         if means.more() > longer * NEARLY_ALL {
-            return format!("Slow requests take {all} longer. Nearly all of that is {what}{most}.");
+            return format!(
+                "Slow requests take {all} longer than typical requests. Nearly all of the difference is {what}{most}."
+            );
         }
-        format!("Of the {all} that slow requests take longer, {part} are {what}{most}.")
+        format!(
+            "Slow requests take {all} longer than typical requests. The largest part, {part}, is {what}{most}."
+        )
     }
 }
 

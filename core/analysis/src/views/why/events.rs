@@ -99,7 +99,7 @@ impl Delay {
             ),
             Self::Backlog(subscriber) => (
                 EventStage::Backlog,
-                format!("backlog of {}", subscriber.name(shape)),
+                format!("consumer lag of {}", subscriber.name(shape)),
             ),
             Self::Redelivery(subscriber) => (
                 EventStage::Redelivery,
@@ -235,7 +235,7 @@ impl EventDelays {
         let [slow, usual, part] =
             [self.slow, self.usual, largest.slow].map(|seconds| Unit::Seconds.print(seconds));
         format!(
-            "From publish to handled, the slowest 1 % of events take {slow} and typical ones {usual}. The largest part of the slowest is {part} ({}). {counts}",
+            "From publication to processing, the slowest 1 % of events take {slow} and typical events take {usual}. The slowest events spend most time in {part} ({}). {counts}",
             largest.says
         )
     }

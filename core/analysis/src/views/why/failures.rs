@@ -129,7 +129,7 @@ impl FailureSample {
         let count = |number: usize| Unit::Count.print(number as f64);
         let (all, failed) = (count(self.requests as usize), count(self.failed as usize));
         let Some(main) = main else {
-            return format!("None of {all} requests failed.");
+            return format!("No request failed ({all} in total).");
         };
         let ratio = Unit::Share.print(f64::from(self.failed) / f64::from(self.requests));
         let mut says = vec![format!(
@@ -138,7 +138,7 @@ impl FailureSample {
         )];
         if self.followed.len() < self.failed as usize {
             says.push(format!(
-                "Shares are estimated from {} of them.",
+                "Percentages are estimated from a sample of {}.",
                 count(self.followed.len())
             ));
         }
@@ -166,10 +166,9 @@ impl Root {
         };
         match self.mostly {
             None => what,
-            Some((Spent::InVain, place)) => format!(
-                "{what}, without a useful response from {}",
-                place.name(shape)
-            ),
+            Some((Spent::InVain, place)) => {
+                format!("{what}, with no usable response from {}", place.name(shape))
+            }
             Some((spent, place)) => format!("{what}, mostly {}", spent.says(place, shape)),
         }
     }

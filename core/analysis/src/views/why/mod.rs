@@ -85,7 +85,8 @@ impl WantedRequests {
                 format!("Requests that took {from} to {to}")
             }
             Self::At(at) => format!("The slowest requests at {at:.3} s"),
-            Self::One(number) => format!("Request {number}"),
+            Self::One(u32::MAX) => "Background work".to_owned(),
+            Self::One(number) => format!("Request #{number}"),
         }
     }
 }
@@ -205,21 +206,21 @@ enum Place {
 }
 
 /// Description of the parts that are too small to be listed.
-const REST: &str = "everything else";
+const REST: &str = "other";
 
 impl Spent {
     /// Description of a request meanwhile, in a few words.
     fn does(self, place: Place, shape: &Shape) -> String {
         let words = match self {
-            Self::Queue => "waits for a slot",
-            Self::Work => "works",
-            Self::Inside => return format!("waits for {}", place.awaits(shape)),
-            Self::Travel => "is on the way",
-            Self::Gate => "waits for a permit",
-            Self::Backoff => "waits before the next attempt",
-            Self::InVain => "in vain",
-            Self::Standstill => "is down",
-            Self::Rest => "all else",
+            Self::Queue => "queued for a thread",
+            Self::Work => "processing",
+            Self::Inside => return format!("waiting for {}", place.awaits(shape)),
+            Self::Travel => "network transit",
+            Self::Gate => "waiting for a permit",
+            Self::Backoff => "retry backoff",
+            Self::InVain => "wasted attempt",
+            Self::Standstill => "paused or down",
+            Self::Rest => "other",
         };
         words.to_owned()
     }
@@ -228,14 +229,14 @@ impl Spent {
     fn says(self, place: Place, shape: &Shape) -> String {
         let (awaited, place) = (place.awaits(shape), place.name(shape));
         match self {
-            Self::Queue => format!("waiting for a slot at {place}"),
-            Self::Work => format!("work at {place}"),
-            Self::Inside => format!("waiting for {awaited} of {place}"),
-            Self::Travel => format!("on the way from {place}"),
+            Self::Queue => format!("queueing for a thread at {place}"),
+            Self::Work => format!("processing at {place}"),
+            Self::Inside => format!("waiting for {awaited} at {place}"),
+            Self::Travel => format!("network transit from {place}"),
             Self::Gate => format!("waiting for a permit ({place})"),
-            Self::Backoff => format!("waiting before a retry ({place})"),
-            Self::InVain => format!("attempts in vain at {place}"),
-            Self::Standstill => format!("{place} standing still or down"),
+            Self::Backoff => format!("retry backoff ({place})"),
+            Self::InVain => format!("wasted attempts at {place}"),
+            Self::Standstill => format!("downtime or pauses of {place}"),
             Self::Rest => REST.to_owned(),
         }
     }

@@ -109,7 +109,7 @@ fn the_bars_of_both_groups_are_their_mean_latencies() {
     let sum = |time: fn(&Part) -> f64| why.parts.iter().map(time).sum::<f64>();
     assert!((sum(|part| part.slow) - why.slow.mean).abs() < 1e-9);
     assert!((sum(|part| part.usual) - why.usual.mean).abs() < 1e-9);
-    assert!(why.says.contains("work at db"), "{}", why.says);
+    assert!(why.says.contains("processing at db"), "{}", why.says);
     assert!(
         !why.parts.iter().any(|part| part.says.contains("mail")),
         "nobody waits for it"
@@ -137,7 +137,7 @@ fn a_replica_that_stands_still_is_named() {
     });
     assert!(
         why.says
-            .ends_with("db standing still or down, most of it at db/3."),
+            .ends_with("downtime or pauses of db, most of it at db/3."),
         "{}",
         why.says
     );
@@ -161,7 +161,7 @@ fn retries_cost_what_was_tried_in_vain_and_the_waits_between() {
     assert!(slow(Spent::Backoff) > Some(0.03), "{:?}", why.parts);
     let slowest = &why.shown[0];
     let has = |says: &str| slowest.rows.iter().any(|row| row.says == says);
-    assert!(has("waits before the next attempt"), "{:?}", slowest.rows);
+    assert!(has("retry backoff"), "{:?}", slowest.rows);
     assert!(
         slowest.rows.iter().any(|row| row.outcome == "timeout"),
         "{:?}",

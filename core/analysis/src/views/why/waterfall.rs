@@ -144,7 +144,7 @@ impl Listing<'_> {
             spent: None,
             outcome: attempt
                 .outcome
-                .map_or("no end", |outcome| outcome.word())
+                .map_or("unfinished", |outcome| outcome.word())
                 .to_owned(),
             tone: match attempt.outcome {
                 None => Tone::Busy,

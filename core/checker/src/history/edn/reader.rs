@@ -58,7 +58,7 @@ impl<'a> Reader<'a> {
         match self.entered {
             Some((close, line)) if self.rest.is_empty() => Err(self.found(
                 "the end of the text",
-                &format!("the \"{close}\" of line {line}"),
+                &format!("\"{close}\" to close the collection opened on line {line}"),
             )),
             _ => Ok(self.rest.is_empty()),
         }
@@ -75,7 +75,7 @@ impl<'a> Reader<'a> {
 
     fn nested(&mut self, depth: u32) -> Result<Form, Issue> {
         if depth > DEEPEST {
-            let allowed = format!("at most {DEEPEST} levels");
+            let allowed = format!("at most {DEEPEST} levels of nesting");
             return Err(self.found("deeper nesting", &allowed));
         }
         self.skip(depth)?;
@@ -124,7 +124,7 @@ impl<'a> Reader<'a> {
 
     fn twice(&self, form: &Form) -> Issue {
         let found = format!("{} twice", shorten(&form.to_string()));
-        self.found(&found, "each name of a map and each item of a set once")
+        self.found(&found, "unique map keys and set elements")
     }
 
     fn closes(&mut self, close: char, depth: u32) -> Result<bool, Issue> {
@@ -174,7 +174,7 @@ impl<'a> Reader<'a> {
         let namespace = &word[1..];
         self.skip(depth)?;
         if !atom::is_name(namespace) || self.peek() != Some('{') {
-            let allowed = "a map with a namespace, such as #:a{:b 1}";
+            let allowed = "a namespaced map such as #:a{:b 1}";
             return Err(self.refused("#", word, allowed));
         }
         let pairs = self.pairs(depth)?.into_iter();
@@ -214,7 +214,7 @@ impl<'a> Reader<'a> {
     }
 
     fn open_text(&self, line: u32) -> Issue {
-        let allowed = format!("the end of the text in quotes of line {line}");
+        let allowed = format!("a closing quote for the string that starts on line {line}");
         self.found("the end of the file", &allowed)
     }
 
@@ -233,7 +233,7 @@ impl<'a> Reader<'a> {
             _ => None,
         };
         let shown: String = start.chars().take(1).collect();
-        let allowed = "\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or a character as \\u03bb";
+        let allowed = "an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb)";
         character.ok_or_else(|| self.refused("\\", &shown, allowed))
     }
 
@@ -318,9 +318,7 @@ impl<'a> Reader<'a> {
                     is_described = true;
                 }
                 None | Some(']' | ')' | '}') if is_described => {
-                    return Err(
-                        self.found("metadata", "metadata before the value that it describes")
-                    );
+                    return Err(self.found("metadata", "a value after the metadata"));
                 }
                 _ => return Ok(()),
             }
@@ -357,7 +355,7 @@ impl<'a> Reader<'a> {
     }
 
     fn found(&self, found: &str, allowed: &str) -> Issue {
-        at_line(self.line, format!("found {found}, allowed is {allowed}"))
+        at_line(self.line, format!("expected {allowed}, found {found}"))
     }
 }
 

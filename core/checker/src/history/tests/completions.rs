@@ -127,79 +127,79 @@ const CONTRADICTIONS: [(&str, &str, &str, &str); 13] = [
         ":f :write :value 1",
         "ok",
         ":f :write :value 2",
-        "value 2 in the completion of a write, allowed is 1",
+        "expected value 1 in the completion of a write, as invoked on line 1, found 2",
     ),
     (
         ":f :write :value nil",
         "ok",
         ":f :write :value 2",
-        "value 2 in the completion of a write, allowed is nil",
+        "expected value nil in the completion of a write, as invoked on line 1, found 2",
     ),
     (
         ":f :write :value 1",
         "fail",
         ":f :write :value 2",
-        "value 2",
+        "expected value 1 in the completion of a write, as invoked on line 1, found 2",
     ),
     (
         ":f :write :value 1",
         "info",
         ":f :write :value 2",
-        "value 2",
+        "expected value 1 in the completion of a write, as invoked on line 1, found 2",
     ),
     (
         ":f :write :value 1",
         "ok",
         ":f :write :value :done",
-        "value :done",
+        "expected value 1 in the completion of a write, as invoked on line 1, found :done",
     ),
     (
         ":f :write :value 1",
         "info",
         ":f :write :value :a :error :b",
-        "value :a",
+        "expected value 1 in the completion of a write, as invoked on line 1, found :a",
     ),
     (
         ":f :cas :value [1 2]",
         "ok",
         ":f :cas :value [1 3]",
-        "value [1 3] in the completion of a cas, allowed is [1 2]",
+        "expected value [1 2] in the completion of a cas, as invoked on line 1, found [1 3]",
     ),
     (
         ":f :cas :value [1 2]",
         "fail",
         ":f :cas :value [0 2]",
-        "value [0 2]",
+        "expected value [1 2] in the completion of a cas, as invoked on line 1, found [0 2]",
     ),
     (
         ":f :append :value \"a\"",
         "ok",
         ":f :append :value \"b\"",
-        "value \"b\" in the completion of an append",
+        "expected value \"a\" in the completion of an append, as invoked on line 1, found \"b\"",
     ),
     (
         ":f :write :key 1 :value 1",
         "ok",
         ":f :write :key 2 :value 1",
-        "key 2 in the completion of a write, allowed is 1",
+        "expected key 1 in the completion of a write, as invoked on line 1, found 2",
     ),
     (
         ":f :cas :key 1 :value [1 2]",
         "fail",
         ":f :cas :key 2 :value [1 2]",
-        "key 2 in the completion of a cas",
+        "expected key 1 in the completion of a cas, as invoked on line 1, found 2",
     ),
     (
         ":f :read :key 1",
         "ok",
         ":f :read :key 2 :value 1",
-        "key 2 in the completion of a read",
+        "expected key 1 in the completion of a read, as invoked on line 1, found 2",
     ),
     (
         ":f :read",
         "info",
         ":f :read :key 2",
-        "key 2 in the completion of a read, allowed is nil",
+        "expected key nil in the completion of a read, as invoked on line 1, found 2",
     ),
 ];
 
@@ -209,14 +209,8 @@ fn completions_of_other_operations_are_refused() {
         let issue = completed(invocation, kind, completion)
             .unwrap_err()
             .to_string();
-        assert!(
-            issue.starts_with(&format!("line 2: found {says}")),
-            "{issue}"
-        );
-        assert!(
-            issue.ends_with("with which it was invoked on line 1"),
-            "{issue}"
-        );
+        assert!(issue.starts_with(&format!("line 2: {says}")), "{issue}");
+        assert!(issue.contains("as invoked on line 1, found"), "{issue}");
     }
 }
 

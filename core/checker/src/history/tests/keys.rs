@@ -130,27 +130,27 @@ fn values_that_are_no_tuples_are_refused() {
     for (other, says) in [
         (
             (1, "invoke", "write", "3"),
-            "line 2: found value 3, allowed is a tuple [key value] such as [7 3], or --keys none",
+            "line 2: expected a tuple [key value] such as [7 3] (or use --keys none), found value 3",
         ),
         (
             (1, "invoke", "write", "nil"),
-            "line 2: found value nil, allowed is a tuple",
+            "line 2: expected a tuple [key value] such as [7 3] (or use --keys none), found value nil",
         ),
         (
             (1, "invoke", "cas", "[3 4]"),
-            "line 2: found value of a cas 4, allowed is a pair",
+            "line 2: expected a pair [expected new], found cas value 4",
         ),
         (
             (0, "ok", "read", "3"),
-            "line 2: found value 3, allowed is a tuple",
+            "line 2: expected a tuple [key value] such as [7 3] (or use --keys none), found value 3",
         ),
         (
             (0, "ok", "read", "[8 3]"),
-            "line 2: found key 8 in the completion of a read, allowed is 7",
+            "line 2: expected key 7 in the completion of a read, as invoked on line 1, found 8",
         ),
         (
             (1, "invoke", "read", "nil"),
-            "line 2: found a read invoked with nil, allowed is [key nil] as on line 1",
+            "line 2: expected [key nil] as on line 1 (or choose a format with --keys tuples or --keys none), found a read invoked with nil",
         ),
     ] {
         for text in formats(&[read, other]) {
@@ -167,6 +167,6 @@ fn every_place_of_keys_has_its_word() {
     let refused = "pairs".parse::<Keys>().unwrap_err();
     assert_eq!(
         refused,
-        "found \"pairs\", allowed is detect or tuples or field or none"
+        "expected detect or tuples or field or none, found \"pairs\""
     );
 }

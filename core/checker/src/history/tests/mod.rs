@@ -104,93 +104,90 @@ fn every_format_tells_the_same() {
 const WRONG: [(&str, &str); 23] = [
     (
         "",
-        "The history is empty; allowed are JSON objects, EDN operation maps or lines of a jepsen.log.",
+        "expected JSON objects, EDN operation maps or lines of a jepsen.log, found an empty history",
     ),
     (
         "; nothing",
-        "The history is empty; allowed are JSON objects, EDN operation maps or lines of a jepsen.log.",
+        "expected JSON objects, EDN operation maps or lines of a jepsen.log, found an empty history",
     ),
     (
         "\n\nhello",
-        "line 3: found \"hello\", allowed are JSON objects, EDN operation maps or lines of a jepsen.log",
+        "line 3: expected JSON objects, EDN operation maps or lines of a jepsen.log, found \"hello\"",
     ),
     (
         "[]",
-        "The history has no operation; required is at least one invocation.",
+        "expected at least one invocation, found a history without operations",
     ),
     (
         "[{\"process\": 0},\n{\"process\"",
-        "line 2: found \"{\"process\"\", allowed is one whole JSON array (EOF while parsing an object)",
+        "line 2: expected a complete JSON array, found \"{\"process\"\" (EOF while parsing an object)",
     ),
     (
         "[{\"process\": 0}, 3]",
-        "line 1: found no type, required are process, type and f",
+        "line 1: expected the fields process, type and f, found no type",
     ),
     (
         "\n{\"process\": 0\n{\"process\": 0}",
-        "line 2: found \"{\"process\": 0\", allowed is one whole JSON object (expected `,` or `}`)",
+        "line 2: expected a complete JSON object, found \"{\"process\": 0\" (expected `,` or `}`)",
     ),
     (
         "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n3",
-        "line 2: found \"3\", allowed is a JSON object (invalid type: integer `3`, expected an object)",
+        "line 2: expected a JSON object, found \"3\" (invalid type: integer `3`, expected an object)",
     ),
     (
         "{\"process\":0,\"process\":1}",
-        "line 1: found process twice, allowed is each field once",
+        "line 1: expected unique fields, found process twice",
     ),
     (
         "{\"process\": 0}",
-        "line 1: found no type, required are process, type and f",
+        "line 1: expected the fields process, type and f, found no type",
     ),
     (
         "{\"process\": [0], \"type\": 1}",
-        "line 1: found process [0], allowed is a number or a name",
+        "line 1: expected a number or a name, found process [0]",
     ),
     (
         "{\"process\":0,\"type\":\"start\",\"f\":\"read\"}",
-        "line 1: found type \"start\", allowed is invoke, ok, fail or info",
+        "line 1: expected invoke, ok, fail or info, found type \"start\"",
     ),
     (
         "{\"process\":0,\"type\":\"ok\",\"f\":\"txn\"}",
-        "line 1: found f \"txn\", allowed is read, write, cas, get, put, append, acquire or release",
+        "line 1: expected read, write, cas, get, put, append, acquire or release, found f \"txn\"",
     ),
     (
         "{\"process\":0,\"type\":\"invoke\",\"f\":\"cas\",\"value\":3}",
-        "line 1: found value of a cas 3, allowed is a pair: the expected value and the new one",
+        "line 1: expected a pair [expected new], found cas value 3",
     ),
     (
         "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"time\":-1}",
-        "line 1: found time -1, allowed is a whole number of nanoseconds, 0 or more",
+        "line 1: expected a non-negative integer (nanoseconds), found time -1",
     ),
     (
         "{:process 0 :type :invoke :f :append :value []}",
-        "line 1: found value of an append [], allowed is a text or a number",
+        "line 1: expected a string or a number, found append value []",
     ),
     (
         "[{:process 0 :type :invoke :f :read}\n{:process 1",
-        "line 2: found the end of the text, allowed is a value",
+        "line 2: expected a value, found the end of the text",
     ),
     (
         "[{:process 0 :type :invoke :f :read}\n",
-        "line 2: found the end of the text, allowed is the \"]\" of line 1",
+        "line 2: expected \"]\" to close the collection opened on line 1, found the end of the text",
     ),
     (
         "[1 2]",
-        "line 1: found 1, allowed is a map such as {:process 0, ...}",
+        "line 1: expected a map such as {:process 0, ...}, found 1",
     ),
     (
         "{:process \"a\n",
-        "line 2: found the end of the file, allowed is the end of the text in quotes of line 1",
+        "line 2: expected a closing quote for the string that starts on line 1, found the end of the file",
     ),
     (
         "{:process 0} ]",
-        "line 1: found no type, required are process, type and f",
+        "line 1: expected the fields process, type and f, found no type",
     ),
-    ("#", "line 1: found the end of the text, allowed is a value"),
-    (
-        "#_",
-        "line 1: found the end of the text, allowed is a value",
-    ),
+    ("#", "line 1: expected a value, found the end of the text"),
+    ("#_", "line 1: expected a value, found the end of the text"),
 ];
 
 #[test]
@@ -202,12 +199,12 @@ fn what_is_wrong_is_said_with_its_line() {
     let ok = r#"{"process":0,"type":"ok","f":"read","value":1}"#;
     assert_eq!(
         problem(&format!("{ok}\n{invoke}")),
-        "line 1: found a completion of process 0, which has nothing in flight; allowed is the completion of its last invocation"
+        "line 1: expected a completion that matches an invocation, found a completion for process 0, which has no operation in flight"
     );
     let other = ok.replace("read", "write");
     assert!(
         problem(&format!("{invoke}\n{other}"))
-            .starts_with("line 2: found a completion of process 0, while another")
+            .starts_with("line 2: expected a completion that matches an invocation, found a completion for process 0, which has a different")
     );
 }
 
@@ -237,7 +234,7 @@ fn hostile_files_end_in_a_sentence() {
     let issue = read(&vec![b' '; LARGEST + 1]).unwrap_err();
     assert_eq!(
         issue.problem,
-        "The history has 100000001 bytes; allowed are at most 100000000."
+        "expected a history of at most 100000000 bytes, found 100000001"
     );
     let name = "x".repeat(100_000);
     assert!(
@@ -267,16 +264,13 @@ fn damaged_files_are_read_or_refused() {
 #[test]
 fn files_that_are_no_text_are_refused_by_name() {
     for (bytes, name) in [
-        (&b"\x1f\x8b\x08\0"[..], "a file compressed by gzip"),
-        (b"\x28\xb5\x2f\xfd", "a file compressed by Zstandard"),
+        (&b"\x1f\x8b\x08\0"[..], "a gzip file"),
+        (b"\x28\xb5\x2f\xfd", "a Zstandard file"),
         (b"PK\x03\x04", "a ZIP archive"),
-        (b"\xff\xfe{\0", "text in UTF-16"),
+        (b"\xff\xfe{\0", "UTF-16 text"),
     ] {
         let issue = read(bytes).unwrap_err().to_string();
-        assert_eq!(
-            issue,
-            format!("line 1: found {name}, allowed is text in UTF-8")
-        );
+        assert_eq!(issue, format!("line 1: expected UTF-8 text, found {name}"));
     }
 }
 
@@ -300,7 +294,9 @@ fn json_may_stand_over_many_lines() {
         assert_eq!(history.operations[0].outcome, Completion::Done, "{text}");
     }
     let wrong = format!("[{},\n{}]", spread(&invoke), invoke.replace("write", "mix"));
-    assert!(problem(&wrong).starts_with("line 5: found f \"mix\""));
+    assert!(problem(&wrong).starts_with(
+        "line 5: expected read, write, cas, get, put, append, acquire or release, found f \"mix\""
+    ));
 }
 
 #[test]
@@ -309,8 +305,7 @@ fn a_read_that_is_ok_says_what_it_returned() {
 {"process":0,"type":"ok","f":"read","result":3}"#;
     assert_eq!(
         problem(text),
-        "line 2: found a read that is ok without value, required is what it returned, or nil; \
-         where another field holds it, --read-value names that"
+        "line 2: expected the returned value or nil, found a successful read without value; if another field holds the value, name it with --read-value"
     );
     let named = |name: &str| ReadOptions {
         read_value: Some(name.to_owned()),
@@ -322,19 +317,24 @@ fn a_read_that_is_ok_says_what_it_returned() {
         Completion::Returned(Value::Int(3))
     );
     let issue = read_with(text.as_bytes(), &named("answer")).unwrap_err();
-    assert!(issue.to_string().contains("ok without answer"), "{issue}");
+    assert!(
+        issue.to_string().contains("successful read without answer"),
+        "{issue}"
+    );
     let edn =
         "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :result :a :value 7}";
     let history = read_as(edn, &named("result")).history;
     let returned = Completion::Returned(Value::Form(":a".to_owned()));
     assert_eq!(history.operations[0].outcome, returned);
     let log = "0 :invoke :read nil\n0 :ok :read";
-    assert!(problem(log).starts_with("line 2: found a read that is ok without value"));
+    assert!(problem(log).starts_with(
+        "line 2: expected the returned value or nil, found a successful read without value"
+    ));
     let issue = read_with(log.as_bytes(), &named("result")).unwrap_err();
     assert!(
         issue
             .to_string()
-            .starts_with("line 1: found a line of a jepsen.log"),
+            .starts_with("line 1: expected JSON objects or EDN maps, found a jepsen.log line"),
         "{issue}"
     );
     assert_eq!(

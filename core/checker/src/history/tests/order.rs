@@ -144,12 +144,12 @@ fn an_index_stands_once() {
         line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 3");
     assert_eq!(
         problem(&text),
-        "line 2: found index 3, allowed is each index once, and line 1 has it"
+        "line 2: expected unique indices, found index 3 again (first on line 1)"
     );
     let wrong = line("invoke", "0", "read", ":index -1");
     assert_eq!(
         problem(&wrong),
-        "line 1: found index -1, allowed is a whole number, 0 or more"
+        "line 1: expected a non-negative integer, found index -1"
     );
 }
 

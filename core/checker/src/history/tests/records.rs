@@ -128,43 +128,43 @@ fn records_that_are_refused() {
     for (text, says) in [
         (
             read.replace("\"return\":2", "\"return\":0"),
-            "line 1: found a return before the call",
+            "line 1: expected a return time at or after the call time",
         ),
         (
             read.replace("\"call\":1", "\"call\":\"now\""),
-            "line 1: found call \"now\", allowed is a whole number of nanoseconds",
+            "line 1: expected a non-negative integer (nanoseconds), found call \"now\"",
         ),
         (
             read.replace("\"output\":3,", ""),
-            "line 1: found a read that is ok without output",
+            "line 1: expected the returned value or nil, found a successful read without output",
         ),
         (
             read.replace("\"output\":3", "\"output\":{}"),
-            "line 1: found a read that is ok without a value in its output",
+            "line 1: expected the returned value or nil, found a successful read without a value in its output",
         ),
         (
             read.replace("\"get\"", "7"),
-            "line 1: found op 7, allowed is get",
+            "line 1: expected get, put, append, read, write, cas, acquire, release, 0 (get), 1 (put) or 2 (append or cas), found op 7",
         ),
         (
             read.replace("\"op\"", "\"what\""),
-            "line 1: found an input without op",
+            "line 1: expected an op (get",
         ),
         (
             read.replace("{\"op\":\"get\"}", "3"),
-            "line 1: found input 3, allowed is an object",
+            "line 1: expected an object with op, key and value, found input 3",
         ),
         (
             format!("{event}\n{read}"),
-            "line 2: found an event among records",
+            "line 2: expected either invocation and completion events or whole-operation records",
         ),
         (
             format!("{read}\n{event}"),
-            "line 2: found an event among records",
+            "line 2: expected either invocation and completion events or whole-operation records",
         ),
         (
             read.replace("\"get\"", "\"cas\""),
-            "line 1: found value of a cas nil, allowed is a pair",
+            "line 1: expected a pair [expected new], found cas value nil",
         ),
     ] {
         assert!(problem(&text).starts_with(says), "{}", problem(&text));
@@ -175,7 +175,9 @@ fn records_that_are_refused() {
     };
     let issue = read_with(read.as_bytes(), &tuples).unwrap_err().to_string();
     assert!(
-        issue.starts_with("line 1: found a record of a whole operation"),
+        issue.starts_with(
+            "line 1: expected --keys field or --keys none, found a whole-operation record"
+        ),
         "{issue}"
     );
     let named = ReadOptions {

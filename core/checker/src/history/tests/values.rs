@@ -192,33 +192,78 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
 #[test]
 fn data_that_is_none_is_refused() {
     for (value, says) in [
-        (
-            "##Foo",
-            "found \"##Foo\", allowed is ##Inf, ##-Inf or ##NaN",
-        ),
+        ("##Foo", "expected ##Inf, ##-Inf or ##NaN, found \"##Foo\""),
         (
             "^{:a 1}",
-            "found metadata, allowed is metadata before the value that it describes",
+            "expected a value after the metadata, found metadata",
         ),
-        ("^3 4", "found \"^3\", allowed is metadata such as"),
-        ("{:a 1 :a 2}", "found :a twice, allowed is each name"),
-        ("#{1 1N}", "found 1 twice"),
-        ("#:a[1]", "found \"#:a\", allowed is a map with a namespace"),
-        ("#:a{:b 1 :a/b 2}", "found :a/b twice"),
-        ("{:a}", "found \"}\", allowed is a value"),
-        ("12abc", "found \"12abc\", allowed is a number such as"),
-        ("010", "found \"010\", allowed is a number such as"),
-        ("1/0", "found \"1/0\", allowed is a number"),
-        ("1.5N", "found \"1.5N\", allowed is a number"),
-        (":", "found \":\", allowed is a keyword"),
-        ("::a", "found \"::a\", allowed is a keyword"),
-        ("@a", "found \"@a\", allowed is a value"),
-        ("\\abc", "found \"\\abc\", allowed is a character"),
-        ("\\ud800", "found \"\\ud800\", allowed is a character"),
-        ("\"\\q\"", "found \"\\q\", allowed is \\n"),
-        ("\"\\ud800\"", "found \"\\u\", allowed is \\n"),
-        ("\"\\u12\"", "found \"\\u\", allowed is \\n"),
-        ("#<Foo>", "found \"#<\", allowed is a set"),
+        (
+            "^3 4",
+            "expected metadata such as ^{:a 1} or ^:a, found \"^3\"",
+        ),
+        (
+            "{:a 1 :a 2}",
+            "expected unique map keys and set elements, found :a twice",
+        ),
+        (
+            "#{1 1N}",
+            "expected unique map keys and set elements, found 1 twice",
+        ),
+        (
+            "#:a[1]",
+            "expected a namespaced map such as #:a{:b 1}, found \"#:a\"",
+        ),
+        (
+            "#:a{:b 1 :a/b 2}",
+            "expected unique map keys and set elements, found :a/b twice",
+        ),
+        ("{:a}", "expected a value, found \"}\""),
+        (
+            "12abc",
+            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"12abc\"",
+        ),
+        (
+            "010",
+            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"010\"",
+        ),
+        (
+            "1/0",
+            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"1/0\"",
+        ),
+        (
+            "1.5N",
+            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"1.5N\"",
+        ),
+        (":", "expected a keyword such as :a or :b/c, found \":\""),
+        (
+            "::a",
+            "expected a keyword such as :a or :b/c, found \"::a\"",
+        ),
+        ("@a", "expected a value, found \"@a\""),
+        (
+            "\\abc",
+            "expected a character such as \\a, \\newline or \\u03bb, found \"\\abc\"",
+        ),
+        (
+            "\\ud800",
+            "expected a character such as \\a, \\newline or \\u03bb, found \"\\ud800\"",
+        ),
+        (
+            "\"\\q\"",
+            "expected an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb), found \"\\q\"",
+        ),
+        (
+            "\"\\ud800\"",
+            "expected an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb), found \"\\u\"",
+        ),
+        (
+            "\"\\u12\"",
+            "expected an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb), found \"\\u\"",
+        ),
+        (
+            "#<Foo>",
+            "expected a set #{...}, a tag such as #inst, #_ or ##Inf, found \"#<\"",
+        ),
     ] {
         let text = format!("{{:process 0 :type :invoke :f :write :value {value}}}");
         let issue = problem(&text);
@@ -230,15 +275,15 @@ fn data_that_is_none_is_refused() {
     for (value, says) in [
         (
             r#"{"a":1,"a":2}"#,
-            "found \"a\" twice, allowed is each name of an object once",
+            "expected unique object keys, found \"a\" twice",
         ),
         (
             "1e9999999999999999999",
-            "found the number 1e9999999999999999999, allowed is a smaller exponent",
+            "expected a number with a smaller exponent, found 1e9999999999999999999",
         ),
         (
             r#""\ud800""#,
-            "found \"\"\\ud800\"\", allowed is a JSON value",
+            "expected a JSON value, found \"\"\\ud800\"\"",
         ),
     ] {
         let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#);
@@ -252,7 +297,7 @@ fn data_that_is_none_is_refused() {
     let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{deep}}}"#);
     assert_eq!(
         problem(&text),
-        "line 1: found deeper nesting, allowed is at most 64 levels"
+        "line 1: expected at most 64 levels of nesting, found more"
     );
 }
 
@@ -267,7 +312,9 @@ fn keys_and_processes_may_be_long_numbers() {
         ["18446744073709551616", "18446744073709551617"]
     );
     assert_eq!(history.keys.len(), 2);
-    assert!(problem(&line("1.5")).starts_with("line 1: found process 1.5, allowed is"));
+    assert!(
+        problem(&line("1.5")).starts_with("line 1: expected a number or a name, found process 1.5")
+    );
 }
 
 /// Fields that mean nothing here may hold anything, and end where they end.
@@ -359,7 +406,7 @@ fn broken_values_on_a_command_line_are_refused() {
     ] {
         let refused = text.parse::<Value>().unwrap_err();
         assert!(
-            refused.contains("a text that looks like EDN stands in quotes"),
+            refused.contains("quote a string that looks like EDN"),
             "{text}: {refused}"
         );
     }

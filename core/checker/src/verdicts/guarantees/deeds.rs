@@ -85,7 +85,7 @@ impl Deeds {
                     operation,
                     &format!("found {}", operation.call),
                     guarantee,
-                    "read, write and compare-and-set",
+                    "read, write or compare-and-set",
                 ));
             }
             list.extend(numbers.deed(index, operation));
@@ -147,18 +147,21 @@ impl Deeds {
             &history.operations[index as usize]
         };
         let before = match first {
-            Source::Deed(place) => format!("after that on line {}", operation(place).source),
-            Source::Start | Source::Nobody => "which was there from the beginning".to_owned(),
+            Source::Deed(place) => format!(
+                "which repeats the write on line {}",
+                operation(place).source
+            ),
+            Source::Start | Source::Nobody => "which repeats the initial value".to_owned(),
         };
         let second = operation(second);
         refused(
             second,
             &format!(
-                "found another {}, {before}, and somebody who found that value",
+                "found another {}, {before}, and an operation observed that value; check sequential or linearizable consistency instead",
                 second.call
             ),
             guarantee,
-            "a value of its own for every write of a key, or the consistency sequential or linearizable",
+            "a unique value for each write to a key",
         )
     }
 }
@@ -216,7 +219,7 @@ fn refused(operation: &Operation, found: &str, guarantee: Guarantee, allowed: &s
     Issue {
         path: format!("line {}", operation.source),
         problem: format!(
-            "{found}; allowed with the consistency {} is {allowed}",
+            "expected {allowed} for the {} check, {found}",
             guarantee.name()
         ),
     }

@@ -87,10 +87,13 @@ impl Guarantee {
             Self::Linearizable => ("Linearizable", "Not linearizable"),
             Self::Sequential => ("Sequentially consistent", "Not sequentially consistent"),
             Self::Causal => ("Causally consistent", "Not causally consistent"),
-            Self::ReadYourWrites => ("Clients read their writes", "A client misses its own write"),
-            Self::MonotonicReads => ("Reads are monotonic", "Reads are not monotonic"),
-            Self::MonotonicWrites => ("Writes are monotonic", "Writes are not monotonic"),
-            Self::WritesFollowReads => ("Writes follow reads", "Writes do not follow reads"),
+            Self::ReadYourWrites => ("Read-your-writes satisfied", "Read-your-writes violated"),
+            Self::MonotonicReads => ("Monotonic reads satisfied", "Monotonic reads violated"),
+            Self::MonotonicWrites => ("Monotonic writes satisfied", "Monotonic writes violated"),
+            Self::WritesFollowReads => (
+                "Writes-follow-reads satisfied",
+                "Writes-follow-reads violated",
+            ),
         };
         if holds { well } else { badly }
     }
@@ -131,7 +134,7 @@ pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Resu
         },
         Holds::Undecided => Finding {
             holds,
-            says: "Undecided: the limit of steps was reached.".to_owned(),
+            says: "Inconclusive: the search reached its step limit.".to_owned(),
             violation: None,
         },
     })

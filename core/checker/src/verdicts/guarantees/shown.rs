@@ -10,14 +10,14 @@ use crate::verdicts::evidence::client;
 pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
     let how = match guarantee {
         Guarantee::Linearizable | Guarantee::Sequential => {
-            "one order, which keeps that of each client, explains what everybody found"
+            "a total order that preserves each client's order explains every read"
         }
-        Guarantee::Causal => "nobody found an effect without its causes",
-        Guarantee::ReadYourWrites => "nobody found an older value than it had written",
-        Guarantee::MonotonicReads => "nobody found an older value than it had found before",
-        Guarantee::MonotonicWrites => "nobody saw the writes of a client in another order",
+        Guarantee::Causal => "no client observed an effect without its causes",
+        Guarantee::ReadYourWrites => "no client read a value older than its own last write",
+        Guarantee::MonotonicReads => "no client read a value older than its previous read",
+        Guarantee::MonotonicWrites => "no client observed another client's writes out of order",
         Guarantee::WritesFollowReads => {
-            "nobody saw a write and missed what its client had found before"
+            "no client observed a write without the writes that its author had read"
         }
     };
     let count = match history.operations.len() {
@@ -25,7 +25,7 @@ pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) ->
         count => format!("{count} operations"),
     };
     let rest = if is_partial && guarantee != Guarantee::Sequential {
-        " What failed compare-and-sets saw was not judged."
+        " Failed compare-and-set operations were not checked."
     } else {
         ""
     };
@@ -59,9 +59,9 @@ pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> St
         shows.insert_str(0, "but ");
     }
     let end = match operations.len() {
-        1 => ", and nobody had written that value".to_owned(),
+        1 => ", but no operation wrote that value".to_owned(),
         2..=MOST => String::new(),
-        count => format!("; {count} operations show it together"),
+        count => format!("; the proof involves {count} operations"),
     };
     format!("{}{end}.", told.join("; "))
 }
@@ -74,15 +74,22 @@ fn deed(history: &History, operation: &Operation) -> String {
         key => format!(" {word} {key}"),
     };
     let what = match (&operation.call, &operation.outcome) {
-        (Call::Read, Completion::Returned(value)) => format!("read {value}{}", of_key("from")),
+        (Call::Read, Completion::Returned(value)) => {
+            format!("read value {value}{}", of_key("from"))
+        }
         (Call::Read, _) => format!("read{}", of_key("from")),
-        (Call::Write(value) | Call::Append(value), _) => format!("wrote {value}{}", of_key("to")),
+        (Call::Write(value) | Call::Append(value), _) => {
+            format!("wrote value {value}{}", of_key("to"))
+        }
         (call @ (Call::Acquire | Call::Release), _) => format!("{call}{}", of_key("of")),
         (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
-            format!("did not find {expected}{}", of_key("in"))
+            format!(
+                "failed a compare-and-set expecting value {expected}{}",
+                of_key("in")
+            )
         }
         (Call::CompareAndSet { expected, new }, _) => {
-            format!("replaced {expected} by {new}{}", of_key("in"))
+            format!("replaced value {expected} with {new}{}", of_key("in"))
         }
     };
     format!("{what} (line {})", operation.source)

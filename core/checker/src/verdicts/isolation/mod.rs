@@ -134,17 +134,17 @@ impl Anomaly {
     pub const fn name(self) -> &'static str {
         match self {
             Self::DirtyWrite => "a dirty write",
-            Self::AbortedRead => "a read of what was aborted",
-            Self::IntermediateRead => "a read in the middle of a transaction",
-            Self::CircularInformation => "a circle of reads",
+            Self::AbortedRead => "an aborted read",
+            Self::IntermediateRead => "an intermediate read",
+            Self::CircularInformation => "cyclic information flow",
             Self::LostUpdate => "a lost update",
             Self::ReadSkew => "read skew",
             Self::WriteSkew => "write skew",
-            Self::AntiDependencyCycle => "a circle of overwritten reads",
-            Self::ReorderedWrite => "a write out of order",
+            Self::AntiDependencyCycle => "an anti-dependency cycle",
+            Self::ReorderedWrite => "an out-of-order write",
             Self::FutureRead => "a read from the future",
             Self::StaleRead => "a stale read",
-            Self::StaleReads => "a circle of stale reads",
+            Self::StaleReads => "a cycle of stale reads",
         }
     }
 

@@ -9,6 +9,9 @@ use super::model::expected;
 use super::options::{FailedCas, Model, Options};
 use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value, decimals};
 
+/// The source of a simulated operation that belongs to no client request.
+pub(super) const NO_REQUEST: u32 = u32::MAX;
+
 /// Explains why the operations `shown` cannot be ordered; `last` is the one that shows it, `all` are those of the key.
 pub(super) fn sentence(
     history: &History,
@@ -31,7 +34,7 @@ pub(super) fn sentence(
     };
     let more = match shown.len() {
         0..=3 => String::new(),
-        count => format!("; {count} operations show it together"),
+        count => format!("; the proof involves {count} operations"),
     };
     let saw = case.saw();
     let against = case.against();
@@ -63,16 +66,21 @@ impl Case<'_> {
         let (client, at) = (self.client(self.last), self.at(self.completed));
         match (&self.last.call, &self.last.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("read by {client} {at} returned {value}")
+                format!("the read by {client} {at} returned {}", named(value))
             }
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
             {
-                let call = &self.last.call;
-                format!("{call} by {client} {at} failed, as if the value were not {expected}")
+                let call = action(&self.last.call);
+                format!(
+                    "the {call} by {client} {at} failed as if the key did not hold {}",
+                    named(expected)
+                )
             }
-            (call @ Call::CompareAndSet { .. }, _) => format!("{call} by {client} {at} succeeded"),
-            (call, _) => format!("{call} by {client} completed {at}"),
+            (call @ Call::CompareAndSet { .. }, _) => {
+                format!("the {} by {client} {at} succeeded", action(call))
+            }
+            (call, _) => format!("the {} by {client} completed {at}", action(call)),
         }
     }
 
@@ -123,7 +131,10 @@ impl Case<'_> {
         match self.all.iter().find(is_next) {
             None => " and did not release it".to_owned(),
             Some(release) if release.invoked > self.completed => {
-                format!(" and began to release it only {}", self.at(release.invoked))
+                format!(
+                    "; its release was invoked only {}",
+                    self.at(release.invoked)
+                )
             }
             Some(_) => String::new(),
         }
@@ -151,10 +162,10 @@ impl Case<'_> {
             .iter()
             .filter(|operation| writes(operation) == Some(value));
         match writers.next() {
-            None => Some(format!(", but nothing had written {value}")),
+            None => Some(format!(", but no operation wrote {}", named(value))),
             Some(first) if first.invoked > self.completed => Some(format!(
                 ", but the {} by {} was invoked only {}",
-                first.call,
+                action(&first.call),
                 self.client(first),
                 self.at(first.invoked)
             )),
@@ -175,7 +186,7 @@ impl Case<'_> {
         let lost = self.before().filter(is_lost).last()?;
         Some(format!(
             ", but the {} by {} had completed {}",
-            lost.call,
+            action(&lost.call),
             self.client(lost),
             self.at(lost.known().unwrap_or_default())
         ))
@@ -203,7 +214,7 @@ impl Case<'_> {
     fn because_of(&self, blocker: &Operation, sought: Option<&Value>) -> String {
         let as_if = match sought {
             Some(value) if *value == self.options.initial && !self.is_written(value) => {
-                ", as if nothing had been written"
+                ", as if the key had never been written"
             }
             _ => "",
         };
@@ -213,9 +224,15 @@ impl Case<'_> {
         );
         match (&blocker.call, &blocker.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("{as_if}, but a read by {client} had returned {value} {at}")
+                format!(
+                    "{as_if}, but a read by {client} had already returned {} {at}",
+                    named(value)
+                )
             }
-            (call, _) => format!("{as_if}, but the {call} by {client} had completed {at}"),
+            (call, _) => format!(
+                "{as_if}, but the {} by {client} had completed {at}",
+                action(call)
+            ),
         }
     }
 
@@ -236,10 +253,10 @@ impl Case<'_> {
             .collect();
         match (others.is_empty(), expected(self.last)) {
             (true, Some(value)) if *value == self.options.initial => {
-                format!(", but the value had been {value} from the beginning")
+                format!(", but the key had held {} since the start", named(value))
             }
-            (true, _) => ", which no order of the other operations allows".to_owned(),
-            (false, _) => format!(", which cannot be ordered with {}", others.join(", ")),
+            (true, _) => ", which no ordering of the other operations explains".to_owned(),
+            (false, _) => format!(", which conflicts with {}", others.join(", ")),
         }
     }
 
@@ -248,16 +265,19 @@ impl Case<'_> {
         let client = self.client(operation);
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("the read of {value} by {client} {at}")
+                format!("the read of {} by {client} {at}", named(value))
             }
-            (call, Completion::Mismatch) => format!("the failed {call} by {client} {at}"),
-            (call, _) => format!("the {call} by {client} {at}"),
+            (call, Completion::Mismatch) => format!("the failed {} by {client} {at}", action(call)),
+            (call, _) => format!("the {} by {client} {at}", action(call)),
         }
     }
 
     fn client(&self, operation: &Operation) -> String {
         let Some(name) = self.history.processes.get(operation.process as usize) else {
-            return format!("request {}", operation.source);
+            return match operation.source {
+                NO_REQUEST => "a background task".to_owned(),
+                request => format!("request #{request}"),
+            };
         };
         if name.bytes().all(|byte| byte.is_ascii_digit()) {
             format!("client {name}")
@@ -283,6 +303,47 @@ impl Case<'_> {
         let decimals = decimals(near.map(Moment::nanos));
         format!("at {}", moment.seconds(decimals))
     }
+}
+
+/// A value, labelled so that it cannot be mistaken for a request number.
+fn named(value: &Value) -> String {
+    match value {
+        Value::Nil => value.to_string(),
+        _ => format!("value {value}"),
+    }
+}
+
+/// A call with its values labelled.
+fn action(call: &Call) -> String {
+    match call {
+        Call::Write(value) => format!("write of {}", named(value)),
+        Call::Append(value) => format!("append of {}", named(value)),
+        Call::CompareAndSet { expected, new } => {
+            format!("compare-and-set from {} to {}", named(expected), named(new))
+        }
+        Call::Read | Call::Acquire | Call::Release => call.to_string(),
+    }
+}
+
+/// The index of the write that explains the value which `reader` returned or expected.
+///
+/// Among several writes of that value, prefers one in `proof`, then the last one invoked before `reader` completed, then the first.
+pub(super) fn origin(history: &History, proof: &[usize], reader: &Operation) -> Option<usize> {
+    let value = match &reader.outcome {
+        Completion::Returned(value) => value,
+        _ => expected(reader)?,
+    };
+    let operations = &history.operations;
+    let is_writer = |index: &usize| {
+        let operation = &operations[*index];
+        operation.key == reader.key && writes(operation) == Some(value)
+    };
+    let is_in_time = |index: &usize| Some(operations[*index].invoked) <= reader.known();
+    let explains = |index: &usize| is_writer(index) && is_in_time(index);
+    let in_proof = proof.iter().copied().find(explains);
+    in_proof
+        .or_else(|| (0..operations.len()).rfind(explains))
+        .or_else(|| (0..operations.len()).find(is_writer))
 }
 
 /// The value that an operation writes, or may write.

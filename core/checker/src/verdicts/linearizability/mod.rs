@@ -62,6 +62,26 @@ pub struct Violation {
     pub says: String,
 }
 
+impl Violation {
+    /// The operations to show, as ascending indices: [`Self::operations`] and the write of each value that they observed.
+    ///
+    /// The minimal set omits a write whose outcome does not matter, such as a concurrent write or one that timed out.
+    pub fn with_writes(&self, history: &History) -> Vec<usize> {
+        let mut shown = self.operations.clone();
+        // A set that is not minimal can be as long as the history, and each look-up scans the history.
+        for index in self.operations.iter().rev().take(MAX_EXPLAINED) {
+            let reader = &history.operations[*index];
+            shown.extend(explain::origin(history, &self.operations, reader));
+        }
+        netsplit_base::sort::ascending(&mut shown);
+        shown.dedup();
+        shown
+    }
+}
+
+/// The maximum number of operations of a proof whose values are traced back to a write.
+const MAX_EXPLAINED: usize = 64;
+
 /// Checks a history.
 ///
 /// # Errors
@@ -123,12 +143,8 @@ fn earliest(operations: &[&Operation]) -> usize {
 /// The finding as a verdict: requests and processes are those of the recording that the history was made from.
 pub fn verdict(history: &History, finding: &Finding) -> Verdict {
     let evidence = finding.violation.as_ref().map(|violation| {
-        let operations = || {
-            violation
-                .operations
-                .iter()
-                .map(|index| &history.operations[*index])
-        };
+        let shown = violation.with_writes(history);
+        let sources = shown.iter().map(|index| history.operations[*index].source);
         let at = history.operations[violation.last]
             .known()
             .unwrap_or_default()
@@ -138,14 +154,16 @@ pub fn verdict(history: &History, finding: &Finding) -> Verdict {
                 Clock::Nanoseconds => at / 1e9,
                 Clock::Lines | Clock::Index => at,
             },
-            requests: operations().map(|operation| operation.source).collect(),
+            requests: sources
+                .filter(|source| *source != explain::NO_REQUEST)
+                .collect(),
             processes: Vec::new(),
             says: violation.says.clone(),
         }
     });
     Verdict {
         id: "linearizable".to_owned(),
-        name: "Linearizable".to_owned(),
+        name: "Linearizability".to_owned(),
         holds: finding.holds,
         says: finding.says.clone(),
         evidence,
@@ -161,7 +179,7 @@ pub(super) fn allowed(history: &History, options: &Options) -> Result<(), Issue>
         Some(operation) => Err(Issue {
             path: explain::place(history, operation),
             problem: format!(
-                "found {}, allowed by the model {} is {}",
+                "expected {2} for model {1}, found {0}",
                 operation.call,
                 model.name(),
                 model.calls()
@@ -219,7 +237,7 @@ fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
         _ => (
             Holds::Undecided,
             format!(
-                "Undecided: with {undecided} of {keys} keys left open, the limit of steps was reached."
+                "Inconclusive: the search reached its step limit with {undecided} of {keys} keys unchecked."
             ),
         ),
     };
@@ -237,7 +255,9 @@ fn ordered(operations: usize, keys: usize) -> String {
         _ => (format!("{operations} operations"), "fit"),
     };
     match keys {
-        1 => format!("Linearizable: {count} on one key {fit} into one order."),
-        _ => format!("Linearizable: {count} on {keys} keys {fit} into one order for each key."),
+        1 => format!("Linearizable: {count} on one key {fit} a valid sequential order."),
+        _ => format!(
+            "Linearizable: {count} on {keys} keys {fit} a valid sequential order for each key."
+        ),
     }
 }

@@ -214,7 +214,7 @@ mod tests {
         assert_eq!("observed".parse(), Ok(FailedCas::Observed));
         assert_eq!("no-effect".parse(), Ok(FailedCas::NoEffect));
         let refused = "none".parse::<Nil>().unwrap_err();
-        assert_eq!(refused, "found \"none\", allowed is absent or unknown");
+        assert_eq!(refused, "expected absent or unknown, found \"none\"");
     }
 
     #[test]

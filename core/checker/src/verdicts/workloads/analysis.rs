@@ -172,7 +172,7 @@ impl<'a> Analysis<'a> {
     pub(super) fn check_visible(&mut self, read: &Read<'_>, id: WriteId) -> Result<(), Anomaly> {
         let write = *self.write(id);
         if write.writer == read.reader && read.own < Some(id) {
-            let text = format!("but writes {} only afterwards", write.value);
+            let text = format!("but writes {} only later", write.value);
             return Err(read.anomaly(Kind::FutureRead, &text));
         }
         if !self.allows_dirty_reads() && !self.is_committed[write.writer as usize] {
@@ -215,13 +215,16 @@ impl<'a> Analysis<'a> {
     pub(super) fn finish(mut self, has_reads: bool, max_steps: u64) -> (Judgement, Vec<String>) {
         let (count, name) = (self.steps.len(), self.level.name());
         let inconclusive = |reason: &str| {
-            let says = format!("{count} transactions: inconclusive. {reason}");
+            let says = format!(
+                "{}: inconclusive. {reason}",
+                crate::verdicts::counted(count, "transaction")
+            );
             (Judgement::undecided(&says), Vec::new())
         };
         if !self.steps.iter().any(|step| step.end == End::Done) {
-            return inconclusive("No transaction has succeeded.");
+            return inconclusive("No transaction succeeded.");
         } else if !has_reads {
-            return inconclusive("No read has succeeded.");
+            return inconclusive("No read succeeded.");
         }
         let observed = self.observations();
         self.anomalies.cycle = if self.anomalies.is_empty() {
@@ -244,7 +247,10 @@ impl<'a> Analysis<'a> {
         };
         let judgement = Judgement {
             holds,
-            says: format!("{count} transactions: {not}{name}."),
+            says: format!(
+                "{}: {not}{name}.",
+                crate::verdicts::counted(count, "transaction")
+            ),
             evidence: self.anomalies.evidence(self.steps, &self.keys),
         };
         (judgement, self.anomalies.codes())

@@ -34,8 +34,8 @@ impl Kind {
             Self::AbortedRead => ("An aborted read", "G1a"),
             Self::IntermediateRead => ("An intermediate read", "G1b"),
             Self::GarbageRead => ("A garbage read", "garbage-read"),
-            Self::DuplicateElements => ("A duplicated write", "duplicate-elements"),
-            Self::FutureRead => ("A read of a later own write", "future-read"),
+            Self::DuplicateElements => ("A duplicate write", "duplicate-elements"),
+            Self::FutureRead => ("A read of the transaction's own later write", "future-read"),
             Self::IncompatibleOrder => ("An inconsistent version order", "incompatible-order"),
             Self::Internal => ("An internal inconsistency", "internal"),
             Self::LostUpdate => ("A lost update", "lost-update"),
@@ -155,12 +155,12 @@ impl Names<'_> {
         let omitted = match cycle.length - cycle.edges.len() {
             0 => String::new(),
             _ => format!(
-                " The cycle returns to line {} after {} dependencies in all.",
+                " The cycle returns to line {} after {} dependencies in total.",
                 self.steps[cycle.edges[0].from as usize].line, cycle.length
             ),
         };
         let assumed = if cycle.assumes_order {
-            " Reads do not show the order of all writes; every other order has a forbidden cycle too."
+            " The reads do not determine the order of all writes, but every possible order has a forbidden cycle."
         } else {
             ""
         };
@@ -182,7 +182,7 @@ impl Names<'_> {
             ),
             Dependency::Read => (
                 "wr",
-                format!("Line {to} read of key {key} what line {from} wrote."),
+                format!("Line {to} read the value that line {from} wrote to key {key}."),
             ),
             Dependency::ReadBefore => (
                 "rw",
@@ -192,7 +192,10 @@ impl Names<'_> {
                 "so",
                 format!("Line {to} follows line {from} in the same process."),
             ),
-            Dependency::RealTime => ("rt", format!("Line {from} had ended when line {to} began.")),
+            Dependency::RealTime => (
+                "rt",
+                format!("Line {from} completed before line {to} started."),
+            ),
         };
         Link {
             from: one.turns.0,

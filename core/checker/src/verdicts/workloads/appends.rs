@@ -19,7 +19,7 @@ use crate::verdicts::linearizability::Options;
 const SYNTAX: Syntax = Syntax {
     write: "append",
     shape: "transactions of [:append key element] and [:r key nil]",
-    unique: "each element of a list once",
+    unique: "a unique element for each append to a list",
 };
 
 /// The longest valid read of a key so far.

@@ -15,7 +15,7 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
         match (step.function.as_str(), step.end) {
             ("read", End::Done) => {}
             ("read" | "transfer", _) => continue,
-            _ => return Err(unknown(step, "read and transfer")),
+            _ => return Err(unknown(step, "read or transfer")),
         }
         reads += 1;
         let balances = balances(step)?;
@@ -25,38 +25,44 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
         let (total, first) = *total.get_or_insert((expected, step));
         let line = step.line;
         if sum != total {
-            let says = format!("Line {line} reads {sum} in all, and {total} was there before.");
+            let says = format!(
+                "Line {line} reads a total balance of {sum}; the expected total is {total}."
+            );
             let mut shown = vec![first, step];
             shown.dedup();
             evidence.push(Fault::shown_by(&shown, says));
         } else if let Some(low) = balances.iter().find(|balance| **balance < 0) {
-            let says = format!("Line {line} reads a balance of {low}.");
+            let says = format!("Line {line} reads a negative balance of {low}.");
             evidence.push(Fault::shown_by(&[step], says));
         }
     }
     let Some((total, _)) = total.filter(|_| accounts > 0) else {
-        return Ok(Judgement::undecided(
-            "No read of the accounts has succeeded.",
-        ));
+        return Ok(Judgement::undecided("No read of the accounts succeeded."));
     };
     if reads == 1 && initial.is_none() && evidence.is_empty() {
         return Ok(Judgement::undecided(
-            "Only one read has succeeded, and no initial balance is given to compare its total with.",
+            "Only one read succeeded, and there is no initial balance to compare its total with.",
         ));
     }
     Ok(Judgement::of(
-        format!("All {reads} reads find {total} in all, and no balance below zero."),
-        format!("{} of {reads} reads are wrong.", evidence.len()),
+        format!(
+            "Every read returns a total of {total} and no negative balance ({} checked).",
+            crate::verdicts::counted(reads, "read")
+        ),
+        format!(
+            "Reads with a wrong total or a negative balance: {} of {reads}.",
+            evidence.len()
+        ),
         evidence,
     ))
 }
 
 fn balances(step: &Step) -> Result<Vec<i64>, Issue> {
     let Tree::Map(accounts) = &step.told else {
-        return Err(unfit(step, "a map from accounts to whole numbers"));
+        return Err(unfit(step, "a map from accounts to integers"));
     };
     let balances = accounts.iter().map(|(_, balance)| balance.number());
     balances
         .collect::<Option<_>>()
-        .ok_or_else(|| unfit(step, "a map from accounts to whole numbers"))
+        .ok_or_else(|| unfit(step, "a map from accounts to integers"))
 }

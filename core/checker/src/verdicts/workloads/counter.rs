@@ -29,7 +29,7 @@ pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
         match step.function.as_str() {
             "add" => {
                 let number = step.asked.number();
-                let number = number.ok_or_else(|| unfit(step, "a whole number"))?;
+                let number = number.ok_or_else(|| unfit(step, "an integer"))?;
                 if step.end != End::Failed {
                     turns.push((begins, Turn::Begins(number)));
                 }
@@ -42,7 +42,7 @@ pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
                 turns.push((ends, Turn::ReadEnds(step)));
             }
             "read" => {}
-            _ => return Err(unknown(step, "add and read")),
+            _ => return Err(unknown(step, "add or read")),
         }
     }
     turns.sort_by_key(|(turn, _)| *turn);
@@ -78,25 +78,32 @@ fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> 
             }
             Turn::ReadEnds(step) => {
                 let found = step.told.number().map(i128::from);
-                let found = found.ok_or_else(|| unfit(step, "a whole number"))?;
+                let found = found.ok_or_else(|| unfit(step, "an integer"))?;
                 let sure = open.remove(&step.turns).unwrap_or(ended);
                 let (least, most) = (sure.up + begun.down, sure.down + begun.up);
                 reads += 1;
                 if !(least..=most).contains(&found) {
                     let line = step.line;
-                    let says =
-                        format!("Line {line} reads {found}, possible are {least} to {most}.");
+                    let says = format!(
+                        "Line {line} reads {found}, outside the possible range of {least} to {most}."
+                    );
                     evidence.push(Fault::shown_by(&[step], says));
                 }
             }
         }
     }
     if reads == 0 {
-        return Ok(Judgement::undecided("No read has succeeded."));
+        return Ok(Judgement::undecided("No read succeeded."));
     }
     Ok(Judgement::of(
-        format!("All {reads} reads find a number that is possible."),
-        format!("{} of {reads} reads find what cannot be.", evidence.len()),
+        format!(
+            "Every read is within the possible range ({} checked).",
+            crate::verdicts::counted(reads, "read")
+        ),
+        format!(
+            "Reads outside the possible range: {} of {reads}.",
+            evidence.len()
+        ),
         evidence,
     ))
 }

@@ -41,7 +41,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     }
     let mut reads: Vec<_> = reads.iter().filter(|one| !one.keys.is_empty()).collect();
     if reads.is_empty() {
-        return Ok(Judgement::undecided("No read has succeeded."));
+        return Ok(Judgement::undecided("No read succeeded."));
     }
     // Without a fork each read of a group sees all that the one before it in this order does.
     sort::by_key(&mut reads, |one| (&one.keys, one.seen.len()));
@@ -57,15 +57,18 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             return Ok(Judgement::undecided(&says));
         }
         if !pairs.any(|two| two[0].keys.len() > 1) {
-            let says = "No group of keys was read twice, so no fork could show.";
+            let says = "No group of keys was read twice, so a long fork could not be detected.";
             return Ok(Judgement::undecided(says));
         }
         if values.is_empty() {
-            return Ok(Judgement::undecided("No write has succeeded or was read."));
+            return Ok(Judgement::undecided("No write succeeded or was read."));
         }
     }
     Ok(Judgement::of(
-        format!("All {} reads agree on the order of writes.", reads.len()),
+        format!(
+            "All reads agree on the order of writes ({} checked).",
+            reads.len()
+        ),
         "Reads disagree on the order of writes.".to_owned(),
         faults,
     ))
@@ -118,7 +121,7 @@ impl<'a> Read<'a> {
             if differs || !["r", "w"].contains(&word) {
                 return Err(unfit(
                     step,
-                    "[:r key nil] or [:w key value], with one value for a key",
+                    "[:r key nil] or [:w key value], with one value per key",
                 ));
             }
             if word == "r" {
@@ -143,7 +146,7 @@ impl<'a> Read<'a> {
 fn fork<'a>(one: &Read<'a>, other: &Read<'a>) -> Option<Fault> {
     let (first, second) = (one.beyond(other)?, other.beyond(one)?);
     let says = format!(
-        "Long fork: Line {} sees key {first} and not key {second}. Line {} sees key {second} and not key {first}.",
+        "Long fork: Line {} sees key {first} but not key {second}. Line {} sees key {second} but not key {first}.",
         one.step.line, other.step.line
     );
     Some(Fault::shown_by(&[one.step, other.step], says))

@@ -99,9 +99,13 @@ impl FromStr for Workload {
     fn from_str(text: &str) -> Result<Self, String> {
         let found = WORKLOADS.iter().find(|(_, name)| *name == text);
         let names = WORKLOADS.map(|(_, name)| name);
-        found
-            .map(|(workload, _)| *workload)
-            .ok_or_else(|| format!("allowed are {}", names.join(", ")))
+        found.map(|(workload, _)| *workload).ok_or_else(|| {
+            format!(
+                "expected one of {}, found \"{}\"",
+                names.join(", "),
+                netsplit_base::params::shorten(text)
+            )
+        })
     }
 }
 
@@ -229,10 +233,7 @@ pub(super) fn check_with_anomalies(
 fn unknown(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
-        problem: format!(
-            "found the operation {}, allowed are {allowed}",
-            step.function
-        ),
+        problem: format!("expected {allowed}, found operation {}", step.function),
     }
 }
 
@@ -241,7 +242,7 @@ fn unfit(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!(
-            "found another value of {}, allowed is {allowed}",
+            "expected {allowed}, found a different value for operation {}",
             step.function
         ),
     }

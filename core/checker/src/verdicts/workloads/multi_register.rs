@@ -59,11 +59,11 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
     let search = Search::new(steps, options)?;
     let mut accesses = search.all.iter().flat_map(|one| &one.accesses);
     if accesses.all(|access| access.writes) {
-        return Ok(Judgement::undecided("No read has succeeded."));
+        return Ok(Judgement::undecided("No read succeeded."));
     }
     let Some(explained) = search.furthest(options.steps) else {
         let says = format!(
-            "No order was found in {} steps, and not all were tried.",
+            "The search reached its limit of {} steps without finding a valid order.",
             options.steps
         );
         return Ok(Judgement::undecided(&says));
@@ -71,8 +71,14 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
     let stuck = search.completions.get(explained);
     let count = steps.len();
     Ok(Judgement::of(
-        format!("{count} transactions: linearizable."),
-        format!("{count} transactions: not linearizable."),
+        format!(
+            "{}: linearizable.",
+            crate::verdicts::counted(count, "transaction")
+        ),
+        format!(
+            "{}: not linearizable.",
+            crate::verdicts::counted(count, "transaction")
+        ),
         Vec::from_iter(stuck.map(|stuck| search.fault(&search.all[*stuck as usize]))),
     ))
 }
@@ -222,7 +228,7 @@ impl<'a> Search<'a> {
             .map(|step| format!("line {}", step.line))
             .collect();
         let sources = if lines.is_empty() {
-            "Nobody had written what it reads".to_owned()
+            "No transaction wrote the values that it read".to_owned()
         } else {
             format!(
                 "Its keys were last written by {}",
@@ -234,7 +240,7 @@ impl<'a> Search<'a> {
         Fault::shown_by(
             &shown,
             format!(
-                "Line {line}, {told}, fits no order of the transactions up to its end. {sources}."
+                "Line {line}, {told}, is inconsistent with every order of the transactions up to its completion. {sources}."
             ),
         )
     }

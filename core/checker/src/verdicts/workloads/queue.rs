@@ -78,7 +78,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
                 }
             }
             "dequeue" | "drain" => {}
-            _ => return Err(unknown(step, "enqueue, dequeue and drain")),
+            _ => return Err(unknown(step, "enqueue, dequeue or drain")),
         }
     }
     let judgement = judge(&counts);
@@ -91,7 +91,7 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
         return None;
     }
     if counts.values().all(|one| one.confirmed + one.taken == 0) {
-        return Some("No element was confirmed or dequeued.");
+        return Some("No element was acknowledged or dequeued.");
     }
     let removals = || steps.iter().filter(|step| step.function != "enqueue");
     if removals().next().is_none() {
@@ -111,10 +111,10 @@ fn judge(counts: &Counts<'_>) -> Judgement {
     let mut evidence = Vec::new();
     for (element, count) in counts {
         if count.taken < count.confirmed {
-            let says = format!("{element} was confirmed, and did not come out.");
+            let says = format!("Element {element} was acknowledged but never dequeued.");
             evidence.push(Fault::shown_by(&[count.first], says));
         } else if count.is_invented() {
-            let says = format!("{element} came out, and nobody had put it in.");
+            let says = format!("Element {element} was dequeued but never enqueued.");
             evidence.push(Fault::shown_by(&[count.first], says));
         }
     }
@@ -124,14 +124,14 @@ fn judge(counts: &Counts<'_>) -> Judgement {
         .filter(|count| count.taken > count.tried && count.tried > 0);
     let again = match again.count() {
         0 => String::new(),
-        count => format!(" {count} came out more often than they were put in."),
+        count => format!(
+            " Duplicate deliveries affected {}.",
+            crate::verdicts::counted(count, "element")
+        ),
     };
     Judgement::of(
-        format!("All {confirmed} confirmed elements came out.{again}"),
-        format!(
-            "{} elements are lost, or should not be there.{again}",
-            evidence.len()
-        ),
+        format!("Every acknowledged element was dequeued ({confirmed} in total).{again}"),
+        format!("Lost or unexpected elements: {}.{again}", evidence.len()),
         evidence,
     )
 }

@@ -20,7 +20,7 @@ use crate::verdicts::linearizability::Options;
 const SYNTAX: Syntax = Syntax {
     write: "w",
     shape: "transactions of [:w key value] and [:r key nil]",
-    unique: "a value of its own for every write of a key",
+    unique: "a unique value for each write to a key",
 };
 
 pub(super) fn check(
@@ -33,7 +33,7 @@ pub(super) fn check(
     for read in &reads {
         let value = read.value.leaf();
         let value =
-            value.ok_or_else(|| unfit(analysis.step(read.reader), "one value of a register"))?;
+            value.ok_or_else(|| unfit(analysis.step(read.reader), "a single register value"))?;
         // Such a read could be of either version.
         if *value == options.initial
             && read.own.is_none()

@@ -26,34 +26,31 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     let sets = sets(steps)?;
     let evidence: Vec<_> = sets.values().flat_map(Set::faults).collect();
     if sets.values().all(|set| set.last.is_none()) {
-        return Ok(Judgement::undecided("No read has succeeded."));
+        return Ok(Judgement::undecided("No read succeeded."));
     }
     let unread = |set: &Set<'_>| set.last.is_none() && !set.known.is_empty();
     if let Some((key, _)) = sets.iter().find(|(_, set)| unread(set))
         && evidence.is_empty()
     {
-        let says = format!("No read of the set of key {key} has succeeded.");
+        let says = format!("No read of the set at key {key} succeeded.");
         return Ok(Judgement::undecided(&says));
     }
     let known: usize = sets.values().map(|set| set.known.len()).sum();
     if known == 0 {
-        return Ok(Judgement::undecided("No element was confirmed or read."));
+        return Ok(Judgement::undecided("No element was acknowledged or read."));
     }
     let well = match sets.values().flat_map(Set::missing).count() {
-        0 => format!("All {known} confirmed elements are there."),
+        0 => format!("Every acknowledged element is present ({known} in total)."),
         late if late == known && evidence.is_empty() => {
             return Ok(Judgement::undecided(
-                "No read began after an element was confirmed.",
+                "No read started after an element was acknowledged.",
             ));
         }
         late => format!(
-            "Nothing is lost, but {late} of {known} elements came too late for the last read."
+            "No element is lost. Elements added too late for the final read: {late} of {known}."
         ),
     };
-    let badly = format!(
-        "{} elements are lost, or should not be there.",
-        evidence.len()
-    );
+    let badly = format!("Lost or unexpected elements: {}.", evidence.len());
     Ok(Judgement::of(well, badly, evidence))
 }
 
@@ -69,7 +66,7 @@ fn sets(steps: &[Step]) -> Result<BTreeMap<&Value, Set<'_>>, Issue> {
     let mut sets: BTreeMap<_, Set<'_>> = BTreeMap::new();
     for step in steps {
         let (key, asked) = if is_keyed {
-            let allowed = "a tuple [key value], as that of the first add";
+            let allowed = "a tuple [key value], as in the first add";
             tuple(&step.asked).ok_or_else(|| unfit(step, allowed))?
         } else {
             (&Value::Nil, &step.asked)
@@ -79,7 +76,7 @@ fn sets(steps: &[Step]) -> Result<BTreeMap<&Value, Set<'_>>, Issue> {
             "add" => set.add(step, asked)?,
             "read" if step.end == End::Done => set.read(step, key)?,
             "read" => {}
-            _ => return Err(unknown(step, "add and read")),
+            _ => return Err(unknown(step, "add or read")),
         }
     }
     Ok(sets)
@@ -140,15 +137,19 @@ impl<'a> Set<'a> {
         let lost = added.filter_map(|(element, told)| {
             let (last, _) = self.last.filter(|(last, _)| told.turns.1 < last.turns.0)?;
             let line = told.line;
-            let says = format!("{element} of line {line} was confirmed, and is gone.");
+            let says =
+                format!("Element {element}, added on line {line}, was acknowledged and then lost.");
             Some(Fault::shown_by(&[told, last], says))
         });
         let known = self.known.iter();
         lost.chain(known.filter_map(|(element, read)| {
             let says = match self.tried.get(*element) {
-                None => format!("{element} is there, and nobody added it."),
+                None => format!("Element {element} was read but never added."),
                 Some(invoked) if *invoked > read.turns.1 => {
-                    format!("Line {} reads {element} before it is added.", read.line)
+                    format!(
+                        "Line {} reads element {element} before it is added.",
+                        read.line
+                    )
                 }
                 Some(_) => return None,
             };

@@ -184,7 +184,7 @@ fn banks_keep_their_total() {
         (good.holds, good.says.as_str()),
         (
             Holds::Yes,
-            "All 2 reads find 20 in all, and no balance below zero."
+            "Every read returns a total of 20 and no negative balance (2 reads checked)."
         )
     );
     assert_eq!(
@@ -269,10 +269,7 @@ fn operations_of_another_workload_are_refused() {
             &Options::default(),
         );
         let problem = refused.unwrap_err().to_string();
-        assert!(
-            problem.starts_with("line 1: found the operation fly, allowed are "),
-            "{problem}"
-        );
+        assert!(problem.starts_with("line 1: expected "), "{problem}");
     }
 }
 
@@ -303,7 +300,7 @@ fn registers_that_change_together_are_read_together() {
     }
     assert_eq!(
         found("ok", half).evidence[0].says,
-        "Line 3, [[read x 1] [read y nil]], fits no order of the transactions up to its end. Its keys were last written by line 1."
+        "Line 3, [[read x 1] [read y nil]], is inconsistent with every order of the transactions up to its completion. Its keys were last written by line 1."
     );
 }
 
@@ -379,7 +376,10 @@ fn only_operations_that_overlap_need_a_process() {
     let read = |events: [&str; 4]| workload::read(events.concat().as_bytes());
     assert_eq!(read([begins, ends, begins, ends]).unwrap().len(), 2);
     let refused = read([begins, begins, ends, ends]).unwrap_err().to_string();
-    assert!(refused.starts_with("line 2: found no process"), "{refused}");
+    assert!(
+        refused.starts_with("line 2: expected a process"),
+        "{refused}"
+    );
 }
 
 #[test]
@@ -416,7 +416,7 @@ fn no_level_allows_a_value_that_nobody_wrote() {
 fn additions_that_nobody_reads_prove_nothing() {
     for workload in [Workload::Counter, Workload::Set] {
         let found = judged(workload, &[("add", "5", "ok", "5")]);
-        assert_eq!(found, Judgement::undecided("No read has succeeded."));
+        assert_eq!(found, Judgement::undecided("No read succeeded."));
     }
 }
 

@@ -13,7 +13,7 @@ pub(super) type Part<'a> = (&'a str, &'a Value, &'a Tree);
 
 /// The small operations of a transaction: as it was told if it happened, else as it asked.
 pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
-    const ALLOWED: &str = "a list of small operations such as [:r 3 nil]";
+    const ALLOWED: &str = "a list of micro-operations such as [:r 3 nil]";
     // Jepsen's test of long forks calls them by what they do.
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
         return Err(unknown(step, "txn"));
@@ -25,7 +25,10 @@ pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
     };
     let parts = told.list().ok_or_else(|| unfit(step, ALLOWED))?;
     if parts.is_empty() && step.asked.list().is_some_and(|asked| !asked.is_empty()) {
-        return Err(unfit(step, "a completion with the invoked operations"));
+        return Err(unfit(
+            step,
+            "a completion with the same micro-operations as its invocation",
+        ));
     }
     let read = parts.iter().map(|one| match one.list() {
         Some([Tree::Leaf(Value::Text(word)), Tree::Leaf(key), value]) => {
@@ -53,7 +56,7 @@ pub(super) fn internal(step: &Step) -> Option<Fault> {
         known.insert(key, value).is_some_and(|last| last != value) && word == "r"
     })?;
     let says = format!(
-        "Internal: Line {} reads another value of key {key} than it has just read or written.",
+        "Internal inconsistency: Line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line
     );
     Some(Fault::shown_by(&[step], says))

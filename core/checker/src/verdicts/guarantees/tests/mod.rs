@@ -125,20 +125,19 @@ fn a_compare_and_set_finds_and_writes() {
 fn the_sentence_tells_who_did_what() {
     assert_eq!(
         says(&OWN_WRITE, Guarantee::ReadYourWrites),
-        "A client misses its own write: client 0 wrote 1 to :x (line 1), then read nil from :x (line 3)."
+        "Read-your-writes violated: client 0 wrote value 1 to :x (line 1), then read value nil from :x (line 3)."
     );
     assert_eq!(
         says(&BACKWARDS, Guarantee::MonotonicReads),
-        "Reads are not monotonic: client 0 wrote 1 to :x (line 1), then wrote 2 to :x (line 3); \
-         but client 1 read 2 from :x (line 5), then read 1 from :x (line 7)."
+        "Monotonic reads violated: client 0 wrote value 1 to :x (line 1), then wrote value 2 to :x (line 3); but client 1 read value 2 from :x (line 5), then read value 1 from :x (line 7)."
     );
     assert_eq!(
         says(&[(0, "read", ":x", "7")], Guarantee::Causal),
-        "Not causally consistent: client 0 read 7 from :x (line 1), and nobody had written that value."
+        "Not causally consistent: client 0 read value 7 from :x (line 1), but no operation wrote that value."
     );
     assert_eq!(
         says(&BUFFERS, Guarantee::Causal),
-        "Causally consistent: in 4 operations, nobody found an effect without its causes."
+        "Causally consistent: in 4 operations, no client observed an effect without its causes."
     );
 }
 
@@ -171,8 +170,7 @@ fn a_value_that_two_have_written_is_refused_where_it_matters() {
     let refused = judge(&twice, Guarantee::Causal).unwrap_err();
     assert_eq!(
         refused.to_string(),
-        "line 3: found another write of 1, after that on line 1, and somebody who found that value; allowed with the consistency causal \
-         is a value of its own for every write of a key, or the consistency sequential or linearizable"
+        "line 3: expected a unique value for each write to a key for the causal check, found another write of 1, which repeats the write on line 1, and an operation observed that value; check sequential or linearizable consistency instead"
     );
     assert_eq!(
         judge(&twice, Guarantee::Sequential).unwrap().holds,
@@ -197,7 +195,7 @@ fn what_failed_compare_and_sets_saw_counts_for_one_order_only() {
     assert!(
         causal
             .says
-            .ends_with("What failed compare-and-sets saw was not judged.")
+            .ends_with("Failed compare-and-set operations were not checked.")
     );
 }
 

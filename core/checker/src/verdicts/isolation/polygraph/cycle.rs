@@ -101,7 +101,7 @@ impl Cycle {
                 .all(|edge| edge.item == self.edges[0].item && edge.dependency != Dependency::Read);
         match (self.class, self.precedence) {
             (Class::G0, Precedence::None) => "A dirty write",
-            (Class::G0, _) => "A write out of order",
+            (Class::G0, _) => "An out-of-order write",
             (Class::G1c, Precedence::None) => "Cyclic information flow",
             (Class::G1c, _) => "A read from the future",
             (Class::GSingle, Precedence::None) if overwrites_own_read => "A lost update",

@@ -102,7 +102,7 @@ fn a_stale_read_names_the_write() {
         + &whole(2, "read", "7", "ok", 12400, 12431);
     assert_eq!(
         says(&text),
-        "Not linearizable: read by client 2 at 12.431 s returned 7, but the write of 9 by client 1 had completed at 12.390 s."
+        "Not linearizable: the read by client 2 at 12.431 s returned value 7, but the write of value 9 by client 1 had completed at 12.390 s."
     );
 }
 
@@ -115,45 +115,45 @@ fn sentences_by_case() {
                 + &whole(1, "write", "2", "ok", 2, 3)
                 + &whole(2, "read", "2", "ok", 4, 5)
                 + &whole(3, "read", "1", "ok", 6, 7),
-            "read by client 3 at 0.007 s returned 1, but the write of 2 by client 1 had completed at 0.003 s.",
+            "the read by client 3 at 0.007 s returned value 1, but the write of value 2 by client 1 had completed at 0.003 s.",
         ),
         (
             whole(1, "read", "5", "ok", 1, 2),
-            "read by client 1 at 0.002 s returned 5, but nothing had written 5.",
+            "the read by client 1 at 0.002 s returned value 5, but no operation wrote value 5.",
         ),
         (
             whole(1, "read", "5", "ok", 1, 2) + &whole(0, "write", "5", "ok", 3, 4),
-            "read by client 1 at 0.002 s returned 5, but the write of 5 by client 0 was invoked only at 0.003 s.",
+            "the read by client 1 at 0.002 s returned value 5, but the write of value 5 by client 0 was invoked only at 0.003 s.",
         ),
         (
             whole(0, "write", "5", "ok", 1, 2) + &whole(1, "read", "null", "ok", 3, 4),
-            "read by client 1 at 0.004 s returned nil, as if nothing had been written, but the write of 5 by client 0 had completed at 0.002 s.",
+            "the read by client 1 at 0.004 s returned nil, as if the key had never been written, but the write of value 5 by client 0 had completed at 0.002 s.",
         ),
         (
             whole(0, "write", "null", "ok", 1, 2)
                 + &whole(0, "write", "5", "ok", 3, 4)
                 + &whole(1, "read", "null", "ok", 5, 6),
-            "read by client 1 at 0.006 s returned nil, but the write of 5 by client 0 had completed at 0.004 s.",
+            "the read by client 1 at 0.006 s returned nil, but the write of value 5 by client 0 had completed at 0.004 s.",
         ),
         (
             whole(0, "cas", "[null, 5]", "fail", 1, 2),
-            "compare-and-set from nil to 5 by client 0 at 0.002 s failed, as if the value were not nil, but the value had been nil from the beginning.",
+            "the compare-and-set from nil to value 5 by client 0 at 0.002 s failed as if the key did not hold nil, but the key had held nil since the start.",
         ),
         (
             whole(0, "write", "5", "ok", 1, 2) + &whole(1, "cas", "[5, 6]", "fail", 3, 4),
-            "compare-and-set from 5 to 6 by client 1 at 0.004 s failed, as if the value were not 5, but the write of 5 by client 0 had completed at 0.002 s.",
+            "the compare-and-set from value 5 to value 6 by client 1 at 0.004 s failed as if the key did not hold value 5, but the write of value 5 by client 0 had completed at 0.002 s.",
         ),
         (
             whole(0, "write", "5", "ok", 1, 2) + &whole(1, "cas", "[4, 6]", "ok", 3, 4),
-            "compare-and-set from 4 to 6 by client 1 at 0.004 s succeeded, but nothing had written 4.",
+            "the compare-and-set from value 4 to value 6 by client 1 at 0.004 s succeeded, but no operation wrote value 4.",
         ),
         (
             whole(0, "append", "\"x\"", "ok", 1, 2) + &whole(1, "get", "\"\"", "ok", 3, 4),
-            "read by client 1 at 0.004 s returned \"\", but the append of \"x\" by client 0 had completed at 0.002 s.",
+            "the read by client 1 at 0.004 s returned value \"\", but the append of value \"x\" by client 0 had completed at 0.002 s.",
         ),
         (
             whole(0, "append", "\"x\"", "ok", 1, 2) + &whole(1, "get", "null", "ok", 3, 4),
-            "read by client 1 at 0.004 s returned nil, but the append of \"x\" by client 0 had completed at 0.002 s.",
+            "the read by client 1 at 0.004 s returned nil, but the append of value \"x\" by client 0 had completed at 0.002 s.",
         ),
     ];
     for (text, expected) in table {
@@ -185,15 +185,14 @@ fn side_by_side(swaps: &[&str]) -> String {
 fn what_nothing_before_it_speaks_against_is_told_with_its_company() {
     assert_eq!(
         says(&side_by_side(&["[null, 1]", "[null, 2]"])),
-        "Not linearizable: compare-and-set from nil to 2 by client 1 at 0.012 s succeeded, \
-         which cannot be ordered with the compare-and-set from nil to 1 by client 0 at 0.011 s."
+        "Not linearizable: the compare-and-set from nil to value 2 by client 1 at 0.012 s succeeded, which conflicts with the compare-and-set from nil to value 1 by client 0 at 0.011 s."
     );
     let back = "[1, null]";
     let there = "[null, 1]";
     let many = says(&side_by_side(&[back, back, there, there, there, there]));
     let parts = [
-        "from nil to 1 by client 5 at 0.016 s succeeded, which cannot be ordered with the",
-        "from nil to 1 by client 4 at 0.015 s; 4 operations show it together.",
+        "from nil to value 1 by client 5 at 0.016 s succeeded, which conflicts with the",
+        "from nil to value 1 by client 4 at 0.015 s; the proof involves 4 operations.",
     ];
     assert!(parts.iter().all(|part| many.contains(part)), "{many}");
 }
@@ -206,8 +205,7 @@ fn a_read_that_saw_more_is_named_as_well_as_a_write() {
         + &whole(3, "read", "1", "ok", 5, 6);
     assert_eq!(
         says(&text),
-        "Not linearizable: read by client 3 at 0.006 s returned 1, \
-         but a read by client 2 had returned 2 at 0.004 s."
+        "Not linearizable: the read by client 3 at 0.006 s returned value 1, but a read by client 2 had already returned value 2 at 0.004 s."
     );
 }
 
@@ -230,7 +228,7 @@ fn what_ends_as_the_last_one_begins_had_not_completed() {
         .says;
     assert_eq!(
         says,
-        "Not linearizable: read by client 3 at 0.004 s returned 1, but the write of 2 by client 1 had completed at 0.001 s; 4 operations show it together."
+        "Not linearizable: the read by client 3 at 0.004 s returned value 1, but the write of value 2 by client 1 had completed at 0.001 s; the proof involves 4 operations."
     );
 }
 
@@ -268,8 +266,7 @@ fn lines_keys_and_names_are_said_where_there_are_any() {
         + &line("Bob", "ok", "read", "y", "7");
     assert_eq!(
         says(&text),
-        "Not linearizable: on key \"x\", read by Cid on line 5 returned nil, as if nothing had been written, \
-         but the write of 5 by Ann had completed on line 2."
+        "Not linearizable: on key \"x\", the read by Cid on line 5 returned nil, as if the key had never been written, but the write of value 5 by Ann had completed on line 2."
     );
 }
 
@@ -296,11 +293,11 @@ fn a_history_that_holds_is_counted() {
     let one = whole(0, "write", "5", "ok", 1, 2) + &whole(1, "read", "5", "ok", 3, 4);
     assert_eq!(
         says(&one),
-        "Linearizable: 2 operations on one key fit into one order."
+        "Linearizable: 2 operations on one key fit a valid sequential order."
     );
     assert_eq!(
         says(&whole(0, "write", "5", "ok", 1, 2)),
-        "Linearizable: 1 operation on one key fits into one order."
+        "Linearizable: 1 operation on one key fits a valid sequential order."
     );
     let on = |key: &str, from: u32| {
         let clients = [(0, from), (1, from + 1)];
@@ -315,7 +312,7 @@ fn a_history_that_holds_is_counted() {
     let two = on("x", 2) + &on("y", 4);
     assert_eq!(
         says(&two),
-        "Linearizable: 4 operations on 2 keys fit into one order for each key."
+        "Linearizable: 4 operations on 2 keys fit a valid sequential order for each key."
     );
 }
 
@@ -326,4 +323,38 @@ fn a_verdict_points_at_requests_and_a_moment() {
     let finding = check(&history, &Options::default()).unwrap();
     let evidence = verdict(&history, &finding).evidence.unwrap();
     assert_eq!((evidence.at, evidence.requests), (0.002, vec![1]));
+}
+
+#[test]
+fn evidence_includes_a_concurrent_or_indeterminate_write_of_an_observed_value() {
+    for end in [String::new(), line(1, "ok", "write", "2", 9_000_000)] {
+        let text = whole(0, "write", "1", "ok", 0, 1)
+            + &line(1, "invoke", "write", "2", 2_000_000)
+            + &whole(2, "read", "2", "ok", 3, 4)
+            + &whole(3, "read", "1", "ok", 5, 6)
+            + &end;
+        let history = crate::history::read(text.as_bytes()).unwrap();
+        let finding = check(&history, &Options::default()).unwrap();
+        let evidence = verdict(&history, &finding).evidence.unwrap();
+        assert_eq!(evidence.requests, [1, 3, 4, 6]);
+        assert_eq!(finding.violation.unwrap().operations, [0, 2, 3]);
+    }
+}
+
+#[test]
+fn a_simulated_proof_labels_requests_and_values_and_hides_the_sentinel() {
+    let text = whole(0, "write", "3", "ok", 1, 2) + &whole(1, "read", "null", "ok", 3, 4);
+    let mut history = crate::history::read(text.as_bytes()).unwrap();
+    history.processes.clear();
+    history.operations[0].source = u32::MAX;
+    history.operations[1].source = 7;
+    let finding = check(&history, &Options::default()).unwrap();
+    let evidence = verdict(&history, &finding).evidence.unwrap();
+    assert_eq!(evidence.requests, [7]);
+    for part in [
+        "read by request #7",
+        "write of value 3 by a background task",
+    ] {
+        assert!(evidence.says.contains(part), "{}", evidence.says);
+    }
 }

@@ -366,7 +366,7 @@ fn a_model_without_the_operation_is_refused() {
     let issue = check(&history(operations), &Options::default()).unwrap_err();
     assert_eq!(
         issue.to_string(),
-        "operation 0: found append of 1, allowed by the model cas-register is read, write or compare-and-set"
+        "operation 0: expected read, write or compare-and-set for model cas-register, found append of 1"
     );
     assert!(
         "sequential"

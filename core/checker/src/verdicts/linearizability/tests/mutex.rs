@@ -57,12 +57,11 @@ fn the_sentence_names_the_owner() {
     assert_eq!(holds, Holds::No);
     assert_eq!(
         text,
-        "Not linearizable: acquire by client 1 completed on line 4, \
-         but client 0 had acquired the lock on line 2 and did not release it."
+        "Not linearizable: the acquire by client 1 completed on line 4, but client 0 had acquired the lock on line 2 and did not release it."
     );
     let (_, text) = says(&[FIRST, SECOND, BACK].concat());
     assert!(
-        text.ends_with("on line 2 and began to release it only on line 5."),
+        text.ends_with("on line 2; its release was invoked only on line 5."),
         "{text}"
     );
 }
