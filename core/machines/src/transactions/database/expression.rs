@@ -138,7 +138,7 @@ impl<'a> Parser<'a> {
         if text.len() > LONGEST {
             let found = text.len();
             return Err(format!(
-                "found an expression of {found} bytes, allowed are {LONGEST}"
+                "expected an expression of at most {LONGEST} bytes, found {found}"
             ));
         }
         let mut parser = Self {
@@ -243,7 +243,7 @@ impl<'a> Parser<'a> {
     fn number(&self, word: &str) -> Result<i64, String> {
         word.parse().map_err(|_| {
             format!(
-                "found {word} at character {}, allowed are whole numbers up to {}",
+                "expected a whole number up to {1}, found {word} at character {0}",
                 self.character(),
                 i64::MAX
             )
@@ -268,7 +268,7 @@ impl<'a> Parser<'a> {
             Some(next) => format!("\"{next}\" at character {}", self.character()),
             None => "the end".to_owned(),
         };
-        format!("found {found}, allowed is {allowed}")
+        format!("expected {allowed}, found {found}")
     }
 }
 
@@ -326,38 +326,38 @@ mod tests {
     #[test]
     fn a_mistake_is_told_at_its_place() {
         for (text, says) in [
-            ("", "found the end, allowed is a number, a name, - or ("),
-            ("a + ", "found the end, allowed is a number, a name, - or ("),
+            ("", "expected a number, a name, - or (, found the end"),
+            ("a + ", "expected a number, a name, - or (, found the end"),
             (
                 "a + * 2",
-                "found \"*\" at character 5, allowed is a number, a name, - or (",
+                "expected a number, a name, - or (, found \"*\" at character 5",
             ),
             (
                 "a 2",
-                "found \"2\" at character 3, allowed is +, -, * or the end",
+                "expected +, -, * or the end, found \"2\" at character 3",
             ),
-            ("(a + 2", "found the end, allowed is +, -, * or )"),
+            ("(a + 2", "expected +, -, * or ), found the end"),
             (
                 "a / 2",
-                "found \"/\" at character 3, allowed is +, -, * or the end",
+                "expected +, -, * or the end, found \"/\" at character 3",
             ),
             (
                 "ä",
-                "found \"ä\" at character 1, allowed is a number, a name, - or (",
+                "expected a number, a name, - or (, found \"ä\" at character 1",
             ),
             (
                 "a - 9223372036854775808",
-                "found 9223372036854775808 at character 5, allowed are whole numbers up to 9223372036854775807",
+                "expected a whole number up to 9223372036854775807, found 9223372036854775808 at character 5",
             ),
         ] {
             assert_eq!(Expression::sum(text).unwrap_err(), says, "{text}");
         }
         let long = "(".repeat(201);
-        let says = "found an expression of 201 bytes, allowed are 200";
+        let says = "expected an expression of at most 200 bytes, found 201";
         assert_eq!(Expression::sum(&long).unwrap_err(), says);
         assert_eq!(
             Expression::condition("a + b").unwrap_err(),
-            "found the end, allowed is +, -, * or one of >=, <=, >, <, ==, !="
+            "expected +, -, * or one of >=, <=, >, <, ==, !=, found the end"
         );
         let twice = Expression::condition("a < b < 3").unwrap_err();
         assert!(twice.starts_with("found \"<\" at character 7"), "{twice}");
