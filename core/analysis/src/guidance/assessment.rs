@@ -72,7 +72,7 @@ impl Assessment {
             ),
             (Harm::Overhead | Harm::Loss | Harm::Objective, _) => (
                 Rating::Harmful,
-                Some(format!("it does harm: {regressions}")),
+                Some(format!("it causes a regression: {regressions}")),
             ),
         };
         Self {
@@ -150,7 +150,7 @@ fn measure(
         assessment.rating = Rating::Harmful;
         assessment.warning = faulty
             .warning
-            .map(|why| format!("under an injected fault {why}"));
+            .map(|why| format!("under an injected fault, {why}"));
     } else if faulty.benefit > 0.0 {
         assessment.rating = Rating::Protects;
     }

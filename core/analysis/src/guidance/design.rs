@@ -288,9 +288,9 @@ impl Design<'_> {
             json!({ "name": name, "label": label, "path": path, "from": "100ms", "to": "6s" })
         };
         json!([
-            { "name": "rate", "label": "Requests of each group of users", "path": path, "also": also, "from": "5/s", "to": "400/s" },
-            down("server", "A server is down for"),
-            down("database", "A replica of the data is down for"),
+            { "name": "rate", "label": "Request rate per user group", "path": path, "also": also, "from": "5/s", "to": "400/s" },
+            down("server", "Server downtime"),
+            down("database", "Database replica downtime"),
         ])
     }
 
@@ -315,17 +315,17 @@ impl Design<'_> {
             .map(|(_, choice)| format!("{}.", choice.says))
             .collect();
         let claim = format!(
-            "A starting point that survives the loss of a server and of its database leader. {} Change it where you have a reason.",
+            "A starting point that survives the loss of a server and of its database leader. {} Adapt it to your requirements.",
             self.zone_loss()
         );
         json!({
             "claim": claim,
             "tries": [
-                { "says": "At 6 s a server crashes. Look who notices.", "at": "6500ms" },
-                { "says": "At 14 s the data loses a replica, the one that leads if any does.", "at": "14500ms" },
-                "Rename the parts, set your own load and times, and keep what holds."
+                { "says": "At 6 s an app server crashes. Watch the effect on availability and latency.", "at": "6500ms" },
+                { "says": "At 14 s a database replica crashes: the leader, if there is a single leader.", "at": "14500ms" },
+                "Rename the nodes, enter your own request rates and service times, and check that the SLOs still pass."
             ],
-            "watch": format!("Decided so far: {}", choices.join(" ")),
+            "watch": format!("Design decisions: {}", choices.join(" ")),
         })
     }
 }

@@ -120,7 +120,7 @@ impl std::fmt::Display for Difference {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match &self.condition {
             Some(condition) => write!(formatter, "If {condition}: ")?,
-            None => write!(formatter, "As it is: ")?,
+            None => write!(formatter, "As configured: ")?,
         }
         let (better, worse) = (self.better.join(", "), self.worse.join(", "));
         match (better.as_str(), worse.as_str()) {
@@ -129,8 +129,8 @@ impl std::fmt::Display for Difference {
                 seeds => write!(formatter, "no difference found on these {seeds} seeds"),
             },
             (better, "") => write!(formatter, "{better}"),
-            ("", worse) => write!(formatter, "nothing gets better, and it costs: {worse}"),
-            (better, worse) => write!(formatter, "{better}; it costs: {worse}"),
+            ("", worse) => write!(formatter, "no improvement; worse: {worse}"),
+            (better, worse) => write!(formatter, "{better}; trade-off: {worse}"),
         }
     }
 }

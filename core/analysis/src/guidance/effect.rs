@@ -29,28 +29,28 @@ enum Class {
 const METRICS: [(&str, &str, Class); 26] = [
     ("availability", "availability", Class::Service),
     ("stale_reads", "stale reads", Class::Anomaly),
-    ("stale_answers", "stale answers", Class::Anomaly),
-    ("stale_cost", "cost of stale answers", Class::Anomaly),
-    ("writes_lost", "writes lost", Class::Anomaly),
+    ("stale_answers", "stale responses", Class::Anomaly),
+    ("stale_cost", "cost of stale responses", Class::Anomaly),
+    ("writes_lost", "lost writes", Class::Anomaly),
     ("updates_lost", "lost updates", Class::Anomaly),
-    ("events_lost", "events lost", Class::Anomaly),
+    ("events_lost", "lost events", Class::Anomaly),
     ("dead_letters", "dead letters", Class::Anomaly),
     ("duplicates", "duplicates", Class::Anomaly),
     ("events_twice", "duplicate events", Class::Anomaly),
-    ("anomalies", "anomalous transactions", Class::Anomaly),
+    ("anomalies", "isolation anomalies", Class::Anomaly),
     ("fallbacks", "fallback responses", Class::Anomaly),
     ("goodput", "goodput", Class::Service),
     ("p50", "median latency", Class::Latency),
     ("p99", "p99 latency", Class::Latency),
-    ("event_p99", "p99 event delay", Class::Latency),
+    ("event_p99", "p99 event latency", Class::Latency),
     ("cost", "monthly cost", Class::Resource),
-    ("amplification", "attempts for each call", Class::Resource),
+    ("amplification", "retry amplification", Class::Resource),
     ("messages", "messages per request", Class::Resource),
     ("wasted", "wasted work", Class::Detail),
-    ("peak", "peak of attempts", Class::Detail),
-    ("recovery", "time to recover", Class::Detail),
+    ("peak", "peak attempt rate", Class::Detail),
+    ("recovery", "recovery time", Class::Detail),
     ("leaderless", "time without a leader", Class::Detail),
-    ("backlog", "event backlog", Class::Detail),
+    ("backlog", "consumer lag", Class::Detail),
     ("aborts", "aborted transactions", Class::Detail),
     ("hit_ratio", "cache hit ratio", Class::Detail),
 ];
@@ -220,7 +220,8 @@ impl Effect {
                 self.benefit += shift.weighted();
                 self.add_regression(text, harm);
             } else if harm != Harm::None {
-                self.doubts.push(format!("{text}, which may be chance"));
+                self.doubts
+                    .push(format!("{text}, which may be random variation"));
             }
         }
     }

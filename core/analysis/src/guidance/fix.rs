@@ -130,7 +130,7 @@ impl Fixed {
         );
         let mut total = Assessment::new(&change.advice, &effect);
         if let Some(why) = &total.warning {
-            total.warning = Some(format!("together with the applied fixes {why}"));
+            total.warning = Some(format!("combined with the fixes already applied, {why}"));
             self.skipped.push(total);
             return Ok(false);
         }

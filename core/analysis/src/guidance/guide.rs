@@ -125,16 +125,13 @@ impl Guide {
         for (id, answer) in given {
             let Some(question) = self.questions.iter().find(|one| one.id == *id) else {
                 let known = listed(self.questions.iter().map(|one| one.id.as_str()));
-                add(
-                    id,
-                    format!("there is no such question; allowed are {known}"),
-                );
+                add(id, format!("unknown question; expected one of {known}"));
                 continue;
             };
             let mut options = question.options.iter().map(|one| one.id.as_str());
             if !options.clone().any(|known| known == answer) {
                 let (found, known) = (shorten(answer), listed(&mut options));
-                add(id, format!("found \"{found}\", allowed is one of {known}"));
+                add(id, format!("expected one of {known}, found \"{found}\""));
             }
         }
         let answer = |question: &Question| {
@@ -162,7 +159,7 @@ impl Guide {
         let found = self.paths.iter().find(|path| path.id == id);
         found.ok_or_else(|| {
             let known = listed(self.paths.iter().map(|path| path.id.as_str()));
-            let problem = format!("found \"{}\", allowed is one of {known}", shorten(id));
+            let problem = format!("expected one of {known}, found \"{}\"", shorten(id));
             Issue::whole(problem).into()
         })
     }

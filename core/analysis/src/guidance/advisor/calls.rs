@@ -40,10 +40,10 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
             let below = system.below(call).filter_map(|below| below.longest());
             let timeout = below.fold(Span::from_millis(1000), |most, below| most.max(below * 2));
             let problem = if system.traits(call.from).sends {
-                format!("there is no timeout: a request that {callee} does not answer waits forever")
+                format!("the call has no timeout: if {callee} does not respond, the request waits forever")
             } else {
                 format!(
-                    "there is no timeout: a request that {callee} does not answer blocks a worker of the caller forever"
+                    "the call has no timeout: if {callee} does not respond, a thread of the caller blocks forever"
                 )
             };
             let change = |factor: u64| {
@@ -80,7 +80,7 @@ pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
             readable(own),
             readable(all)
         );
-        let remedy = "Tell the callee how long the caller waits";
+        let remedy = "Propagate the deadline to the callee";
         let trouble = trouble("slow", &system.node(to).name);
         Some(finding(
             call,
@@ -100,9 +100,9 @@ pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
         (own > 1 && all > own).then(|| {
             let end = &system.node(end).name;
             let problem = format!(
-                "it makes {own} attempts, and calls below it make more: one request may become {own} x {below} = {all} attempts at {end}"
+                "retry amplification: this call makes {own} attempts and downstream calls also retry, so one request can become {own} x {below} = {all} attempts at {end}"
             );
-            let remedy = "Retry in one layer only: the one next to the failure";
+            let remedy = "Retry only in the layer closest to the failure";
             finding(call, problem, remedy, &[("retry.attempts", json!(1))], trouble("slow", end))
         })
     })
@@ -113,8 +113,8 @@ pub(super) fn retry_waves(system: &System<'_>) -> Vec<Finding> {
         let retry = &call.settings.retry;
         let together = retry.backoff.growth == Growth::None || retry.backoff.jitter == Jitter::None;
         (retry.attempts > 1 && together).then(|| {
-            let problem = "retries follow at once or after fixed times: those that failed together come back together";
-            let remedy = "Wait longer each time, and by chance";
+            let problem = "retries have no jitter: clients that fail together retry together (thundering herd)";
+            let remedy = "Use exponential backoff with jitter";
             let fix = [
                 ("retry.backoff", json!("exponential")),
                 // The shortest waits of full jitter use up the attempts before the callee is back.
@@ -130,9 +130,9 @@ pub(super) fn retry_unlimited(system: &System<'_>) -> Vec<Finding> {
         let attempts = call.settings.retry.attempts;
         (attempts > 1 && call.settings.retry_limits.is_none()).then(|| {
             let problem = format!(
-                "nothing limits the retries of all requests together: when all fail, the load is {attempts} times as high"
+                "the call has no retry budget: when every request fails, the load grows {attempts}-fold (retry storm)"
             );
-            let remedy = "Allow one retry for five calls";
+            let remedy = "Add a retry budget of 20 %";
             let trouble = trouble("slow", &system.node(call.to).name);
             finding(call, problem, remedy, &[("retry.budget", json!({}))], trouble)
         })
@@ -178,8 +178,8 @@ pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
     each(system, |call| {
         let hedge = call.settings.hedge?;
         (hedge.budget > 500).then(|| {
-            let problem = "second attempts have no budget worth the name: when everything is slow, the load doubles";
-            let remedy = "Allow one second attempt for ten calls";
+            let problem = "hedged requests have no effective budget: when every request is slow, the load doubles";
+            let remedy = "Limit hedged requests to 10 % of calls";
             let trouble = trouble("slow", &system.node(call.to).name);
             finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], trouble)
         })
@@ -197,10 +197,10 @@ pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
             let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
             let permits = (slots / f64::from(system.node(call.from).members()) / 2.0).max(1.0);
             let problem = format!(
-                "where {callee} stands still, calls to it take all {slots} slots of {caller} within {}, and requests that do not need it wait too",
+                "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {slots}) within {}, which also blocks unrelated requests",
                 readable(Span::from_secs(slots / calling))
             );
-            let remedy = format!("Let it have half of the slots, {permits:.0} in each process");
+            let remedy = format!("Add a bulkhead that limits the call to half of the threads ({permits:.0} per instance)");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];
             finding(call, problem, remedy, &fix, silence(callee))
         })

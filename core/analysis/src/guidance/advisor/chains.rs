@@ -113,9 +113,9 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
         findings.push(Finding {
             path: handler.path(),
             problem: format!(
-                "{caller} answers only when {all} did, one after the other: their times add up, and each that fails fails the request"
+                "{caller} calls {all} synchronously before it responds: the latencies add up, and any failed call fails the request"
             ),
-            remedy: format!("Publish an event, and let {all} hear of it"),
+            remedy: format!("Publish an event for {all} to consume asynchronously"),
             fix: publish(system, handler, &told),
             milder: Vec::new(),
             trouble: trouble("crash", last),
@@ -216,17 +216,17 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
             fix.push((path("nodes", caller, "zones"), json!(zones(callee))));
         }
         let near = if is_far {
-            format!(", next to {callee}")
+            format!(", from the same zone as {callee}")
         } else {
             String::new()
         };
         findings.push(Finding {
             path: handler.path(),
             problem: format!(
-                "{caller} makes {all} calls for one request, in {} rounds that wait for each other: their times add up",
+                "{caller} makes {all} calls per request in {} sequential round trips, so their latencies add up",
                 row.len()
             ),
-            remedy: format!("Make them at once{near} (a backend for frontend)"),
+            remedy: format!("Make the calls in parallel{near} (backend for frontend)"),
             fix,
             milder: Vec::new(),
             trouble: trouble("slow", callee),
@@ -255,10 +255,10 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
         }
         findings.push(Finding {
             problem: format!(
-                "{} wait for each other, one behind the other: their times add up, and each that fails fails all before it",
+                "{} form a synchronous call chain: their latencies add up, and a failure in any service cascades to its callers",
                 names.join(", ")
             ),
-            remedy: format!("Let {before} answer without {after} where that fails"),
+            remedy: format!("Give {before} a fallback response for when {after} fails"),
             fix: vec![(format!("{call}.fallback"), json!("static"))],
             milder: Vec::new(),
             trouble: trouble("crash", names[names.len() - 1]),

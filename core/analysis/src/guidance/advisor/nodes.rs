@@ -100,7 +100,7 @@ fn asked_for(system: &System<'_>, promise: Promise) -> Option<String> {
         }
     };
     let (want, _) = goals.find(|(_, goal)| asks(goal))?;
-    Some(format!("; the objective \"{want}\" asks for more"))
+    Some(format!("; this puts the SLO \"{want}\" at risk"))
 }
 
 pub(super) fn stale_reads(system: &System<'_>) -> Vec<Finding> {
@@ -128,7 +128,7 @@ pub(super) fn no_majority(system: &System<'_>) -> Vec<Finding> {
 fn precious(system: &System<'_>, node: &NodeShape) -> Option<String> {
     let named = words::precious(&node.name).or_else(|| words::precious(&node.label));
     if let Some(word) = named {
-        return Some(format!("this store keeps {word}"));
+        return Some(format!("this store appears to hold critical data ({word})"));
     }
     let place = system.plan.shape.topology.nodes.iter();
     let place = place.take_while(|other| other.name != node.name).count() as u16;
@@ -139,7 +139,7 @@ fn precious(system: &System<'_>, node: &NodeShape) -> Option<String> {
         cost.copied().unwrap_or(0.0)
     });
     let cost = cost.fold(0.0, f64::max);
-    (cost > 0.0).then(|| format!("a stale answer costs ${cost:.2}"))
+    (cost > 0.0).then(|| format!("a stale response costs ${cost:.2}"))
 }
 
 pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
@@ -161,7 +161,7 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
                 "{why}, but {}; money and stock need strong consistency",
                 weakness.why
             ),
-            remedy: format!("Let {replicas} replicas agree on every write (Raft)"),
+            remedy: format!("Replicate with Raft on {replicas} replicas"),
             fix: vec![(path("nodes", &node.name, "replication"), strong)],
             milder: Vec::new(),
             trouble: first_crashes(node),
@@ -180,14 +180,14 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
         is_endless.then(|| {
             let change = |per_slot: u32| {
                 let places = slots.saturating_mul(per_slot).min(10_000_000);
-                let remedy = format!("Queue at most {places} requests per process, and reject the rest");
+                let remedy = format!("Limit the queue to {places} per instance and shed the excess load");
                 Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(places))])
             };
             let Change { remedy, fix } = change(5);
             Finding {
                 path: path("nodes", &node.name, ""),
                 problem: format!(
-                    "the queue of {} has no end: under overload everybody waits until nobody wants the answer any more",
+                    "the queue of {} is unbounded: under overload, requests wait so long that their callers have already given up",
                     node.name
                 ),
                 remedy,
@@ -261,11 +261,11 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
         findings.push(Finding {
             path: path("nodes", &node.name, ""),
             problem: format!(
-                "{} share one database: one slow query or change of {} stops all of them",
+                "{} share a database: one slow query or schema change in {} stalls all of these services",
                 names.join(" and "),
                 node.name
             ),
-            remedy: format!("Give {caller} a database of its own"),
+            remedy: format!("Give {caller} its own database"),
             fix: split(system, caller, &node.name),
             milder: Vec::new(),
             trouble: trouble("pause", &node.name),

@@ -226,7 +226,7 @@ fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
         .any(|prefix| check.id().starts_with(prefix));
     causes.extend(backlog.filter(|_| is_about_events).map(|events| {
         format!(
-            "consumer lag: up to {} events wait for their subscribers",
+            "consumer lag: up to {} events wait to be consumed",
             Unit::Count.print(events)
         )
     }));
@@ -259,9 +259,9 @@ fn attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> Stri
     let all = run.routes[failed.route as usize].attempts;
     let [count, all] = [failed.count, all].map(|count| Unit::Count.print(count as f64));
     let ending = match (failed.outcome, call.longest_attempt()) {
-        (None, _) => "were never answered, and the call has no timeout".to_owned(),
+        (None, _) => "got no response, and the call has no timeout".to_owned(),
         (Some(Outcome::Timeout), Some(limit)) => {
-            format!("ended in a timeout after {}", readable(limit))
+            format!("timed out after {}", readable(limit))
         }
         (Some(outcome), _) => format!("ended as \"{}\"", outcome.word()),
     };

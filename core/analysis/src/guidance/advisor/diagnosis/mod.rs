@@ -82,7 +82,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             failure.causes = causes::causes(&system, &check, &baseline, seed, simulator);
         }
         if baseline.is_truncated() {
-            let advice = "No cure can be measured on a truncated run: shorten the duration or lower the request rate";
+            let advice = "No fix can be measured on a truncated run: shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
         } else if failure.holds == Holds::No || check.objective.is_some() {
             let found = Search::new(&check, &baseline, &failure, simulator).run(&cures);
@@ -103,7 +103,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             }
         } else {
             failure.no_cure =
-                Some("No cure was sought, because this verdict is not an objective".to_owned());
+                Some("No fix was searched for, because this verdict is not an SLO".to_owned());
         }
         failures.push(failure);
     }

@@ -55,7 +55,7 @@ impl fmt::Display for Found {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             formatter,
-            "No cure was found (changes tried: {})",
+            "No fix was found (changes tried: {})",
             self.tried
         )?;
         if self.is_exhausted {

@@ -51,7 +51,7 @@ pub(super) fn scale_in(system: &System<'_>) -> Vec<Cure> {
             .into_iter()
             .filter(|new| *new > 0)
         {
-            let remedy = format!("Scale {} in to {new} replicas", node.name);
+            let remedy = format!("Reduce the replica count of {} to {new}", node.name);
             cures.push(set(node, "scaling-cost", remedy, "replicas", json!(new)));
         }
     }
@@ -63,7 +63,7 @@ pub(super) fn load_shedding(system: &System<'_>, index: u16) -> Option<Cure> {
     let node = system.node(index);
     let places = node.concurrency?;
     let remedy = format!(
-        "Shed load at {}: queue at most {places} requests per process",
+        "Shed load at {}: queue at most {places} requests per instance",
         node.name
     );
     Some(set(node, "backpressure", remedy, "queue", json!(places)))
@@ -164,7 +164,7 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
         .filter(|(_, fault)| is_on_process(fault));
     fix.extend(on_process.map(|(place, _)| (format!("faults.{place}.target"), json!(survivor))));
     if fix.len() > fields.len() {
-        remedy = format!("{remedy} (the fault still hits one process, {survivor})");
+        remedy = format!("{remedy} (the fault still hits one instance, {survivor})");
     }
     Some(Cure::new("nines", remedy, fix))
 }
