@@ -60,13 +60,13 @@ impl Measured {
         if points.len() < 2 {
             let found = shorten(text.trim());
             return Err(format!(
-                "found \"{found}\", allowed are at least two percentiles, such as p50=20ms p99=180ms, buckets of a histogram, or many latencies"
+                "expected at least two percentiles (such as p50=20ms p99=180ms), histogram buckets or a list of latency samples, found \"{found}\""
             ));
         }
         if let Some(pair) = points.windows(2).find(|pair| pair[0].1 > pair[1].1) {
             let [(low, before), (high, after)] = [pair[0], pair[1]];
             return Err(format!(
-                "found {after} at {}% after {before} at {}%, allowed are times that never fall",
+                "expected latencies that do not decrease as the percentile rises, found {after} at {}% after {before} at {}%",
                 high * 100.0,
                 low * 100.0
             ));
@@ -108,19 +108,19 @@ fn notes(text: &str, points: &[(f64, Span)]) -> Vec<String> {
     let mut notes = Vec::new();
     if first.0 > 0.0 {
         notes.push(format!(
-            "The data has no minimum: half of {} is taken for it.",
+            "The data has no minimum, so half of {} is assumed.",
             first.1
         ));
     }
     if last.0 < 1.0 {
         notes.push(format!(
-            "The data ends at {:.4} %: the slowest ones are a guess.",
+            "The data ends at {:.4} %, so the tail latency beyond that percentile is an estimate.",
             last.0 * 100.0
         ));
     }
     if text.contains("http_req_duration") || text.contains("% in ") {
         notes.push(
-            "This tool waits for each answer before it sends the next request, unless it was told a rate: then slow times count too little (coordinated omission)."
+            "Unless it is run at a fixed rate, this tool waits for each response before it sends the next request, so it under-reports tail latency (coordinated omission)."
                 .to_owned(),
         );
     }
@@ -299,7 +299,7 @@ mod tests {
         for (text, words) in [
             ("", "at least two percentiles"),
             ("p50=20ms", "at least two percentiles"),
-            ("p50=20ms p99=10ms", "times that never fall"),
+            ("p50=20ms p99=10ms", "latencies that do not decrease"),
             ("x_bucket{le=\"oops\"} 5", "at least two percentiles"),
         ] {
             let problem = Measured::read(text, MS).unwrap_err();

@@ -15,8 +15,8 @@ use super::{BREAKERS, Difference, Export, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For Envoy 1.36 and later (API v3). Values that are left out are Envoy's own, such as 1024 requests at once.",
-        "Each caller has a listener, which leads to its callees by their host names. Addresses and ports are made up.",
+        "For Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults, such as a limit of 1024 concurrent requests.",
+        "Each caller has a listener that routes to its callees by host name. Addresses and ports are placeholders.",
     ],
     differences: &[PROXY, OWN, BREAKERS],
     write,
@@ -26,95 +26,95 @@ pub(super) const PRODUCT: Product = Product {
 pub(super) const PROXY: &[Difference] = &[
     (
         |call| call.connections.is_some(),
-        "connections: no equivalent but of its size, connections are opened as they are needed",
+        "connections: no equivalent except for the pool size; connections are opened on demand",
     ),
     (
         |call| call.fallback != Fallback::None,
-        "fallback: no equivalent, the caller's code has to answer",
+        "fallback: no equivalent; implement the fallback in the caller's code",
     ),
     (
         |call| call.propagate,
-        "propagate: the callee is told by x-envoy-expected-rq-timeout-ms, and has to heed it itself",
+        "propagate: Envoy sends the timeout in x-envoy-expected-rq-timeout-ms, and the callee must enforce it",
     ),
     (
         |call| call.cancel,
-        "cancel: requests that nobody waits for are always reset",
+        "cancel: abandoned requests are always reset",
     ),
     (
         |call| call.breaker.is_some(),
-        "breaker: each process of the callee is shut out for itself, not the callee as a whole",
+        "breaker: exported as outlier detection, which ejects individual instances instead of blocking the whole callee",
     ),
     (
         |call| call.breaker.is_some(),
-        "breaker.probes, breaker.successes: no equivalent, a process is back as soon as its time is over",
+        "breaker.probes, breaker.successes: no equivalent; an instance returns as soon as its ejection time ends",
     ),
     (
         breaks_when_slow,
-        "breaker.slow, breaker.rate.slow: no equivalent, a slow answer is no failure",
+        "breaker.slow, breaker.rate.slow: no equivalent; slow responses do not count as failures",
     ),
     (
         |call| call.balance == Balance::LeastOutstanding,
-        "balance: the best of two processes at random, not of all",
+        "balance: picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
     ),
     (
         |call| call.balance == Balance::Nearest,
-        "balance: the nearest first needs the localities of the endpoints",
+        "balance: routing to the nearest instance requires endpoint localities",
     ),
     (
         queues,
-        "bulkhead.wait: no equivalent, whoever waits for a connection may do so as long as the call may take",
+        "bulkhead.wait: no equivalent; a request can wait for a connection until it times out",
     ),
     (
         |call| backs_off(call) && call.retry.jitter != Jitter::Full,
-        "retry.jitter: always full, which is anything up to the wait",
+        "retry.jitter: always full jitter, a random delay between zero and the backoff",
     ),
     (
         |call| backs_off(call) && call.retry.factor != 2.0,
-        "retry.factor: always 2",
+        "retry.factor: the backoff multiplier is always 2",
     ),
     (
         |call| call.retry.budget.is_some(),
-        "retry.budget.minimum, retry.budget.window: no equivalent, the share is of the requests under way; newer versions can take an interval",
+        "retry.budget.minimum, retry.budget.window: no equivalent; the budget is a percentage of the requests in flight (newer versions accept an interval)",
     ),
     (
         |call| call.retry.tokens.is_some(),
-        "retry.tokens: no equivalent, the proxy's own limit of retries holds",
+        "retry.tokens: no equivalent; the proxy's own retry limit applies",
     ),
     (
         repeats_refusals,
-        "retry.on: requests that the proxy itself refuses are not retried",
+        "retry.on: requests that the proxy itself rejects are not retried",
     ),
 ];
 
 const OWN: &[Difference] = &[
     (
         |call| call.hedge.is_some() && is_retried(call),
-        "timeout: beside a hedge no attempt has a time of its own",
+        "timeout: hedged calls have no per-attempt timeout",
     ),
     TIED,
     (
         |call| call.hedge.is_some(),
-        "hedge.quantile: no equivalent, hedge.after holds",
+        "hedge.quantile: no equivalent; the fixed delay hedge.after is used",
     ),
     (
         |call| call.hedge.is_some() && limits_retries(call),
-        "hedge.budget: second attempts count as retries, and share their limit",
+        "hedge.budget: hedged requests count as retries and share the retry limit",
     ),
     (
         is_adaptive,
-        "limit: no equivalent here; the filters adaptive_concurrency and admission_control come close",
+        "limit: no equivalent; the closest options are the adaptive_concurrency and admission_control filters",
     ),
     (
         slides,
-        "limit: windows follow each other, they do not slide",
+        "limit: exported as a fixed window instead of a sliding window",
     ),
     (
         waits_for_turn,
-        "limit: nobody waits, calls that come too early are refused",
+        "limit: calls over the rate limit are rejected instead of queued",
     ),
     (
         |call| bucket(call).is_some() && is_retried(call),
-        "limit: counts calls, not their retries",
+        "limit: retries do not count against the rate limit",
     ),
 ];
 
@@ -124,7 +124,7 @@ const LIMIT: &str =
     "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit";
 
 /// Why a proxy has room for one request that waits.
-pub(super) const QUEUE: &str = "bulkhead.queue; 1 at least, or no connection begins";
+pub(super) const QUEUE: &str = "bulkhead.queue; must be at least 1, or no connection can be opened";
 
 /// The shortest wait before a retry.
 const SOON: Span = Span::from_millis(1);
@@ -153,7 +153,7 @@ fn cluster(policies: &Policies) -> Map {
         .with("type", "STRICT_DNS")
         .with("load_assignment", assignment(policies))
         .because("lb_policy", balance(call), "balance")
-        .because("connect_timeout", time, "no longer than the call")
+        .because("connect_timeout", time, "bounded by the call's time limit")
         .with("circuit_breakers", thresholds(call))
         .with("outlier_detection", outliers(call))
         .with("common_lb_config", panic(call))
@@ -162,7 +162,7 @@ fn cluster(policies: &Policies) -> Map {
 /// Envoy calls all processes again when half of them are shut out, unless it is told not to.
 fn panic(call: &Call) -> Map {
     let never = call.breaker.is_some().then(|| json!({ "value": 0 }));
-    let why = "breaker: it holds even when all are shut out";
+    let why = "breaker: stays in effect even when all instances are ejected";
     Map::default().because("healthy_panic_threshold", never, why)
 }
 
@@ -190,11 +190,15 @@ fn thresholds(call: &Call) -> Map {
     let endless = is_free.then_some(u32::MAX);
     let thresholds = Map::default()
         .because("max_requests", permits, "bulkhead.permits")
-        .because("max_connections", permits, "the same, for HTTP/1.1")
+        .because(
+            "max_connections",
+            permits,
+            "the same concurrency limit, for HTTP/1.1",
+        )
         .because("max_connections", pool, "connections.size")
         .because("max_pending_requests", queue, QUEUE)
         .with("retry_budget", retry_budget(call))
-        .because("max_retries", endless, "no limit; Envoy's own is 3");
+        .because("max_retries", endless, "no limit; Envoy's default is 3");
     listed("thresholds", thresholds)
 }
 
@@ -214,9 +218,10 @@ fn retry_budget(call: &Call) -> Map {
     let (share, why) = match (&retry.active, &retry.budget, &call.hedge) {
         (Some(active), _, _) => (active.share, "retry.active.share"),
         (None, Some(budget), _) => (budget.ratio, "retry.budget.ratio"),
-        (None, None, Some(hedge)) if retry.tokens.is_none() => {
-            (hedge.budget, "hedge.budget: second attempts are retries")
-        }
+        (None, None, Some(hedge)) if retry.tokens.is_none() => (
+            hedge.budget,
+            "hedge.budget: hedged requests count as retries",
+        ),
         _ => return Map::default(),
     };
     let least = retry.active.as_ref().map(|active| active.minimum);
@@ -248,9 +253,13 @@ fn outliers(call: &Call) -> Map {
     let open = seconds(breaker.open);
     opening(call)
         .because("base_ejection_time", open.as_str(), "breaker.open")
-        .because("max_ejection_time", open, "the same each time")
+        .because("max_ejection_time", open, "constant ejection time")
         .with("max_ejection_percent", 100)
-        .because("enforcing_success_rate", 0, "nothing but the breaker")
+        .because(
+            "enforcing_success_rate",
+            0,
+            "disables success rate ejection",
+        )
 }
 
 /// How a breaker opens: by failures in a row, or by their share.
@@ -262,7 +271,11 @@ fn opening(call: &Call) -> Map {
         let look = seconds(end_is_looked_for(breaker.open));
         return Map::default()
             .because("consecutive_5xx", breaker.failures, "breaker.failures")
-            .because("interval", look, "how often the end is looked for");
+            .because(
+                "interval",
+                look,
+                "how often ejections are checked for expiry",
+            );
     };
     let share = percent(rate.failures).max(1.0) as u32;
     let least = rate.minimum;
@@ -335,7 +348,7 @@ fn virtual_host(policies: &Policies) -> Map {
 
 fn route(Policies { name, call, .. }: &Policies) -> Map {
     let (time, why) = match whole(call) {
-        (None, _) => (Span::ZERO, "no limit; Envoy's own is 15 s"),
+        (None, _) => (Span::ZERO, "no limit; Envoy's default is 15 s"),
         (Some(time), why) => (time, why),
     };
     let hedge = call.hedge.as_ref();
@@ -377,11 +390,11 @@ fn number(call: &Call) -> Option<(u32, &'static str)> {
     let retries = call.retry.attempts - 1;
     match (is_retried(call), call.hedge.is_some()) {
         (false, false) => None,
-        (true, false) => Some((retries, "retry.attempts, without the first")),
-        (false, true) => Some((1, "hedge; nothing else is retried")),
+        (true, false) => Some((retries, "retry.attempts, excluding the first attempt")),
+        (false, true) => Some((1, "one retry, for the hedge")),
         (true, true) => Some((
             retries + 1,
-            "retry.attempts, and hedge instead of the first",
+            "retry.attempts, excluding the first attempt, plus one for the hedge",
         )),
     }
 }
@@ -400,7 +413,11 @@ fn backoff(call: &Call) -> Map {
     let (base, cap, why) = match (is_retried(call), backs_off(call)) {
         (false, _) => return Map::default(),
         (true, true) => (base, cap.max(base), "retry.base, retry.backoff"),
-        (true, false) => (SOON, SOON, "retry.backoff: at once, as far as Envoy can"),
+        (true, false) => (
+            SOON,
+            SOON,
+            "retry.backoff: the shortest backoff that Envoy allows",
+        ),
     };
     Map::default()
         .because("base_interval", seconds(base), why)

@@ -13,8 +13,8 @@ use super::{Difference, Export, INSIDE, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: None,
     about: &[
-        "Service configs of gRPC with retries as in its proposal A6, checked with gRPC 1.86: one for each channel, by the name of its call.",
-        "To take one out: jq '.\"shop->db\"'",
+        "gRPC service configs, one per channel, keyed by call name. Retries follow gRFC A6; checked with gRPC 1.86.",
+        "To extract a single config: jq '.\"shop->db\"'",
     ],
     differences: &[DIFFERENCES, INSIDE],
     write,
@@ -23,52 +23,52 @@ pub(super) const PRODUCT: Product = Product {
 const DIFFERENCES: &[Difference] = &[
     (
         |call| is_retried(call) && call.timeout.is_some(),
-        "timeout: attempts have none of their own; the whole call has its deadline, or the time of all attempts",
+        "timeout: gRPC has no per-attempt timeout; the call uses its deadline, or the total time of all attempts",
     ),
     (
         |call| call.propagate,
-        "propagate: the time that is left always travels with a call",
+        "propagate: gRPC always propagates the deadline",
     ),
     (
         |call| call.cancel,
-        "cancel: the callee is always told when a call is given up",
+        "cancel: gRPC always propagates cancellation to the callee",
     ),
     (
         |call| call.retry.attempts > MOST,
-        "retry.attempts: 5 at most, unless the channel allows more",
+        "retry.attempts: capped at 5 unless the channel raises the limit",
     ),
     (
         backs_off,
-        "retry.jitter: always a fifth more or less than the wait",
+        "retry.jitter: gRPC always applies up to 20 % jitter in either direction",
     ),
     (
         |call| is_retried(call) && call.retry.on.contains(&Failed::Timeout),
-        "retry.on: a call whose time is over is not retried",
+        "retry.on: calls that exceed their deadline are not retried",
     ),
     (
         |call| is_retried(call) && codes(call).is_empty(),
-        "retry: no equivalent, since nothing in retry.on has a status code",
+        "retry: no equivalent, because no outcome in retry.on maps to a gRPC status code",
     ),
     (
         |call| is_retried(call) && call.retry.idempotent_only,
-        "retry.idempotent_only: no equivalent; name the methods that may be repeated instead",
+        "retry.idempotent_only: no equivalent; list only idempotent methods in the config",
     ),
     (
         heeds_retry_after,
-        "retry.retry_after: servers say it by grpc-retry-pushback-ms",
+        "retry.retry_after: servers set the retry delay with the grpc-retry-pushback-ms trailer",
     ),
     (
         |call| call.retry.budget.is_some(),
-        "retry.budget: no equivalent, only retry.tokens has one",
+        "retry.budget: no equivalent; gRPC supports only retry throttling (retry.tokens)",
     ),
     (
         |call| call.retry.active.is_some(),
-        "retry.active: no equivalent, only retry.tokens has one",
+        "retry.active: no equivalent; gRPC supports only retry throttling (retry.tokens)",
     ),
     TIED,
     (
         |call| call.hedge.is_some(),
-        "hedge: not every language of gRPC does it",
+        "hedge: not all gRPC implementations support hedging",
     ),
     (
         |call| call.hedge.is_some(),
@@ -76,25 +76,25 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| call.hedge.is_some() && is_retried(call),
-        "retry: no equivalent beside a hedge",
+        "retry: no equivalent; gRPC cannot combine retries with hedging",
     ),
     (|call| call.limit.is_some(), "limit: no equivalent"),
     (|call| call.bulkhead.is_some(), "bulkhead: no equivalent"),
     (
         |call| call.breaker.is_some(),
-        "breaker: no equivalent; the balancer outlier_detection_experimental shuts out single processes",
+        "breaker: no equivalent; the outlier_detection_experimental policy ejects individual instances",
     ),
     (
         |call| call.fallback != Fallback::None,
-        "fallback: no equivalent, the caller's code has to answer",
+        "fallback: no equivalent; implement the fallback in the caller's code",
     ),
     (
         |call| call.balance == Balance::Random,
-        "balance: one after the other instead of any",
+        "balance: exported as round robin instead of random",
     ),
     (
         |call| call.balance == Balance::Nearest,
-        "balance: one after the other instead of the nearest first",
+        "balance: exported as round robin instead of nearest instance first",
     ),
 ];
 
@@ -156,7 +156,10 @@ fn method(call: &Call) -> Map {
 fn whole(call: &Call) -> (Option<Span>, &'static str) {
     let all = |timeout| timeout * u64::from(call.retry.attempts);
     match call.deadline {
-        None if is_retried(call) => (call.timeout.map(all), "timeout of all retry.attempts"),
+        None if is_retried(call) => (
+            call.timeout.map(all),
+            "total timeout for all retry.attempts",
+        ),
         Some(deadline) if is_retried(call) => (Some(deadline), "deadline"),
         _ => only_attempt(call),
     }
@@ -185,7 +188,7 @@ fn retries(call: &Call) -> Map {
 fn waits(call: &Call) -> Map {
     let retry = &call.retry;
     if !backs_off(call) {
-        let why = "retry.backoff: at once, as far as gRPC can";
+        let why = "retry.backoff: the shortest backoff that gRPC allows";
         return Map::default()
             .because("initialBackoff", "0.001s", why)
             .with("maxBackoff", "0.001s")

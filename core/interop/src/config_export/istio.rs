@@ -16,8 +16,8 @@ use super::{BREAKERS, Difference, Export, Product};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For Istio 1.27 and later (networking.istio.io/v1). Values that are left out are Istio's own.",
-        "Workloads are told apart by the label `app`; hosts are services of the same namespace.",
+        "For Istio 1.27 and later (networking.istio.io/v1). Omitted settings use Istio's defaults.",
+        "Workloads are selected by the `app` label; hosts are services in the same namespace.",
     ],
     differences: &[PROXY, OWN, BREAKERS],
     write,
@@ -26,24 +26,24 @@ pub(super) const PRODUCT: Product = Product {
 const OWN: &[Difference] = &[
     (
         breaks_by_share,
-        "breaker: no equivalent where breaker.rate opens it, so there is none",
+        "breaker: no equivalent for a breaker based on breaker.rate; it is not exported",
     ),
     (
         |call| call.breaker.is_some() && !breaks_by_share(call),
-        "breaker.open: longer each time that the same process is shut out",
+        "breaker.open: the ejection time grows each time the same instance is ejected",
     ),
     (|call| call.hedge.is_some(), "hedge: no equivalent"),
     (
         |call| call.limit.is_some(),
-        "limit: no equivalent in these resources, only by an EnvoyFilter",
+        "limit: no equivalent in these resources; use an EnvoyFilter",
     ),
     (
         backs_off,
-        "retry.cap: no equivalent, the longest wait is ten times retry.base",
+        "retry.cap: no equivalent; the maximum backoff is ten times retry.base",
     ),
     (
         |call| is_retried(call) && call.retry.idempotent_only,
-        "retry.idempotent_only: no equivalent, everything is retried",
+        "retry.idempotent_only: no equivalent; non-idempotent requests are retried too",
     ),
     (heeds_retry_after, "retry.retry_after: no equivalent"),
 ];
@@ -102,8 +102,16 @@ fn pool(call: &Call) -> Map {
     let pool = call.connections.as_ref().map(|own| own.size);
     let connect = only_attempt(call).0.map(time);
     let tcp = Map::default()
-        .because("connectTimeout", connect, "no longer than the call")
-        .because("maxConnections", permits, "the same, for HTTP/1.1")
+        .because(
+            "connectTimeout",
+            connect,
+            "bounded by the call's time limit",
+        )
+        .because(
+            "maxConnections",
+            permits,
+            "the same concurrency limit, for HTTP/1.1",
+        )
         .because("maxConnections", pool, "connections.size");
     let http = Map::default()
         .because("http2MaxRequests", permits, "bulkhead.permits")
@@ -128,7 +136,11 @@ fn outliers(call: &Call) -> Map {
     let look = end_is_looked_for(breaker.open);
     Map::default()
         .because("consecutive5xxErrors", breaker.failures, "breaker.failures")
-        .because("interval", time(look), "how often the end is looked for")
+        .because(
+            "interval",
+            time(look),
+            "how often ejections are checked for expiry",
+        )
         .because("baseEjectionTime", time(breaker.open), "breaker.open")
         .with("maxEjectionPercent", 100)
 }
@@ -147,7 +159,11 @@ fn retry_budget(call: &Call) -> Map {
 }
 
 fn service(callee: &str, calls: &[&Policies]) -> Map {
-    let others = Map::default().because("route", to(callee), "callers without policies");
+    let others = Map::default().because(
+        "route",
+        to(callee),
+        "default route for callers without policies",
+    );
     let routes = calls.iter().map(|policies| route(policies));
     let routes: Yaml = routes.chain([others]).collect();
     let spec = Map::default()
@@ -174,7 +190,7 @@ fn route(policies: &Policies) -> Map {
 
 fn retries(call: &Call) -> Map {
     if !is_retried(call) {
-        return Map::default().because("attempts", 0, "none; Istio's own are 2");
+        return Map::default().because("attempts", 0, "no retries; Istio's default is 2");
     }
     let retry = &call.retry;
     let base = Some(retry.base).filter(|_| backs_off(call));
@@ -183,7 +199,7 @@ fn retries(call: &Call) -> Map {
         .because(
             "attempts",
             retry.attempts - 1,
-            "retry.attempts, without the first",
+            "retry.attempts, excluding the first attempt",
         )
         .because("retryOn", conditions_and_statuses(call), "retry.on")
         .because("perTryTimeout", call.timeout.map(time), "timeout")

@@ -52,7 +52,7 @@ type Difference = (fn(&Call) -> bool, &'static str);
 const BREAKERS: &[Difference] = &[
     (
         |call| call.breaker.as_ref().is_some_and(|own| own.growth > 1.0),
-        "breaker.growth, breaker.longest: left out, the breaker stays open equally long each time",
+        "breaker.growth, breaker.longest: not exported; the breaker always stays open for the same duration",
     ),
     (
         |call| {
@@ -60,25 +60,25 @@ const BREAKERS: &[Difference] = &[
                 .as_ref()
                 .is_some_and(|own| own.failed_probes > 1)
         },
-        "breaker.failed_probes: left out",
+        "breaker.failed_probes: not exported",
     ),
 ];
 
 /// No product that hedges ties attempts.
 const TIED: Difference = (
     |call| call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
-    "hedge.tied: no equivalent, both attempts are worked on",
+    "hedge.tied: no equivalent; the callee processes both attempts",
 );
 
 /// For products inside the caller, which know neither its connections nor single processes of the callee.
 const INSIDE: &[Difference] = &[
     (
         |call| call.eject.is_some(),
-        "eject: no equivalent, single processes are left out by proxies",
+        "eject: no equivalent; configure outlier detection in a proxy",
     ),
     (
         |call| call.connections.is_some(),
-        "connections: no equivalent, the pool belongs to the client of the callee",
+        "connections: no equivalent; configure the connection pool in the client library",
     ),
 ];
 
@@ -94,7 +94,7 @@ struct Product {
     write: fn(&[Policies]) -> Export,
 }
 
-const NOTHING: &str = "This scenario has no policies of calls: no timeout, no retry, no limit, no breaker. There is nothing to configure.";
+const NOTHING: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
 /// The policies of all calls of a scenario, for a product.
 ///
@@ -174,7 +174,7 @@ impl Product {
         let differences = self.differences.iter().copied().flatten();
         let mut told = differences.filter_map(|one| told(one, all)).peekable();
         if told.peek().is_some() {
-            said.push("Not the same as in the simulation:".to_owned());
+            said.push("Differences from the simulation:".to_owned());
         }
         said.extend(told);
         said

@@ -15,7 +15,7 @@ pub(super) const PRODUCT: Product = Product {
     comment: Some("//"),
     about: &[
         "For Polly 8, as of 8.7 (packages Polly.Core and Polly.RateLimiting).",
-        "To use one: await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), with a new request for each attempt.",
+        "Usage: await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), creating a new request for each attempt.",
     ],
     differences: &[DIFFERENCES, BREAKERS, INSIDE],
     write,
@@ -25,19 +25,19 @@ const DIFFERENCES: &[Difference] = &[
     (|call| call.propagate, "propagate: no equivalent"),
     (
         |call| call.cancel,
-        "cancel: attempts that nobody waits for are always cancelled by their token",
+        "cancel: abandoned attempts are always cancelled through their cancellation token",
     ),
     (
         |call| backs_off(call) && call.retry.jitter != Jitter::None,
-        "retry.jitter: Polly's own, which is spread around the whole wait",
+        "retry.jitter: Polly uses its own jitter algorithm, centred on the full backoff delay",
     ),
     (
         |call| backs_off(call) && call.retry.factor != 2.0,
-        "retry.factor: always 2",
+        "retry.factor: the backoff multiplier is always 2",
     ),
     (
         |call| is_retried(call) && call.retry.idempotent_only,
-        "retry.idempotent_only: no equivalent; give what must not be repeated a pipeline of its own",
+        "retry.idempotent_only: no equivalent; use a separate pipeline for non-idempotent requests",
     ),
     (
         |call| call.retry.budget.is_some(),
@@ -54,31 +54,28 @@ const DIFFERENCES: &[Difference] = &[
     TIED,
     (
         |call| call.hedge.is_some(),
-        "hedge.quantile, hedge.budget: no equivalent, hedge.after holds",
+        "hedge.quantile, hedge.budget: no equivalent; the fixed delay hedge.after is used",
     ),
-    (
-        is_adaptive,
-        "limit: no equivalent of limits that follow the callee",
-    ),
+    (is_adaptive, "limit: no equivalent for adaptive limits"),
     (
         slides,
-        "limit: windows follow each other, they do not slide",
+        "limit: exported as a fixed window instead of a sliding window",
     ),
     (
         queues,
-        "bulkhead.wait: no equivalent, whoever waits may do so as long as the call may take",
+        "bulkhead.wait: no equivalent; a queued call can wait until it times out",
     ),
     (
         |call| call.breaker.as_ref().is_some_and(|own| own.rate.is_none()),
-        "breaker.failures: not in a row, but all of so many calls in 30 seconds, and 2 at least",
+        "breaker.failures: Polly does not count consecutive failures; the breaker opens when all calls in 30 seconds fail and there are at least this many (minimum 2)",
     ),
     (
         probes_more,
-        "breaker.probes, breaker.successes: no equivalent, one probe decides",
+        "breaker.probes, breaker.successes: no equivalent; a single half-open probe closes or reopens the breaker",
     ),
     (
         breaks_when_slow,
-        "breaker.slow, breaker.rate.slow: no equivalent, a slow answer is no failure",
+        "breaker.slow, breaker.rate.slow: no equivalent; slow responses do not count as failures",
     ),
     (
         |call| call.balance != Balance::RoundRobin,
@@ -174,8 +171,12 @@ fn timeout(call: &Call) -> Option<String> {
 fn fallback(call: &Call) -> Option<String> {
     let answer = "_ => Outcome.FromResultAsValueTask(new HttpResponseMessage(HttpStatusCode.OK))";
     let options = Properties::default()
-        .with("ShouldHandle", "failed", "whatever the failure")
-        .with("FallbackAction", answer, "fallback: your answer");
+        .with("ShouldHandle", "failed", "any failure")
+        .with(
+            "FallbackAction",
+            answer,
+            "fallback: replace with your own response",
+        );
     (call.fallback != Fallback::None).then(|| options.strategy("Fallback"))
 }
 
@@ -186,7 +187,7 @@ fn retry(call: &Call) -> Option<String> {
         .with(
             "MaxRetryAttempts",
             retries,
-            "retry.attempts, without the first",
+            "retry.attempts, excluding the first attempt",
         );
     let options = waits(options, call);
     is_retried(call).then(|| options.strategy("Retry"))
@@ -270,14 +271,12 @@ fn breaker(call: &Call) -> Option<String> {
     // Less than half a second is refused, and so is a single call.
     let time = |span: Span| time(span.max(Span::from_millis(500)));
     let options = Properties::default()
-        .with("ShouldHandle", "failed", "whatever the failure")
+        .with("ShouldHandle", "failed", "any failure")
         .with("BreakDuration", time(own.open), "breaker.open");
     let options = match &own.rate {
-        None => options.with("FailureRatio", 1, "all of them").with(
-            "MinimumThroughput",
-            own.failures.max(2),
-            "breaker.failures",
-        ),
+        None => options
+            .with("FailureRatio", 1, "every call must fail")
+            .with("MinimumThroughput", own.failures.max(2), "breaker.failures"),
         Some(rate) => options
             .with("FailureRatio", rate.failures.0, "breaker.rate.failures")
             .with(

@@ -15,8 +15,8 @@ use super::{BREAKERS, Difference, Export, INSIDE, Product};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For resilience4j 2.4 with Spring Boot (application.yaml). Values that are left out are its own.",
-        "Annotations name the instances: @Retry(name = \"shop-to-db\").",
+        "For resilience4j 2.4 with Spring Boot (application.yaml). Omitted settings use the resilience4j defaults.",
+        "Refer to an instance by name in an annotation: @Retry(name = \"shop-to-db\").",
     ],
     differences: &[DIFFERENCES, BREAKERS, INSIDE],
     write,
@@ -25,16 +25,16 @@ pub(super) const PRODUCT: Product = Product {
 const DIFFERENCES: &[Difference] = &[
     (
         |call| is_retried(call) && call.deadline.is_some(),
-        "deadline: no equivalent, only each attempt has a limit",
+        "deadline: no equivalent; the time limit applies to each attempt",
     ),
     (|call| call.propagate, "propagate: no equivalent"),
     (
         is_retried,
-        "retry.on: no equivalent, since exceptions depend on the client: see retryExceptions and resultPredicate",
+        "retry.on: no equivalent, because exception types depend on the client; see retryExceptions and resultPredicate",
     ),
     (
         |call| is_retried(call) && call.retry.idempotent_only,
-        "retry.idempotent_only: no equivalent; annotate only what may be repeated",
+        "retry.idempotent_only: no equivalent; annotate only idempotent methods",
     ),
     (heeds_retry_after, "retry.retry_after: no equivalent"),
     (
@@ -51,32 +51,32 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| backs_off(call) && call.retry.jitter == Jitter::Decorrelated,
-        "retry.jitter: no equivalent of decorrelated, it is full",
+        "retry.jitter: no equivalent for decorrelated jitter; exported as full jitter",
     ),
     (
         |call| call.hedge.is_some(),
-        "hedge: no equivalent here, only in code by the module resilience4j-hedge",
+        "hedge: no equivalent in configuration; use the resilience4j-hedge module in code",
     ),
-    (
-        is_adaptive,
-        "limit: no equivalent of limits that follow the callee",
-    ),
+    (is_adaptive, "limit: no equivalent for adaptive limits"),
     (
         slides,
-        "limit: windows follow each other, they do not slide",
+        "limit: exported as a fixed window instead of a sliding window",
     ),
-    (queues, "bulkhead.queue: no equivalent, any number may wait"),
+    (
+        queues,
+        "bulkhead.queue: no equivalent; the number of waiting calls is unbounded",
+    ),
     (
         probes_more,
-        "breaker.probes: all calls that decide may be under way at once",
+        "breaker.probes: all half-open probes can be in flight at the same time",
     ),
     (
         breaks_when_slow,
-        "breaker.slow: slow calls are counted apart from failed ones",
+        "breaker.slow: slow calls are counted separately from failed calls",
     ),
     (
         |call| call.fallback != Fallback::None,
-        "fallback: no equivalent here, it is the fallbackMethod of an annotation",
+        "fallback: no equivalent in configuration; set fallbackMethod on the annotation",
     ),
     (
         |call| call.balance != Balance::RoundRobin,
@@ -140,7 +140,11 @@ fn breaker(call: &Call) -> Map {
     let probes = own.successes;
     opening(call)
         .because("slowCallDurationThreshold", longest, "breaker.slow")
-        .because("slowCallRateThreshold", slow, "breaker.rate.slow, or all")
+        .because(
+            "slowCallRateThreshold",
+            slow,
+            "breaker.rate.slow, or 100 % if unset",
+        )
         .because("waitDurationInOpenState", millis(own.open), "breaker.open")
         .because(
             "permittedNumberOfCallsInHalfOpenState",
@@ -174,7 +178,7 @@ fn in_a_row(failures: u32) -> Map {
         .with("slidingWindowType", "COUNT_BASED")
         .because("slidingWindowSize", failures, "breaker.failures")
         .because("minimumNumberOfCalls", failures, "breaker.failures")
-        .because("failureRateThreshold", 100, "all of them")
+        .because("failureRateThreshold", 100, "every call must fail")
 }
 
 fn retry(call: &Call) -> Map {
@@ -199,13 +203,17 @@ fn waits(retry: &Retry) -> Map {
         .because(
             "waitDuration",
             first,
-            "retry.base: the middle, with retry.jitter",
+            "retry.base, as the midpoint of the retry.jitter range",
         )
         .because("enableExponentialBackoff", true, "retry.backoff")
         .because("exponentialBackoffMultiplier", retry.factor, "retry.factor")
         .because("exponentialMaxWaitDuration", cap, "retry.cap")
         .because("enableRandomizedWait", spread.is_some(), "retry.jitter")
-        .because("randomizedWaitFactor", spread, "so far around the middle")
+        .because(
+            "randomizedWaitFactor",
+            spread,
+            "jitter range around the midpoint",
+        )
 }
 
 /// The middle of waits, as a part of the whole wait, and how far they lie around it, as a part of the middle.

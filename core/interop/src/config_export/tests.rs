@@ -380,7 +380,7 @@ fn polly_has_a_pipeline_for_each_call() {
     for line in [
         "pipelines.TryAddBuilder<HttpResponseMessage>(\"web->shop\", (builder, _) => builder",
         "    .AddTimeout(TimeSpan.FromMilliseconds(2000)) // deadline",
-        "        MaxRetryAttempts = 3, // retry.attempts, without the first",
+        "        MaxRetryAttempts = 3, // retry.attempts, excluding the first attempt",
         "        MaxDelay = TimeSpan.FromMilliseconds(400), // retry.cap",
         "    .AddConcurrencyLimiter(20, 5) // bulkhead.permits, bulkhead.queue",
         "        MinimumThroughput = 7, // breaker.failures",

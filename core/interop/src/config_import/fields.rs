@@ -104,7 +104,7 @@ impl<'a> Fields<'a> {
 
     fn refuse(&self, name: &str, value: &Value, allowed: &str) {
         let found = shorten(&value.to_string());
-        self.note(name, &format!("found {found}, allowed is {allowed}"));
+        self.note(name, &format!("expected {allowed}, found {found}"));
     }
 
     pub(super) fn text(&mut self, name: &str) -> Option<&'a str> {
@@ -132,7 +132,7 @@ impl<'a> Fields<'a> {
 
     /// A time with its unit, or in milliseconds.
     pub(super) fn time(&mut self, name: &str) -> Option<Span> {
-        self.value(name, "a time", |value| match value.as_str() {
+        self.value(name, "a duration", |value| match value.as_str() {
             Some(text) => {
                 let text = text.trim_start_matches("PT").replace('S', "s");
                 // Go and Java write 5m.

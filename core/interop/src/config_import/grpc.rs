@@ -30,7 +30,7 @@ fn read(_: &[&str], fields: &mut Fields<'_>, call: &mut Found) {
             .count("maxAttempts")
             .filter(|attempts| *attempts > 2)
         {
-            hedging.note("maxAttempts", &format!("found {attempts}, allowed is 2"));
+            hedging.note("maxAttempts", &format!("expected 2, found {attempts}"));
         }
         hedging.close();
     }

@@ -50,7 +50,7 @@ struct Reader {
 pub fn import(text: &str, format: Format) -> Result<Import, String> {
     if text.len() > LONGEST {
         let found = text.len();
-        return Err(format!("found {found} bytes, allowed are {LONGEST}"));
+        return Err(format!("expected at most {LONGEST} bytes, found {found}"));
     }
     let (reader, documents) = match format {
         Format::Envoy => (&envoy::READER, yaml::read(text)?),
@@ -74,7 +74,7 @@ pub fn import(text: &str, format: Format) -> Result<Import, String> {
     if policies.is_empty() {
         let start = shorten(text.trim().lines().next().unwrap_or_default());
         return Err(format!(
-            "found no policies in what begins with \"{start}\", allowed is configuration of {}",
+            "expected {} configuration, found no policies in the text starting with \"{start}\"",
             format.name()
         ));
     }
@@ -169,7 +169,7 @@ impl Import {
         let Some(Value::Object(policies)) = named.or_else(only) else {
             let names = self.policies.keys().map(String::as_str);
             return Err(format!(
-                "found policies for {}, allowed are those of one call, or of {callee}",
+                "expected policies for a single call or for {callee}, found policies for {}",
                 listed(names)
             ));
         };

@@ -124,7 +124,7 @@ fn retry(fields: &mut Fields<'_>, call: &mut Found) {
 fn limiter(fields: &mut Fields<'_>, call: &mut Found) {
     let limit = fields.count("limitForPeriod").unwrap_or(50);
     let Some(window) = fields.time("limitRefreshPeriod") else {
-        let problem = "found none, and the product's own 500 ns are no limit";
+        let problem = "not set, and the resilience4j default of 500 ns is effectively no limit";
         return fields.note("limitRefreshPeriod", problem);
     };
     call.set("limit.by", Some("fixed-window"));

@@ -115,8 +115,8 @@ fn what_is_no_configuration_is_a_sentence() {
     for (text, part) in [
         ("", "found no policies"),
         ("hello", "found no policies"),
-        ("a: [", "not YAML"),
-        ("a: 1\na: 2\n", "a key twice in line 2"),
+        ("a: [", "invalid YAML"),
+        ("a: 1\na: 2\n", "duplicate key on line 2"),
         (aliases, "found an alias"),
         (deep.as_str(), "limit exceeded"),
         ("{}}{", "YAML"),
@@ -142,7 +142,7 @@ fn values_that_a_call_cannot_have_are_left_out_and_told() {
     assert!(
         notes
             .iter()
-            .any(|note| note.starts_with("retry.attempts: found")),
+            .any(|note| note.starts_with("retry.attempts: expected")),
         "{notes:?}"
     );
     let error = import("a->b: { timeout: 1s }\nc->d: { timeout: 1s }", Format::Grpc);

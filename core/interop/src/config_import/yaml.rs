@@ -23,13 +23,13 @@ pub(super) fn read(text: &str) -> Result<Vec<Value>, String> {
     loop {
         let (event, mark) = parser
             .next_token()
-            .map_err(|error| format!("this is not YAML: {error}"))?;
-        let refuse = |problem: &str| Err(format!("{problem} in line {}", mark.line()));
+            .map_err(|error| format!("invalid YAML: {error}"))?;
+        let refuse = |problem: &str| Err(format!("{problem} on line {}", mark.line()));
         let value = match event {
             Event::StreamEnd => return Ok(documents),
-            Event::Alias(_) => return refuse("found an alias (*), allowed is to write it out"),
+            Event::Alias(_) => return refuse("expected a literal value, found an alias (*)"),
             Event::SequenceStart(..) | Event::MappingStart(..) if open.len() == DEEPEST => {
-                return refuse("found too many levels");
+                return refuse("nesting is too deep");
             }
             Event::SequenceStart(..) => {
                 open.push(Open::List(Vec::new()));
@@ -54,7 +54,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Value>, String> {
             Some(Open::List(items)) => items.push(value),
             Some(Open::Map(map, key)) => match key.take() {
                 None => *key = Some(name(&value)),
-                Some(key) if map.contains_key(&key) => return refuse("found a key twice"),
+                Some(key) if map.contains_key(&key) => return refuse("duplicate key"),
                 Some(key) => drop(map.insert(key, value)),
             },
         }

@@ -8,14 +8,14 @@ use netsplit_base::summary::{Better, Metric, Summary};
 pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {
-        let over =
-            (fault.to < summary.duration).then(|| (fault.to, format!("Over: {}.", fault.label)));
+        let over = (fault.to < summary.duration)
+            .then(|| (fault.to, format!("Fault ended: {}.", fault.label)));
         [Some((fault.from, format!("{}.", fault.label))), over]
     });
     let proofs = summary.verdicts.iter().filter_map(|verdict| {
         let evidence = verdict.evidence.as_ref()?;
         let says = evidence.says.trim_end_matches('.');
-        Some((evidence.at, format!("Violated: {}. {says}.", verdict.name)))
+        Some((evidence.at, format!("Failed: {}. {says}.", verdict.name)))
     });
     let worst = ["availability", "p99"].map(|id| worst(summary, summary.metric(id)?));
     let mut all: Vec<_> = faults.chain(worst).flatten().chain(proofs).collect();
@@ -44,5 +44,5 @@ fn worst(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
     let differs = values.clone().any(|(_, other)| other != value);
     let (name, value) = (&metric.name, chart.unit.print(*value));
     let at = (place as f64 * chart.bin).min(summary.duration);
-    differs.then(|| (at, format!("{name} is worst: {value}.")))
+    differs.then(|| (at, format!("{name} reaches its worst value: {value}.")))
 }

@@ -35,7 +35,9 @@ pub(super) struct Event {
 /// The history on which the run's verdict `linearizable` rests, one event a line: a checker of it must agree with the run.
 pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, Issue> {
     let Some(calls) = deciding_history(&Facts::new(&run.plan, &run.recording)) else {
-        return Err(Issue::whole("this run has no calls to a store"));
+        return Err(Issue::whole(
+            "this run has no calls to a store, so there is no history to export",
+        ));
     };
     let is_violated = run.summary.violated().any(|name| name == "linearizable");
     if let Some(why) = run.summary.truncated.as_ref().filter(|_| !is_violated) {

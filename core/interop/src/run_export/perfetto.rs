@@ -51,7 +51,7 @@ fn requests(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     all.map(|(number, request)| {
         let outcome = request
             .outcome
-            .map_or("under way", |outcome| outcome.word());
+            .map_or("in flight", |outcome| outcome.word());
         let name = format!("{} {} {outcome}", request.kind.word(), request.key);
         span(
             request.client.into(),

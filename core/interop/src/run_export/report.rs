@@ -15,20 +15,20 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     if let Some(why) = &summary.truncated {
         let _ = writeln!(text, "{}\n", plain(why));
     }
-    text += "| | objective | |\n|---|---|---|\n";
+    text += "| Result | SLO | Details |\n|---|---|---|\n";
     for one in &summary.objectives {
         let (mark, want, says) = (mark(one.holds), plain(&one.want), plain(&one.says));
         let _ = writeln!(text, "| {mark} | {want} | {says} |");
     }
-    text += "\n| metric | |\n|---|---|\n";
+    text += "\n| Metric | Value |\n|---|---|\n";
     for metric in &summary.metrics {
         let value = metric.value.map(|value| metric.unit.print(value));
-        let value = value.unwrap_or_else(|| "nothing to measure".to_owned());
+        let value = value.unwrap_or_else(|| "no data".to_owned());
         let _ = writeln!(text, "| {} | {value} |", plain(&metric.name));
     }
     for (index, (at, says)) in account(summary).into_iter().enumerate() {
         if index == 0 {
-            text += "\nWhat happened:\n\n";
+            text += "\nTimeline:\n\n";
         }
         let _ = writeln!(text, "- {at:.3} s: {}", plain(&says));
     }
@@ -38,9 +38,9 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
 
 fn mark(holds: Holds) -> &'static str {
     match holds {
-        Holds::Yes => "holds",
-        Holds::No => "**violated**",
-        Holds::Undecided => "undecided",
+        Holds::Yes => "passed",
+        Holds::No => "**failed**",
+        Holds::Undecided => "inconclusive",
     }
 }
 
