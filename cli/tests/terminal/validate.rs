@@ -10,7 +10,7 @@ fn rows_that_hold_exit_with_0() {
         "expected  measured  tolerance",
         "\nQueues\n",
         "\n  M/D/1 at 0.5\n  Kleinrock 1975",
-        "  holds  mean time by service time    1.500",
+        "  holds  mean time in system / service time    1.500",
         "2 of 2 figures hold.",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);

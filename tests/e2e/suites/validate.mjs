@@ -78,10 +78,10 @@ export const tests = {
 
   "a reference opens in the lab, and says what is expected": async (world) => {
     const page = await opened(world);
-    await page.getByRole("link", { name: "three layers of 4 attempts, the last one fails" }).click();
+    await page.getByRole("link", { name: "three layers of 4 attempts, the last layer fails" }).click();
     await settled(page);
     assert.equal(await page.locator("html").getAttribute("data-state"), "ready");
-    await page.locator(".claim").getByText("Expected: attempts of the clients 4,").waitFor();
+    await page.locator(".claim").getByText("Expected: attempts at the first layer 4,").waitFor();
     assert.equal(await page.locator('[data-metric="amplification"] .v').innerText(), "64.00");
   },
 

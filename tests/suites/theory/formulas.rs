@@ -35,8 +35,8 @@ fn check(id: &str, figures: &[(&str, &str, f64)]) {
     }
 }
 
-const MEAN: &str = "mean time by service time";
-const WAIT: &str = "requests that wait";
+const MEAN: &str = "mean time in system / service time";
+const WAIT: &str = "requests in the queue";
 
 #[test]
 fn one_slot() {
@@ -63,7 +63,7 @@ fn one_slot() {
 #[test]
 fn one_slot_with_any_work() {
     let wait = |load: f64, square: f64| load * square / (2.0 * (1.0 - load));
-    let uneven = "M/G/1 at 0.6, work of 5 ms or, one in ten, 55 ms";
+    let uneven = "M/G/1 at 0.6, service time 5 ms, or for one request in ten 55 ms";
     let figures = [
         ("M/D/1 at 0.5", MEAN, 1.0 + wait(0.5, 1.0)),
         ("M/D/1 at 0.5", WAIT, 0.5 * wait(0.5, 1.0)),
@@ -145,7 +145,8 @@ fn queues_that_turn_customers_away() {
     check("queues", &[("M/M/1/10 at 0.9", "blocked", short)]);
     for (slots, load) in [(2, 1.6), (10, 9.0), (20, 18.0)] {
         for work in ["exponential", "constant"] {
-            let name = format!("{slots} slots without a queue at {load} erlang, {work} work");
+            let name =
+                format!("{slots} threads without a queue at {load} erlang, {work} service time");
             check("queues", &[(&name, "blocked", erlang_b(slots, load))]);
         }
     }
@@ -161,20 +162,16 @@ fn busy(users: u32) -> f64 {
 
 #[test]
 fn users_who_wait_for_answers() {
-    for (users, who) in [
-        (1, "1 user who thinks"),
-        (5, "5 users who think"),
-        (20, "20 users who think"),
-    ] {
+    for (users, who) in [(1, "1 user"), (5, "5 users"), (20, "20 users")] {
         let rate = busy(users) / 0.01;
         // Users either think or wait: by Little's law, users divided by rate is the cycle time, of which 90 ms are thought.
         let time = f64::from(users) / rate - 0.09;
-        let name = format!("{who} for 90 ms between answers");
+        let name = format!("{who} with a think time of 90 ms");
         check(
             "queues",
             &[
-                (&name, "requests a second", rate),
-                (&name, "mean time", time),
+                (&name, "requests per second", rate),
+                (&name, "mean latency", time),
             ],
         );
     }
@@ -187,36 +184,39 @@ fn power(base: f64, exponent: u32) -> f64 {
 #[test]
 fn retries_rows_copies_and_fan_out() {
     for (fails, attempts) in [(0.5, 3), (0.3, 2), (0.9, 10)] {
-        let name = format!("{attempts} attempts that fail with {} %", fails * 100.0);
+        let name = format!(
+            "{attempts} attempts, each with a {} % failure rate",
+            fails * 100.0
+        );
         let all_fail = power(fails, attempts);
         let made = (1.0 - all_fail) / (1.0 - fails);
         let figures = [
-            ("attempts for each request", made),
-            ("requests that succeed", 1.0 - all_fail),
+            ("attempts per request", made),
+            ("success rate", 1.0 - all_fail),
         ];
         check(
             "calls",
             &figures.map(|(figure, formula)| (name.as_str(), figure, formula)),
         );
     }
-    let available = "requests that succeed";
-    let slow = "requests that are slow";
+    let available = "success rate";
+    let slow = "slow requests";
     let fan_out = |servers: u32| {
-        format!("fan-out to {servers} servers of which each is slow once in a hundred times")
+        format!("fan-out to {servers} servers, each slow for one request in a hundred")
     };
     let figures = [
         (
-            "five services in a row, each available to 99 %",
+            "five services in series, each 99 % available",
             available,
             power(0.99, 5),
         ),
         (
-            "2 copies asked in turn, each available to 90 %",
+            "2 replicas tried in turn, each 90 % available",
             available,
             1.0 - power(0.1, 2),
         ),
         (
-            "3 copies asked in turn, each available to 90 %",
+            "3 replicas tried in turn, each 90 % available",
             available,
             1.0 - power(0.1, 3),
         ),
@@ -230,7 +230,7 @@ fn retries_rows_copies_and_fan_out() {
 #[test]
 fn the_smallest_quorums() {
     let (writes, delays) = (20.0, 1.0 / 0.02);
-    let misses = "reads that miss the last write";
+    let misses = "stale reads";
     for replicas in [2, 3, 5] {
         let others = f64::from(replicas - 1) / f64::from(replicas);
         let name = format!("N = {replicas}, W = R = 1, exponential delays");
@@ -239,7 +239,7 @@ fn the_smallest_quorums() {
             &[(&name, misses, others * writes / (writes + delays))],
         );
         if replicas > 2 {
-            let name = format!("N = {replicas}, W = R = 1, writes that never get further");
+            let name = format!("N = {replicas}, W = R = 1, writes that never propagate");
             check("staleness", &[(&name, misses, others)]);
         }
     }
@@ -253,12 +253,12 @@ fn two_leaders_of_one_key() {
         let conflict = 1.0 - libm::exp(-2.0 * meet);
         let lost = libm::exp(-meet) * conflict / 2.0;
         let millis = lag * 1000.0;
-        let name = format!("2 leaders, 10 writes a second each, lag of {millis:.0} ms");
+        let name = format!("2 leaders, 10 writes per second each, lag of {millis:.0} ms");
         let figures = [
-            (name.as_str(), "writes that conflict", conflict),
+            (name.as_str(), "conflicting writes", conflict),
             (
                 &name,
-                "writes lost in 100 where the last wins",
+                "lost writes per 100 under last write wins",
                 100.0 * lost,
             ),
         ];
