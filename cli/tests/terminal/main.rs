@@ -4,6 +4,8 @@ mod check;
 mod ci;
 mod claims;
 mod completions;
+#[path = "../../../tests/doc_pages.rs"]
+mod doc_pages;
 mod export;
 mod guidance;
 mod labs;

@@ -1,14 +1,16 @@
-// The JavaScript and HTML examples of README.md, run as they are written there.
+// The JavaScript and HTML examples of the README and the manual, run as they are written there.
 
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { host } from "../harness.mjs";
 
 /** @typedef {import("../harness.mjs").World} World */
 
-const README = readFileSync(new URL("../../../README.md", import.meta.url), "utf8");
+const ROOT = new URL("../../../", import.meta.url);
+const MANUAL = readdirSync(new URL("docs/", ROOT)).filter((name) => name.endsWith(".md"));
+const PAGES = ["README.md", ...MANUAL.map((name) => `docs/${name}`)].map((name) => readFileSync(new URL(name, ROOT), "utf8"));
 
 /** The address that stands for the reader's own site. */
 const PLACEHOLDER = "https://YOUR-HOST/netsplit/";
@@ -24,14 +26,14 @@ summary.metrics.find(({ id }) => id === "availability").value;`,
 ];
 
 /**
- * The first group of every match in the README, pointed at the site under test.
+ * The first group of every match in the README and the manual, pointed at the site under test.
  * @param {World} world
  * @param {RegExp} pattern
  * @returns {string[]}
  */
 function examples(world, pattern) {
-  const found = [...README.matchAll(pattern)].map(([, text]) => text.replaceAll(PLACEHOLDER, world.address()));
-  assert.ok(found.length > 0, `the README has no example that matches ${pattern}`);
+  const found = PAGES.flatMap((page) => [...page.matchAll(pattern)]).map(([, text]) => text.replaceAll(PLACEHOLDER, world.address()));
+  assert.ok(found.length > 0, `no page has an example that matches ${pattern}`);
   return found;
 }
 
@@ -74,10 +76,10 @@ export const tests = {
     }
   },
 
-  "the HTML example embeds a lab with its setting": async (world) => {
+  "each HTML example embeds a lab with its setting": async (world) => {
     for (const html of examples(world, /^```html\n(.*?)^```/gms)) {
       const page = await post(world, html);
-      const ready = page.frameLocator("netsplit-lab iframe").locator('html[data-state="ready"]');
+      const ready = page.frameLocator(html.includes("<netsplit-lab") ? "netsplit-lab iframe" : "iframe").locator('html[data-state="ready"]');
       assert.equal(await ready.locator('[data-control="attempts"] input[type=text]').inputValue(), "2");
     }
   },

@@ -9,7 +9,6 @@ mod length;
 mod lexer;
 mod names;
 mod page;
-mod presets;
 
 use crate::{Outcome, places};
 use lexer::{Blank, blank};
@@ -138,8 +137,6 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
         }
     }
     findings.extend(homes::named_elsewhere(&sources)?);
-    let readme = read(&root.join("README.md"))?;
-    findings.extend(presets::unlisted(&presets::all(root)?, &readme));
     Ok(findings)
 }
 

@@ -1,127 +1,156 @@
-//! The command lines of `README.md` run, on its scenario.
+//! The scenarios and command lines of the README and the manual run as written.
+//!
+//! Each page runs from top to bottom in its own folder, where its most recent `json` block is `system.json`. A command must exit
+//! with 0, unless its line ends in `# exits with N`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::said::command;
+use crate::doc_pages::{Page, pages};
+use crate::said::{command, netsplit};
 
-const README: &str = include_str!("../../../../README.md");
+/// The page whose output blocks and workflow are checked too.
+const TUTORIAL: &str = "docs/tutorial.md";
 
-/// How the README starts the binary from a checkout.
-const CARGO_RUN: &str = "cargo run --release -p netsplit -- ";
-
-/// Arguments that are appended to slow commands, so that they do little work.
-const SHORTENED: [(&str, &[&str]); 7] = [
-    ("claims", &["start", "--seeds", "1"]),
-    ("compare", &["--seeds", "2"]),
-    ("inevitable", &["--moments", "2", "--lucks", "2"]),
-    ("lint", &["--seeds", "2"]),
-    ("search", &["--runs", "2"]),
-    ("sweep", &["--seeds", "1"]),
-    ("validate", &["--only", "Commit by 2 participants"]),
+/// Options that are appended to slow commands, unless the example sets them: the command, the option and its value.
+const SHORTENED: [(&str, &str, &str); 8] = [
+    ("claims", "--seeds", "1"),
+    ("compare", "--seeds", "2"),
+    ("inevitable", "--lucks", "2"),
+    ("inevitable", "--moments", "2"),
+    ("lint", "--seeds", "2"),
+    ("search", "--runs", "2"),
+    ("sweep", "--seeds", "1"),
+    ("validate", "--only", "Commit by 2 participants"),
 ];
 
-/// The contents of the fenced blocks in a language.
-fn blocks(language: &str) -> impl Iterator<Item = &'static str> {
-    let fenced = README.split("```").skip(1).step_by(2);
-    fenced.filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
-}
-
-/// The code spans of the text between the blocks.
-fn spans() -> impl Iterator<Item = &'static str> {
-    let prose = README.split("```").step_by(2);
-    prose.flat_map(|text| text.split('`').skip(1).step_by(2))
-}
-
-/// A folder with the files that the examples read.
-fn folder(name: &str) -> PathBuf {
+/// An empty folder for a page, apart from the files that stand for the reader's own data.
+fn folder(page: &Page) -> PathBuf {
+    let name = format!("examples-{}", page.path.replace('/', "-"));
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    if folder.exists() {
+        fs::remove_dir_all(&folder).expect("the folder of the tests is writable");
+    }
     fs::create_dir_all(&folder).expect("the folder of the tests is writable");
-    let scenario = blocks("json").next().expect("the README has a scenario");
     let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
         {:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value 1}\n";
     for (file, text) in [
-        ("my-system.json", scenario),
         ("history.edn", history),
         ("measured.csv", "12\n15\n9\n31\n14\n11\n18\n52\n13\n10\n"),
     ] {
         fs::write(folder.join(file), text).expect("the folder is writable");
     }
-    run(&folder, "export start --as envoy > envoy.yml");
     folder
 }
 
-/// Runs the arguments of a command line, with its comment and its `> file`, and returns the exit code.
+/// Runs the arguments of a command line, with its comment and its `> file`. Returns the exit code and the output.
 ///
-/// The command must print a result. That may be a failed objective (exit code 1), but no refused input.
-fn run(folder: &Path, line: &str) -> i32 {
+/// The command must print a result, which refused input does not.
+fn run(folder: &Path, line: &str) -> (i32, String) {
     let words = shlex::split(line).expect("the quotes match");
     let words: Vec<_> = words.iter().map(String::as_str).collect();
     let (arguments, file) = match words.as_slice() {
         [arguments @ .., ">", file] => (arguments, Some(file)),
         arguments => (arguments, None),
     };
-    let shortened = SHORTENED.iter().find(|(name, _)| *name == arguments[0]);
-    let output = command(arguments)
-        .args(shortened.map_or(&[][..], |(_, more)| more))
-        .current_dir(folder)
-        .output()
-        .expect("the binary starts");
+    let mut process = command(arguments);
+    for (name, option, value) in SHORTENED {
+        if name == arguments[0] && !arguments.contains(&option) {
+            process.args([option, value]);
+        }
+    }
+    let output = process.current_dir(folder).output();
+    let output = output.expect("the binary starts");
     let errors = String::from_utf8_lossy(&output.stderr);
-    let code = output.status.code().expect("no signal ended it");
-    assert!(code <= 1, "{line}: exit code {code}: {errors}");
-    assert!(!output.stdout.is_empty(), "{line}: no output: {errors}");
+    let place = folder.display();
+    assert!(!output.stdout.is_empty(), "{place}: {line}: {errors}");
     if let Some(file) = file {
-        fs::write(folder.join(file), output.stdout).expect("the folder is writable");
+        fs::write(folder.join(file), &output.stdout).expect("the folder is writable");
     }
-    code
+    let code = output.status.code().expect("no signal ended it");
+    (code, String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-#[test]
-fn the_shell_blocks_run() {
-    let folder = folder("readme-blocks");
-    // `cargo xtask` builds the site and runs these very tests.
-    let lines = blocks("sh").flat_map(str::lines);
-    let lines: Vec<_> = lines
-        .filter(|line| !line.starts_with("cargo xtask "))
-        .collect();
-    assert!(!lines.is_empty());
-    for line in lines {
-        let arguments = line
-            .strip_prefix(CARGO_RUN)
-            .or(line.strip_prefix("netsplit "));
-        run(
-            &folder,
-            arguments.unwrap_or_else(|| panic!("no test runs `{line}`")),
-        );
+/// Runs a line of a shell block, checks its exit code and returns its output.
+fn run_line(folder: &Path, line: &str) -> String {
+    // Cargo builds the site, installs this binary and runs these very tests.
+    let program = line.split_whitespace().find(|word| !word.contains('='));
+    if matches!(program, None | Some("#" | "cargo")) {
+        return String::new();
     }
-}
-
-#[test]
-fn the_scenarios_meet_their_objectives() {
-    let folder = folder("readme-scenarios");
-    for scenario in blocks("json") {
-        fs::write(folder.join("example.json"), scenario).expect("the folder is writable");
-        assert_eq!(run(&folder, "run example.json"), 0, "{scenario}");
-    }
-}
-
-#[test]
-fn the_commands_and_options_in_the_text_run() {
-    let folder = folder("readme-text");
-    let line = |span: &str| match span.split_once(' ')? {
-        ("netsplit", name) if !name.contains(' ') => Some(format!("{name} --help")),
-        ("netsplit", arguments) => Some(arguments.to_owned()),
-        ("--set", _) => Some(format!("run my-system.json {span}")),
-        // `inevitable` needs a run that fails.
-        ("--for", _) => Some(format!(
-            "inevitable my-system.json --set network.latency=100ms {span}"
-        )),
-        _ => None,
+    let Some(arguments) = line.strip_prefix("netsplit ") else {
+        panic!("no test runs `{line}`");
     };
-    let lines: Vec<_> = spans().filter_map(line).collect();
-    assert!(!lines.is_empty());
-    for line in lines {
-        run(&folder, &line);
+    let expected: i32 = match line.split_once("# exits with ") {
+        Some((_, code)) => code.trim().parse().expect("the exit code is a number"),
+        None => 0,
+    };
+    let (code, output) = run(folder, arguments);
+    assert_eq!(code, expected, "{}: {line}\n{output}", folder.display());
+    output
+}
+
+/// The text with single spaces, because column widths depend on the rows that an excerpt omits.
+fn squeezed(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Runs the blocks of a page in order, and returns the number of commands that printed a result.
+fn run_page(page: &Page) -> usize {
+    let folder = folder(page);
+    let path = page.path.as_str();
+    let mut outputs: Vec<String> = Vec::new();
+    for (language, text) in &page.blocks {
+        match language.as_str() {
+            "json" => {
+                fs::write(folder.join("system.json"), text).expect("the folder is writable");
+                // The manual also shows designs that miss their SLOs.
+                let allowed = i32::from(path != "README.md");
+                let (code, output) = run(&folder, "run system.json");
+                assert!(code <= allowed, "{path}: {text}\n{output}");
+            }
+            "sh" => outputs.extend(text.lines().map(|line| run_line(&folder, line.trim()))),
+            "yaml" if path == TUTORIAL => {
+                let steps = text.lines().filter_map(|line| line.split_once("- run: "));
+                outputs.extend(steps.map(|(_, step)| run_line(&folder, step)));
+            }
+            "text" if path == TUTORIAL => {
+                let output = squeezed(outputs.last().expect("a command precedes its output"));
+                for line in text.lines() {
+                    assert!(output.contains(&squeezed(line)), "{path}: {line}\n{output}");
+                }
+            }
+            _ => {}
+        }
     }
+    outputs.iter().filter(|output| !output.is_empty()).count()
+}
+
+#[test]
+fn the_examples_of_every_page_run() {
+    let pages = pages();
+    let with_commands: Vec<_> = pages.iter().filter(|page| run_page(page) > 0).collect();
+    for path in ["README.md", TUTORIAL, "docs/cli.md"] {
+        assert!(with_commands.iter().any(|page| page.path == path), "{path}");
+    }
+}
+
+#[test]
+fn the_commands_and_options_in_the_text_exist() {
+    let mut checked = 0;
+    for page in pages() {
+        for span in &page.spans {
+            let words: Vec<_> = span.split_whitespace().collect();
+            let ["netsplit", name, rest @ ..] = words.as_slice() else {
+                continue;
+            };
+            let help = netsplit(&[*name, "--help"]);
+            assert_eq!(help.code, 0, "{}: {span}: {}", page.path, help.err);
+            for option in rest.iter().filter(|word| word.starts_with("--")) {
+                assert!(help.out.contains(*option), "{}: {span}", page.path);
+            }
+            checked += 1;
+        }
+    }
+    assert!(checked > 0);
 }

@@ -4,6 +4,8 @@
 //! `deprecated`, and extend a type by a method or a new type instead of a field or variant.
 #![expect(deprecated, reason = "released programs use released names")]
 
+#[path = "../../../doc_pages.rs"]
+mod doc_pages;
 mod paths_4c37c88;
 mod paths_9019ed6;
 mod program_4c37c88;

@@ -1,13 +1,19 @@
-//! The scenario fragments in the text of `README.md` fit the schema, and each block has a language that a test runs.
+//! The scenario fragments in the README and the manual fit the schema, and each block has a language that a test runs.
 
 use jsonschema::Validator;
 use netsplit_core::scenario;
 use serde_json::Value;
 
-const README: &str = include_str!("../../../../README.md");
+use crate::doc_pages::pages;
 
-/// Rust runs as a doctest of this crate, `sh` and `json` in the tests of the command line, the others end to end.
-const TESTED: [&str; 5] = ["rust", "sh", "json", "js", "html"];
+/// The file that includes pages as doctests.
+const DOCTESTS: &str = include_str!("../../src/lib.rs");
+
+/// `rust` runs as a doctest, `jsonc` is checked here, `sh` and `json` run in the tests of the command line, the others end to end.
+const TESTED: [&str; 6] = ["rust", "jsonc", "sh", "json", "js", "html"];
+
+/// Output and the configuration of other tools, which only the manual may show.
+const QUOTED: [&str; 2] = ["text", "yaml"];
 
 /// The JSON of a code span that shows an object, a list of objects, or some fields.
 fn fragment(span: &str) -> Option<Value> {
@@ -20,6 +26,13 @@ fn fragment(span: &str) -> Option<Value> {
         return None;
     };
     Some(serde_json::from_str(&text).unwrap_or_else(|error| panic!("{span}: {error}")))
+}
+
+/// The JSON of a `jsonc` block, without its comment lines.
+fn block_fragment(block: &str) -> Value {
+    let lines = block.lines().map(str::trim);
+    let lines: Vec<_> = lines.filter(|line| !line.starts_with("//")).collect();
+    fragment(&lines.join(" ")).unwrap_or_else(|| panic!("expected a fragment, found {block}"))
 }
 
 /// A validator for each subschema that a fragment can show. Its top-level required fields become optional.
@@ -50,13 +63,16 @@ fn the_fragments_fit_the_schema() {
     let schema = scenario::schema();
     let validators = validators(&schema, &schema);
     let fits = |fragment: &Value| validators.iter().any(|one| one.is_valid(fragment));
-    let prose = README.split("```").step_by(2);
-    let spans = prose.flat_map(|text| text.split('`').skip(1).step_by(2));
-    let fragments: Vec<_> = spans.filter_map(fragment).collect();
-    assert!(!fragments.is_empty());
-    for fragment in fragments {
-        assert!(fits(&fragment), "{fragment}");
+    let mut checked = 0;
+    for page in pages() {
+        let blocks = page.blocks.iter().filter(|block| block.0 == "jsonc");
+        let blocks = blocks.map(|(_, text)| block_fragment(text));
+        for shown in blocks.chain(page.spans.iter().filter_map(|span| fragment(span))) {
+            assert!(fits(&shown), "{}: {shown}", page.path);
+            checked += 1;
+        }
     }
+    assert!(checked > 0);
     for wrong in [
         r#""fenced": true"#,
         r#""isolation": "snapshots""#,
@@ -69,11 +85,19 @@ fn the_fragments_fit_the_schema() {
 
 #[test]
 fn every_block_has_a_tested_language() {
-    for block in README.split("```").skip(1).step_by(2) {
-        let language = block.lines().next().unwrap_or_default();
-        assert!(
-            TESTED.contains(&language),
-            "no test runs this block: {block}"
-        );
+    for page in pages() {
+        let path = page.path.as_str();
+        for (language, text) in &page.blocks {
+            let language = language.as_str();
+            let is_quoted = path != "README.md" && QUOTED.contains(&language);
+            assert!(
+                is_quoted || TESTED.contains(&language),
+                "{path}: no test runs this block: {text}"
+            );
+            assert!(
+                language != "rust" || DOCTESTS.contains(&format!("../{path}")),
+                "{path}: include this page in tests/consumer/src/lib.rs"
+            );
+        }
     }
 }

@@ -1,0 +1,53 @@
+//! The README and the pages of the manual, split into code blocks and code spans for the tests that run their examples.
+
+use std::fs;
+use std::path::Path;
+
+/// A Markdown file.
+pub(crate) struct Page {
+    /// The path from the root of the checkout, such as `docs/cli.md`.
+    pub(crate) path: String,
+    /// The fenced blocks in order, each as its language and its text.
+    pub(crate) blocks: Vec<(String, String)>,
+    /// The code spans outside the blocks.
+    pub(crate) spans: Vec<String>,
+}
+
+/// `README.md`, then every page in `docs/`.
+pub(crate) fn pages() -> Vec<Page> {
+    let mut ancestors = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    let root = ancestors
+        .find(|folder| folder.join("docs/README.md").exists())
+        .expect("the checkout has a manual");
+    let mut paths = vec!["README.md".to_owned()];
+    for entry in fs::read_dir(root.join("docs")).expect("the manual is readable") {
+        let file = entry.expect("the manual is readable").path();
+        if file.extension().is_some_and(|extension| extension == "md") {
+            let name = file.file_name().expect("a file has a name");
+            paths.push(format!("docs/{}", name.to_string_lossy()));
+        }
+    }
+    paths.sort();
+    let read = |path: String| {
+        let text = fs::read_to_string(root.join(&path)).expect("the page is readable");
+        parse(path, &text)
+    };
+    paths.into_iter().map(read).collect()
+}
+
+fn parse(path: String, text: &str) -> Page {
+    let (mut blocks, mut spans) = (Vec::new(), Vec::new());
+    for (index, part) in text.split("```").enumerate() {
+        if index % 2 == 1 {
+            let (language, body) = part.split_once('\n').expect("a fence ends its line");
+            blocks.push((language.trim().to_owned(), body.to_owned()));
+        } else {
+            spans.extend(part.split('`').skip(1).step_by(2).map(str::to_owned));
+        }
+    }
+    Page {
+        path,
+        blocks,
+        spans,
+    }
+}
