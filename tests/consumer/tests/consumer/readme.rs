@@ -28,11 +28,17 @@ fn fragment(span: &str) -> Option<Value> {
     Some(serde_json::from_str(&text).unwrap_or_else(|error| panic!("{span}: {error}")))
 }
 
-/// The JSON of a `jsonc` block, without its comment lines.
-fn block_fragment(block: &str) -> Value {
+/// The JSON of a `jsonc` block without its comment lines: some fields, or objects separated by commas.
+fn block_fragments(block: &str) -> Vec<Value> {
     let lines = block.lines().map(str::trim);
     let lines: Vec<_> = lines.filter(|line| !line.starts_with("//")).collect();
-    fragment(&lines.join(" ")).unwrap_or_else(|| panic!("expected a fragment, found {block}"))
+    let text = lines.join(" ").replace("[...]", "[]");
+    let list = if text.starts_with('"') {
+        format!("[{{{text}}}]")
+    } else {
+        format!("[{text}]")
+    };
+    serde_json::from_str(&list).unwrap_or_else(|error| panic!("{block}: {error}"))
 }
 
 /// A validator for each subschema that a fragment can show. Its top-level required fields become optional.
@@ -66,8 +72,11 @@ fn the_fragments_fit_the_schema() {
     let mut checked = 0;
     for page in pages() {
         let blocks = page.blocks.iter().filter(|block| block.0 == "jsonc");
-        let blocks = blocks.map(|(_, text)| block_fragment(text));
-        for shown in blocks.chain(page.spans.iter().filter_map(|span| fragment(span))) {
+        let mut blocks: Vec<_> = blocks.flat_map(|(_, text)| block_fragments(text)).collect();
+        // A row of `validate` is not part of a scenario.
+        blocks.retain(|shown| page.path != "docs/validation.md" || shown.get("figures").is_none());
+        let spans = page.spans.iter().filter_map(|span| fragment(span));
+        for shown in blocks.into_iter().chain(spans) {
             assert!(fits(&shown), "{}: {shown}", page.path);
             checked += 1;
         }
