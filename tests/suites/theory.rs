@@ -1,8 +1,8 @@
 //! Closed forms: those behind the table of references, and a few that need more than a row.
 //!
 //! A figure of this suite is measured on several seeds. It holds if the mean is within `ERRORS` standard errors of the
-//! theoretical value, and if the error is small enough to be meaningful. Nothing is fitted: a figure that does not hold
-//! is a finding.
+//! theoretical value, and if the error is small enough to be meaningful. A figure that does not hold is a finding.
+//! `docs/validation.md` names the calibrated rows.
 
 mod elections;
 mod formulas;
