@@ -1,34 +1,69 @@
-//! The gallery as a page of its own, to be read without the program.
+//! The gallery as a static page: learning paths, then a card for every lab.
 
-use netsplit_core::presets::family_title;
+use netsplit_core::presets::{LEARNING_PATHS, LearningPath, family_title};
 
-use crate::lab::Lab;
-use crate::markup::{About, escaped, plain};
+use crate::lab::{Lab, WIDE};
+use crate::markup::{About, escaped, first_sentence, plain};
+use crate::search::{self, Entry};
 
 const ABOUT: About<'_> = About {
+    folder: "labs/",
     title: "Labs",
-    says: "Each is a distributed system that runs in your browser: drag a slider or cut a link, and see what it costs and whether it is still right.",
+    says: "Each lab simulates one distributed systems pattern in your browser. Add latency, crash a node or partition the network, \
+           and see the effect on performance and correctness.",
 };
 
-/// The page: labs by family, in the order of the gallery.
+/// The page: the learning paths, then the labs by family.
 pub(crate) fn page(labs: &[Lab]) -> String {
+    let paths = LEARNING_PATHS.iter();
+    let paths: String = paths.map(|one| path(one, labs)).collect();
     let families = labs.chunk_by(|one, other| one.listed.family == other.listed.family);
     let sections: String = families.map(section).collect();
-    plain(&ABOUT, &sections)
+    let search = search::form("../", ABOUT.folder, "Search the labs", "cards");
+    let body = format!(
+        "{search}    <div id=\"content\">\n    <h2>Learning paths</h2>\n    <div class=\"paths\">\n{paths}    </div>\n{sections}    </div>\n"
+    );
+    plain(&ABOUT, &body)
+}
+
+/// The search index of the labs.
+pub(crate) fn index(labs: &[Lab]) -> Vec<Entry> {
+    let entry = |lab: &Lab| {
+        let id = &lab.listed.id;
+        Entry {
+            url: format!("{id}/"),
+            title: lab.listed.title.clone(),
+            keywords: [std::slice::from_ref(id), &lab.scenario.story.keywords].concat(),
+            text: lab.listed.claim.clone(),
+            picture: Some(format!("{id}.svg")),
+        }
+    };
+    labs.iter().map(entry).collect()
+}
+
+fn path(path: &LearningPath, labs: &[Lab]) -> String {
+    let find = |id: &&str| labs.iter().find(|lab| lab.listed.id == *id);
+    let step = |lab: &Lab| {
+        let (id, title) = (&lab.listed.id, escaped(&lab.listed.title));
+        format!("<li><a href=\"{id}/\">{title}</a></li>")
+    };
+    let steps: String = path.labs.iter().filter_map(find).map(step).collect();
+    let title = escaped(path.title);
+    format!("      <section><h3>{title}</h3><ol>{steps}</ol></section>\n")
 }
 
 fn section(labs: &[Lab]) -> String {
     let name = escaped(&family_title(&labs[0].listed.family));
-    let entries: String = labs.iter().map(entry).collect();
-    format!("    <h2>{name}</h2>\n    <ul class=\"labs\">\n{entries}    </ul>\n")
+    let cards: String = labs.iter().map(card).collect();
+    format!("    <h2>{name}</h2>\n    <ul class=\"cards labs\">\n{cards}    </ul>\n")
 }
 
-fn entry(lab: &Lab) -> String {
+fn card(lab: &Lab) -> String {
+    let (id, (width, height)) = (&lab.listed.id, WIDE);
     format!(
-        "      <li><a href=\"{}/\">{}</a><p>{}</p></li>\n",
-        escaped(&lab.listed.id),
+        "      <li><a href=\"{id}/\"><img src=\"{id}.svg\" alt=\"\" width=\"{width}\" height=\"{height}\" loading=\"lazy\">{}</a><p>{}</p></li>\n",
         escaped(&lab.listed.title),
-        escaped(&lab.listed.claim)
+        escaped(first_sentence(&lab.listed.claim))
     )
 }
 
@@ -38,16 +73,20 @@ mod tests {
     use netsplit_core::presets;
 
     #[test]
-    fn every_lab_is_linked_under_its_family() {
+    fn every_lab_has_a_card_and_every_path_its_steps() {
         let labs: Vec<Lab> = presets::all()
             .iter()
             .map(|preset| Lab::of(preset).unwrap())
             .collect();
         let page = page(&labs);
+        let (paths, cards) = page.split_once("class=\"cards labs\"").unwrap();
         for lab in &labs {
-            assert!(page.contains(&format!("<a href=\"{}/\">", lab.listed.id)));
+            let id = &lab.listed.id;
+            assert!(cards.contains(&format!("<a href=\"{id}/\"><img src=\"{id}.svg\"")));
             assert!(page.contains(&format!("<h2>{}</h2>", family_title(&lab.listed.family))));
         }
-        assert_eq!(page.matches("<h2>").count(), page.matches("</ul>").count());
+        for id in LEARNING_PATHS.iter().flat_map(|path| path.labs) {
+            assert!(paths.contains(&format!("<a href=\"{id}/\">")), "{id}");
+        }
     }
 }

@@ -8,8 +8,9 @@ use crate::markup::{About, escaped, plain};
 pub(crate) const TEXT: &str = include_str!("../glossary.json");
 
 const ABOUT: About<'_> = About {
+    folder: "glossary/",
     title: "Glossary",
-    says: "The words of distributed systems, each in a sentence or two, and a lab that shows what it means.",
+    says: "Short definitions of distributed systems terms, each with a lab that demonstrates it.",
 };
 
 /// A word of the field.
@@ -32,7 +33,7 @@ pub(crate) fn page() -> Result<String, String> {
 
 fn entry(term: &Term) -> String {
     format!(
-        "      <dt id=\"{}\">{}</dt><dd>{} <a href=\"../labs/{}/\">See it happen</a></dd>\n",
+        "      <dt id=\"{}\">{}</dt><dd>{} <a href=\"../labs/{}/\">Open the lab</a></dd>\n",
         escaped(&term.word.to_lowercase().replace(' ', "-")),
         escaped(&term.word),
         escaped(&term.says),

@@ -1,8 +1,9 @@
-//! A lab, run natively: what it says, and its diagram at the moment at which the page opens it.
+//! A lab, run natively: what it says, and its figure at the moment at which the page opens it.
 
 use std::sync::Arc;
 
 use netsplit_core::experiment;
+use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::presets::{Listed, Preset};
@@ -13,7 +14,14 @@ use netsplit_core::time::Instant;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
-use netsplit_picture::svg;
+use netsplit_picture::{figure, svg};
+
+/// The size of `labs/<id>.svg`.
+pub(crate) const WIDE: (f64, f64) = (680.0, 300.0);
+/// The size of `labs/<id>.narrow.svg`.
+pub(crate) const NARROW: (f64, f64) = (340.0, 280.0);
+/// The largest factor by which a small diagram is enlarged.
+const MAX_SCALE: f64 = 1.15;
 
 /// A lab, ready to be told and drawn.
 pub(crate) struct Lab {
@@ -25,6 +33,8 @@ pub(crate) struct Lab {
     pub(crate) scenario: Arc<Scenario>,
     summary: Summary,
     frame: Frame,
+    /// The figure that its story opens on, unless that is the architecture diagram.
+    figure: Option<Figure>,
 }
 
 impl Lab {
@@ -39,6 +49,16 @@ impl Lab {
         let run = experiment::run(&document, DEFAULT_SEED).map_err(said)?;
         let at = Instant::from_secs(scenario.first_moment());
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
+        let wanted = &scenario.story.figure;
+        let figure = (wanted != DIAGRAM)
+            .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
+            .and_then(|replay| replay.figure(wanted, at));
+        if figure.is_none() && wanted != DIAGRAM {
+            eprintln!(
+                "warning: lab {} has no figure \"{wanted}\"; using its architecture diagram",
+                preset.id
+            );
+        }
         let measured = run
             .summary
             .metrics
@@ -61,6 +81,7 @@ impl Lab {
             scenario,
             summary: run.summary,
             frame,
+            figure,
         })
     }
 
@@ -75,9 +96,39 @@ impl Lab {
         )
     }
 
-    /// Its diagram as a file of its own.
-    pub(crate) fn figure(&self) -> String {
-        svg::in_both_themes(&self.scene(Direction::Across))
+    /// Its figure laid out for a size, if it has one.
+    pub(crate) fn figure(&self, (width, height): (f64, f64)) -> Option<Scene> {
+        let shown = self.figure.as_ref()?;
+        Some(figure::draw(shown, width, height))
+    }
+
+    /// Its figure or diagram as an SVG file for both themes.
+    pub(crate) fn picture(&self, size: (f64, f64)) -> String {
+        self.fitted(size, svg::in_both_themes)
+    }
+
+    /// An SVG of exactly this size: the figure, or the diagram centred in the direction that fits best.
+    pub(crate) fn fitted(&self, size: (f64, f64), write: impl Fn(&Scene) -> String) -> String {
+        if let Some(scene) = self.figure(size) {
+            return write(&scene);
+        }
+        let (width, height) = size;
+        let [across, down] = [Direction::Across, Direction::Down].map(|direction| {
+            let scene = self.scene(direction);
+            let scale = (width / scene.width).min(height / scene.height);
+            (scale.min(MAX_SCALE), scene)
+        });
+        let (scale, scene) = if down.0 > across.0 { down } else { across };
+        let (x, y) = (
+            (width - scene.width * scale) / 2.0,
+            (height - scene.height * scale) / 2.0,
+        );
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
+             <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\
+             <g transform=\"translate({x:.1} {y:.1}) scale({scale:.3})\">{}</g></svg>\n",
+            write(&scene)
+        )
     }
 }
 
@@ -91,6 +142,26 @@ mod tests {
         (Direction::Across, 706.0),
         (Direction::Down, 364.0),
     ];
+
+    #[test]
+    fn pictures_have_their_size_and_show_the_figure_of_the_story() {
+        for (id, has_figure) in [("own-architecture", false), ("exactly-once", true)] {
+            let mut lab = Lab::of(&netsplit_core::presets::find(id).unwrap()).unwrap();
+            if has_figure {
+                assert!(lab.figure.is_some(), "{id}");
+            } else {
+                lab.figure = None;
+            }
+            for (width, height) in [WIDE, NARROW] {
+                let picture = lab.picture((width, height));
+                let root = picture.split_once('>').unwrap().0;
+                assert!(
+                    root.contains(&format!("viewBox=\"0 0 {width} {height}\"")),
+                    "{root}"
+                );
+            }
+        }
+    }
 
     #[test]
     fn no_diagram_of_a_lab_has_to_shrink() {

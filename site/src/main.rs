@@ -8,29 +8,41 @@
 //! glossary/             words of the field: a page, and the file that the page of the labs takes them from
 //! labs/<id>.json        the scenario of a lab, which the page fetches
 //! labs/<id>.e<n>.json   an earlier revision of it, for links from engine n or older
-//! labs/<id>.svg         its diagram, for posts
+//! labs/<id>.svg         its figure, for embeds and the gallery; also <id>.narrow.svg
+//! labs/<id>.png         its link preview
 //! labs/<id>/index.html  the page of a lab
 //! labs.json             every lab and revision, which netsplit.js loads at import
+//! docs/                 the manual, rendered from docs/*.md
 //! ```
+//!
+//! It also adds the navigation bar to the hand-written pages. `NETSPLIT_SITE_URL` is the public address for link previews.
 
 mod gallery;
 mod glossary;
 mod lab;
+mod manual;
 mod markup;
 mod page;
+mod preview;
 mod reference;
+mod search;
 
 use std::path::Path;
 use std::process::ExitCode;
 use std::{env, fs};
 
 use lab::Lab;
+use manual::Manual;
 use netsplit_core::{presets, scenario};
+use preview::{Renderer, SiteUrl};
 
 fn main() -> ExitCode {
     let arguments: Vec<_> = env::args().skip(1).collect();
     let [folder] = arguments.as_slice() else {
-        eprintln!("error: name the folder of the site");
+        eprintln!(
+            "error: expected one argument, the site folder, found {}",
+            arguments.len()
+        );
         return ExitCode::FAILURE;
     };
     match write(Path::new(folder)) {
@@ -43,37 +55,60 @@ fn main() -> ExitCode {
 }
 
 fn write(folder: &Path) -> Result<(), String> {
+    let site = SiteUrl::from_environment()?;
+    write_manual(&folder.join("docs"))?;
+    for name in ["api/", "check/", "validate/"] {
+        let file = folder.join(name).join("index.html");
+        save(&file, page::with_navigation(&read(&file)?, name)?)?;
+    }
+    save(&folder.join("glossary/index.html"), glossary::page()?)?;
+    save(&folder.join("glossary/terms.json"), glossary::TEXT)?;
+    save(&folder.join("reference/index.html"), reference::page())?;
+    save(
+        &folder.join("reference/scenario.schema.json"),
+        scenario::schema().to_string(),
+    )?;
+    write_labs(folder, &site)
+}
+
+fn write_manual(folder: &Path) -> Result<(), String> {
+    let repository = manual::repository();
+    let manual = Manual::read(&repository)?;
+    for (path, html) in manual.pages() {
+        save(&folder.join(path).join("index.html"), html)?;
+    }
+    for asset in manual.assets() {
+        let bytes = fs::read(repository.join("docs").join(asset));
+        save(
+            &folder.join(asset),
+            bytes.map_err(|cause| format!("docs/{asset}: {cause}"))?,
+        )?;
+    }
+    save(&folder.join("search.json"), json(&manual.index())?)
+}
+
+fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
     let labs: Vec<Lab> = presets::all()
         .iter()
         .map(Lab::of)
         .collect::<Result<_, _>>()?;
     let index = folder.join("index.html");
-    let template =
-        fs::read_to_string(&index).map_err(|cause| format!("{}: {cause}", index.display()))?;
-    let listed: Vec<_> = labs.iter().map(|lab| &lab.listed).collect();
-    let list = serde_json::to_string(&listed).map_err(|cause| cause.to_string())?;
-    save(&index, &page::first(&template, &labs[0])?)?;
-    let words = folder.join("glossary");
-    save(&words.join("index.html"), &glossary::page()?)?;
-    save(&words.join("terms.json"), glossary::TEXT)?;
-    let reference = folder.join("reference");
-    save(&reference.join("index.html"), &reference::page())?;
-    save(
-        &reference.join("scenario.schema.json"),
-        &scenario::schema().to_string(),
-    )?;
+    let template = read(&index)?;
+    save(&index, page::first(&template, &labs[0], site)?)?;
     let bundle = folder.join("labs.json");
     let folder = folder.join("labs");
-    save(&folder.join("index.json"), &list)?;
-    save(&folder.join("index.html"), &gallery::page(&labs))?;
+    let listed: Vec<_> = labs.iter().map(|lab| &lab.listed).collect();
+    save(&folder.join("index.json"), json(&listed)?)?;
+    save(&folder.join("index.html"), gallery::page(&labs))?;
+    save(&folder.join("search.json"), json(&gallery::index(&labs))?)?;
+    let previews = Renderer::new();
     for lab in &labs {
-        let id = &lab.listed.id;
-        save(&folder.join(format!("{id}.json")), lab.text)?;
-        save(&folder.join(format!("{id}.svg")), &lab.figure())?;
-        save(
-            &folder.join(id).join("index.html"),
-            &page::of(&template, lab)?,
-        )?;
+        let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.listed.id));
+        save(&file(".json"), lab.text)?;
+        save(&file(".svg"), lab.picture(lab::WIDE))?;
+        save(&file(".narrow.svg"), lab.picture(lab::NARROW))?;
+        save(&file(".png"), previews.png(lab)?)?;
+        save(&file("/index.html"), page::of(&template, lab, site)?)?;
     }
     let mut revisions = Vec::new();
     for revision in presets::revisions() {
@@ -84,12 +119,20 @@ fn write(folder: &Path) -> Result<(), String> {
     }
     let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
     let all = serde_json::json!({ "labs": texts, "revisions": revisions });
-    save(&bundle, &all.to_string())
+    save(&bundle, all.to_string())
 }
 
-fn save(file: &Path, text: &str) -> Result<(), String> {
+fn json(value: &impl serde::Serialize) -> Result<String, String> {
+    serde_json::to_string(value).map_err(|cause| cause.to_string())
+}
+
+fn read(file: &Path) -> Result<String, String> {
+    fs::read_to_string(file).map_err(|cause| format!("{}: {cause}", file.display()))
+}
+
+fn save(file: &Path, content: impl AsRef<[u8]>) -> Result<(), String> {
     let said = |cause| format!("{}: {cause}", file.display());
     let folder = file.parent().unwrap_or(file);
     fs::create_dir_all(folder).map_err(said)?;
-    fs::write(file, text).map_err(said)
+    fs::write(file, content).map_err(said)
 }

@@ -2,15 +2,59 @@
 
 /// Subject of a page.
 pub(crate) struct About<'a> {
+    /// Its folder, relative to the site root, with a trailing slash.
+    pub(crate) folder: &'a str,
     /// Its title.
     pub(crate) title: &'a str,
     /// The subject in a sentence or two.
     pub(crate) says: &'a str,
 }
 
-/// A page in a folder of its own that needs no program.
+/// The links of the navigation bar, relative to the site root.
+const SECTIONS: [(&str, &str); 5] = [
+    ("labs/", "Labs"),
+    ("?lab=own-architecture", "New design"),
+    ("check/", "Check a history"),
+    ("docs/", "Manual"),
+    ("validate/", "Validation"),
+];
+
+/// The site root, relative to a folder.
+fn root(folder: &str) -> String {
+    "../".repeat(folder.matches('/').count())
+}
+
+/// The navigation bar of the page in `folder`.
+pub(crate) fn navigation(folder: &str) -> String {
+    let root = root(folder);
+    let links = SECTIONS.map(|(path, name)| {
+        let current = if folder.starts_with(path) {
+            " aria-current=\"true\""
+        } else {
+            ""
+        };
+        format!("<a href=\"{root}{path}\"{current}>{name}</a>")
+    });
+    format!(
+        "<header class=\"site\"><a class=\"logo\" href=\"{root}\"><img src=\"{root}icon.svg\" alt=\"\" width=\"22\" height=\"22\">Netsplit</a>\
+         <nav aria-label=\"Site\">{}</nav></header>",
+        links.concat()
+    )
+}
+
+/// A static page that opens with its title and summary.
 pub(crate) fn plain(about: &About<'_>, body: &str) -> String {
     let (title, says) = (escaped(about.title), escaped(about.says));
+    let main = format!(
+        "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{says}</p>\n{body}  </main>\n"
+    );
+    document(about, &main)
+}
+
+/// A static page: metadata, the navigation bar, then `body`.
+pub(crate) fn document(about: &About<'_>, body: &str) -> String {
+    let (title, says) = (escaped(about.title), escaped(about.says));
+    let (root, navigation) = (root(about.folder), navigation(about.folder));
     format!(
         r#"<!doctype html>
 <html lang="en">
@@ -24,19 +68,23 @@ pub(crate) fn plain(about: &About<'_>, body: &str) -> String {
   <meta property="og:title" content="{title} - Netsplit">
   <meta property="og:description" content="{says}">
   <meta property="og:type" content="website">
-  <link rel="icon" href="../icon.svg" type="image/svg+xml">
-  <link rel="stylesheet" href="../plain.css">
+  <link rel="icon" href="{root}icon.svg" type="image/svg+xml">
+  <link rel="stylesheet" href="{root}plain.css">
 </head>
 <body>
-  <main>
-    <p><a href="../">Netsplit</a></p>
-    <h1>{title}</h1>
-    <p>{says}</p>
-{body}  </main>
-</body>
+  {navigation}
+{body}</body>
 </html>
 "#
     )
+}
+
+/// The first sentence of a text.
+pub(crate) fn first_sentence(text: &str) -> &str {
+    let ends = [". ", "? ", "! "]
+        .into_iter()
+        .filter_map(|end| text.find(end));
+    ends.min().map_or(text, |end| &text[..=end])
 }
 
 /// Text that no browser takes for markup, neither between tags nor in an attribute.

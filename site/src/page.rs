@@ -7,28 +7,50 @@ use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_picture::layout::Direction;
 use netsplit_picture::svg;
 
-use crate::lab::Lab;
-use crate::markup::{escaped, list};
+use crate::lab::{Lab, NARROW};
+use crate::markup::{escaped, list, navigation};
+use crate::preview::SiteUrl;
+
+/// The size of the figure on a wide screen.
+const PAGE: (f64, f64) = (840.0, 380.0);
 
 /// The page of the site, which opens the first lab.
 ///
 /// # Errors
 /// A sentence, if the template lacks one of the places.
-pub(crate) fn first(template: &str, lab: &Lab) -> Result<String, String> {
-    filled(template, lab, None)
+pub(crate) fn first(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
+    filled(template, lab, None, &site.tags("", lab))
 }
 
 /// The page of a lab, two folders below that of the site.
 ///
 /// # Errors
 /// The same.
-pub(crate) fn of(template: &str, lab: &Lab) -> Result<String, String> {
-    filled(template, lab, Some(head(lab)))
+pub(crate) fn of(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
+    let preview = site.tags(&format!("labs/{}/", lab.listed.id), lab);
+    filled(template, lab, Some(head(lab)), &preview)
 }
 
-fn filled(template: &str, lab: &Lab, head: Option<String>) -> Result<String, String> {
+/// A hand-written page in `folder`, with the navigation bar.
+pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String> {
+    replaced(page, "navigation", Some(&navigation(folder)))
+        .map_err(|problem| format!("{folder}{problem}"))
+}
+
+fn filled(
+    template: &str,
+    lab: &Lab,
+    head: Option<String>,
+    preview: &str,
+) -> Result<String, String> {
     let named = format!("data-state=\"loading\" data-lab=\"{}\"", lab.listed.id);
     let mut page = template.replacen("data-state=\"loading\"", &named, 1);
+    // Crawlers read only the start of a page, and the tags stay when the head is replaced.
+    page = page.replacen(
+        "<!-- lab:head -->",
+        &format!("{}\n  <!-- lab:head -->", preview.trim_start()),
+        1,
+    );
     let base = head.as_ref().map(|_| "<base href=\"../../\">".to_owned());
     let parts = [
         ("base", base),
@@ -47,7 +69,7 @@ fn filled(template: &str, lab: &Lab, head: Option<String>) -> Result<String, Str
 fn replaced(page: &str, name: &str, text: Option<&str>) -> Result<String, String> {
     const END: &str = "<!-- /lab -->";
     let start = format!("<!-- lab:{name} -->");
-    let lacks = || format!("index.html has no place {start} ... {END}");
+    let lacks = || format!("index.html: expected the placeholder {start} ... {END}, found none");
     let (before, rest) = page.split_once(&start).ok_or_else(lacks)?;
     let (own, after) = rest.split_once(END).ok_or_else(lacks)?;
     let text = text.unwrap_or(own);
@@ -63,8 +85,7 @@ fn head(lab: &Lab) -> String {
   <meta property=\"og:title\" content=\"{title}\">
   <meta property=\"og:description\" content=\"{claim}\">
   <meta property=\"og:type\" content=\"article\">
-  <meta property=\"og:site_name\" content=\"Netsplit\">
-  <meta name=\"twitter:card\" content=\"summary\">"
+  <meta property=\"og:site_name\" content=\"Netsplit\">"
     )
 }
 
@@ -92,12 +113,12 @@ fn notes(story: &Story) -> String {
         ),
         story.table.as_ref().map_or_else(String::new, compared),
         wrapped(
-            "<section><h2>Watch</h2><p>",
+            "<section><h2>What to watch</h2><p>",
             &escaped(&story.watch),
             "</p></section>",
         ),
         wrapped(
-            "<section><h2>Moments</h2>",
+            "<section><h2>Key events</h2>",
             &list("ul", cues.iter().map(String::as_str)),
             "</section>",
         ),
@@ -129,7 +150,7 @@ fn compared(table: &SourceTable) -> String {
     let titles: String = table.columns.iter().map(title).collect();
     let rows: String = table.rows.iter().map(row).collect();
     format!(
-        "<section class=\"compared\"><h2>The source, and what is measured</h2><table><tr><td></td>{titles}</tr>{rows}</table></section>"
+        "<section class=\"compared\"><h2>Source compared with this simulation</h2><table><tr><td></td>{titles}</tr>{rows}</table></section>"
     )
 }
 
@@ -142,17 +163,17 @@ fn wrapped(before: &str, text: &str, after: &str) -> String {
     }
 }
 
-/// The diagram twice: the style sheet shows the one that has room.
+/// The figure or diagram twice: the style sheet shows the one that has room.
 fn diagram(lab: &Lab) -> String {
-    let drawn = |direction: Direction, class: &str| {
-        let scene = lab.scene(direction);
+    let drawn = |direction: Direction, size, class: &str| {
+        let scene = lab.figure(size).unwrap_or_else(|| lab.scene(direction));
         let (width, height) = (scene.width, scene.height);
         format!(
             "<div class=\"{class}\" style=\"--width:{width:.0};--height:{height:.0}\">{}</div>",
             svg::to_text(&scene)
         )
     };
-    drawn(Direction::Across, "at-wide") + &drawn(Direction::Down, "at-narrow")
+    drawn(Direction::Across, PAGE, "at-wide") + &drawn(Direction::Down, NARROW, "at-narrow")
 }
 
 #[cfg(test)]
@@ -168,7 +189,7 @@ mod tests {
     fn every_lab_is_told_and_drawn() {
         for preset in presets::all() {
             let lab = Lab::of(preset).unwrap();
-            let page = of(TEMPLATE, &lab).unwrap();
+            let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
             let title = escaped(&lab.listed.title);
             assert!(page.contains(&format!("<title>{title} - Netsplit</title>")));
             assert!(page.contains(&format!("<h1>{title}</h1>")), "{}", preset.id);
@@ -179,17 +200,20 @@ mod tests {
             assert!(page.contains("<base href=\"../../\">") && !page.contains("lab:"));
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
-            for node in lab.scene(Direction::Across).elements {
-                assert!(node.text().is_none() || page.contains(node.text().unwrap_or_default()));
-            }
+            let scene = lab
+                .figure(PAGE)
+                .unwrap_or_else(|| lab.scene(Direction::Across));
+            assert!(page.contains(&svg::to_text(&scene)), "{}", preset.id);
+            assert!(page.contains(&format!("content=\"labs/{}.png\"", preset.id)));
         }
     }
 
     #[test]
     fn the_first_page_keeps_its_head() {
         let lab = Lab::of(&presets::first()).unwrap();
-        let page = first(TEMPLATE, &lab).unwrap();
+        let page = first(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
         assert!(page.contains("<title>own</title>") && !page.contains("<base"));
+        assert_eq!(page.matches("property=\"og:image\"").count(), 1);
     }
 
     #[test]
@@ -197,7 +221,7 @@ mod tests {
         let lab = Lab::of(&presets::first()).unwrap();
         let without = TEMPLATE.replace("lab:notes", "lab:other");
         assert!(
-            first(&without, &lab)
+            first(&without, &lab, &SiteUrl::default())
                 .unwrap_err()
                 .contains("<!-- lab:notes -->")
         );
@@ -207,7 +231,7 @@ mod tests {
     fn text_never_becomes_markup() {
         let mut lab = Lab::of(&presets::first()).unwrap();
         lab.listed.title = "<b>\"a\" & b".to_owned();
-        let page = of(TEMPLATE, &lab).unwrap();
+        let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
         assert!(page.contains("<h1>&lt;b&gt;&quot;a&quot; &amp; b</h1>") && !page.contains("<b>"));
     }
 }

@@ -6,13 +6,14 @@ use serde_json::Value;
 use crate::markup::{About, escaped, plain};
 
 const ABOUT: About<'_> = About {
-    title: "Scenarios",
-    says: "A scenario is one file: nodes, the calls between them, load, faults, and what should hold. This is all that it may say.",
+    folder: "reference/",
+    title: "Scenario reference",
+    says: "A scenario is a JSON file that describes nodes, the calls between them, the load, faults and SLOs. This page lists every key.",
 };
 
 /// How the file begins, and where its schema is.
-const INTRODUCTION: &str = r#"    <p>An editor that knows <a href="scenario.schema.json">its JSON Schema</a> completes and checks it as you type: give the address of that file
-      as <code>$schema</code> at the top. <a href="../labs/">Every lab</a> is such a file; <b>Share</b> saves the one that is open.</p>
+const INTRODUCTION: &str = r#"    <p>For completion and validation in your editor, set <code>$schema</code> at the top of the file to the URL of the
+      <a href="scenario.schema.json">JSON Schema</a>. Every <a href="../labs/">lab</a> is a scenario file; use <b>Share</b> to download the open one.</p>
 "#;
 
 /// The page.
@@ -39,8 +40,8 @@ fn said(part: &Value) -> String {
     let default = match &part["default"] {
         Value::Null | Value::Array(_) | Value::Object(_) => String::new(),
         Value::String(text) if text.is_empty() => String::new(),
-        Value::String(text) => format!(", <code>{}</code> if left out", escaped(text)),
-        value => format!(", <code>{value}</code> if left out"),
+        Value::String(text) => format!(", default <code>{}</code>", escaped(text)),
+        value => format!(", default <code>{value}</code>"),
     };
     format!("{says} <small>{}{default}</small>", form(part))
 }
@@ -59,24 +60,24 @@ fn description(part: &Value) -> String {
 /// The sort of value that a part is, in words.
 fn form(part: &Value) -> String {
     if let Some(other) = optional(part) {
-        return format!("{}, or nothing", form(other));
+        return format!("{} (optional)", form(other));
     }
     if let Some(example) = part["examples"][0].as_str() {
-        return format!("such as <code>{}</code>", escaped(example));
+        return format!("for example <code>{}</code>", escaped(example));
     }
     let word = match part["type"].as_str() {
         Some("array") => return format!("list: {}", form(&part["items"])),
         Some("object") if part["additionalProperties"].is_object() => {
-            return format!("{}, by name", form(&part["additionalProperties"]));
+            return format!("map from name to {}", form(&part["additionalProperties"]));
         }
-        Some("integer") => "whole number",
+        Some("integer") => "integer",
         Some("boolean") => "<code>true</code> or <code>false</code>",
-        Some("string") => "text",
+        Some("string") => "string",
         Some("object") => "object",
         Some(other) => other,
         None if part["$ref"].is_string() => "<a href=\"#step\">step</a>",
-        None if part["oneOf"][0]["const"].is_string() => "one of these",
-        None if part["oneOf"].is_array() => "one of these objects",
+        None if part["oneOf"][0]["const"].is_string() => "one of the listed values",
+        None if part["oneOf"].is_array() => "one of the listed objects",
         None => "any value",
     };
     word.to_owned()
@@ -117,7 +118,7 @@ fn entry(name: &str, field: &Value, path: &str) -> String {
     let more = if inside.is_empty() {
         inside
     } else {
-        format!("<details><summary>More</summary>{inside}</details>")
+        format!("<details><summary>Details</summary>{inside}</details>")
     };
     format!(
         "<dt id=\"{path}\"><code>{name}</code></dt><dd>{}{more}</dd>",

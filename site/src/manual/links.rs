@@ -1,0 +1,103 @@
+//! Resolves the manual's links, which are written to work in the repository, to addresses on the site.
+
+use std::path::Path;
+
+use netsplit_core::presets;
+
+use super::render::Page;
+use super::{folder, root};
+
+/// The destination of a link or an image.
+pub(super) enum Target {
+    /// Another site.
+    External(String),
+    /// A page of the manual. The anchor may be empty.
+    Page { name: String, anchor: String },
+    /// Another file in `docs/`, which is copied to the site.
+    Asset(String),
+    /// The scenario file of a lab. On the site, the link opens the lab.
+    Lab(&'static str),
+    /// A file or folder that the site does not serve, relative to the repository root.
+    Source(String),
+    /// A path that is absolute or leaves the repository.
+    Outside,
+}
+
+impl Target {
+    /// Resolves a link on the page named `page`.
+    pub(super) fn of(link: &str, page: &str, repository: &Path) -> Self {
+        if link.contains("://") || link.starts_with("mailto:") {
+            return Self::External(link.to_owned());
+        }
+        let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
+        let to_page = |name: &str| Self::Page {
+            name: name.to_owned(),
+            anchor: anchor.to_owned(),
+        };
+        if path.is_empty() {
+            return to_page(page);
+        }
+        let Some(path) = from_root(path) else {
+            return Self::Outside;
+        };
+        if let Some(file) = path.strip_prefix("docs/") {
+            if let Some(name) = file.strip_suffix(".md") {
+                return to_page(name);
+            }
+            if repository.join(&path).is_file() {
+                return Self::Asset(file.to_owned());
+            }
+        }
+        let mut labs = presets::all().iter();
+        let lab =
+            labs.find(|lab| path == format!("core/model/presets/{}/{}.json", lab.family, lab.id));
+        lab.map_or(Self::Source(path), |lab| Self::Lab(lab.id))
+    }
+
+    /// The address as seen from the page named `page`, if the site serves the target.
+    pub(super) fn address(&self, page: &str) -> Option<String> {
+        let root = root(page);
+        match self {
+            Self::External(url) => Some(url.clone()),
+            Self::Page { name, anchor } if anchor.is_empty() => {
+                Some(format!("{root}docs/{}", folder(name)))
+            }
+            Self::Page { name, anchor } => Some(format!("{root}docs/{}#{anchor}", folder(name))),
+            Self::Asset(file) => Some(format!("{root}docs/{file}")),
+            Self::Lab(id) => Some(format!("{root}labs/{id}/")),
+            Self::Source(_) | Self::Outside => None,
+        }
+    }
+
+    /// What a broken link should have pointed to; `None` if the target exists.
+    pub(super) fn missing(&self, pages: &[Page], repository: &Path) -> Option<String> {
+        match self {
+            Self::Page { name, anchor } => match pages.iter().find(|page| page.name == *name) {
+                None => Some("a page in docs/".to_owned()),
+                Some(page) if anchor.is_empty() || page.has_anchor(anchor) => None,
+                Some(_) => Some(format!("a heading of {name}.md")),
+            },
+            Self::Source(path) if repository.join(path).exists() => None,
+            Self::Source(_) | Self::Outside => Some("a file in the repository".to_owned()),
+            Self::External(_) | Self::Asset(_) | Self::Lab(_) => None,
+        }
+    }
+}
+
+/// Turns a path relative to `docs/` into one relative to the repository root.
+fn from_root(path: &str) -> Option<String> {
+    if path.starts_with('/') {
+        return None;
+    }
+    let mut parts = vec!["docs"];
+    for part in path.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => {
+                parts.pop()?;
+            }
+            name => parts.push(name),
+        }
+    }
+    Some(parts.join("/"))
+}

@@ -1,0 +1,226 @@
+//! The manual: `docs/*.md` as pages with a sidebar and search.
+//!
+//! `README.md` is the front page, and the order of its links is the order of the sidebar.
+
+#[cfg(test)]
+mod generated;
+mod links;
+mod render;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::markup::{About, document, escaped, first_sentence};
+use crate::search::{self, Entry};
+use links::Target;
+use render::Page;
+
+const FRONT: &str = "README";
+
+/// The root of the checkout that the generator was built from.
+pub(crate) fn repository() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// The rendered manual, with every link checked.
+pub(crate) struct Manual {
+    pages: Vec<Page>,
+}
+
+impl Manual {
+    /// Reads and renders `docs/*.md`. Fails with a line for each broken link.
+    pub(crate) fn read(repository: &Path) -> Result<Self, String> {
+        let folder = repository.join("docs");
+        let said = |cause| format!("{}: {cause}", folder.display());
+        let mut sources = Vec::new();
+        for file in fs::read_dir(&folder).map_err(said)? {
+            let file = file.map_err(said)?;
+            if let Some(name) = file.file_name().to_string_lossy().strip_suffix(".md") {
+                sources.push((
+                    name.to_owned(),
+                    fs::read_to_string(file.path()).map_err(said)?,
+                ));
+            }
+        }
+        sources.sort();
+        Self::new(&sources, repository)
+    }
+
+    fn new(sources: &[(String, String)], repository: &Path) -> Result<Self, String> {
+        let pages = sources
+            .iter()
+            .map(|(name, text)| Page::new(name, text, repository));
+        let mut pages: Vec<Page> = pages.collect();
+        let front = pages.iter().find(|page| page.name == FRONT);
+        let front = front
+            .ok_or("expected docs/README.md, the front page of the manual, found no such file")?;
+        let linked = front.links.iter().filter_map(|(_, target)| match target {
+            Target::Page { name, .. } => Some(name.clone()),
+            _ => None,
+        });
+        let order: Vec<String> = [FRONT.to_owned()].into_iter().chain(linked).collect();
+        pages.sort_by_key(|page| {
+            order
+                .iter()
+                .position(|name| *name == page.name)
+                .unwrap_or(order.len())
+        });
+        let mut problems = Vec::new();
+        for page in &pages {
+            for (link, target) in &page.links {
+                if let Some(expected) = target.missing(&pages, repository) {
+                    problems.push(format!(
+                        "docs/{}.md: expected a link to {expected}, found \"{link}\"",
+                        page.name
+                    ));
+                }
+            }
+        }
+        if problems.is_empty() {
+            Ok(Self { pages })
+        } else {
+            Err(problems.join("\n"))
+        }
+    }
+
+    /// Every page as HTML, with its folder relative to the site's `docs/`.
+    pub(crate) fn pages(&self) -> impl Iterator<Item = (String, String)> {
+        self.pages
+            .iter()
+            .map(|page| (folder(&page.name), self.html(page)))
+    }
+
+    /// The images and other files that the pages link to, relative to `docs/`.
+    pub(crate) fn assets(&self) -> impl Iterator<Item = &str> {
+        let links = self.pages.iter().flat_map(|page| &page.links);
+        links.filter_map(|(_, target)| match target {
+            Target::Asset(path) => Some(path.as_str()),
+            _ => None,
+        })
+    }
+
+    /// The search index: an entry for each section.
+    pub(crate) fn index(&self) -> Vec<Entry> {
+        let mut entries = Vec::new();
+        for page in &self.pages {
+            for (place, section) in page.sections.iter().enumerate() {
+                let title = match place {
+                    0 => section.title.clone(),
+                    _ => format!("{} ({})", section.title, page.title()),
+                };
+                entries.push(Entry {
+                    url: format!("./{}#{}", folder(&page.name), section.anchor),
+                    title,
+                    text: section.text.trim().to_owned(),
+                    ..Entry::default()
+                });
+            }
+        }
+        entries
+    }
+
+    fn html(&self, page: &Page) -> String {
+        let root = root(&page.name);
+        let item = |other: &Page| {
+            let current = if other.name == page.name {
+                " aria-current=\"page\""
+            } else {
+                ""
+            };
+            let (folder, title) = (escaped(&folder(&other.name)), escaped(other.title()));
+            format!("<li><a href=\"{root}docs/{folder}\"{current}>{title}</a></li>")
+        };
+        let items: String = self.pages.iter().map(item).collect();
+        let search = search::form(root, "docs/", "Search the manual", "found");
+        let body = format!(
+            "  <div class=\"manual\">\n  <main>\n{search}    <article id=\"content\">\n{}    </article>\n  </main>\n  \
+             <nav aria-label=\"Manual\"><ul>{items}</ul></nav>\n  </div>\n",
+            page.html
+        );
+        let opening = page.sections.first().map_or("", |first| first.text.trim());
+        let about = About {
+            folder: &format!("docs/{}", folder(&page.name)),
+            title: page.title(),
+            says: first_sentence(opening),
+        };
+        document(&about, &body)
+    }
+}
+
+/// The folder of a page, relative to the site's `docs/`.
+fn folder(name: &str) -> String {
+    if name == FRONT {
+        String::new()
+    } else {
+        format!("{name}/")
+    }
+}
+
+/// The site root, relative to a page.
+fn root(name: &str) -> &'static str {
+    if name == FRONT { "../" } else { "../../" }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn manual(front: &str) -> Result<Manual, String> {
+        let sources = [
+            ("README", front),
+            ("a", "# A\n"),
+            ("b", "# B\n"),
+            (
+                "c",
+                "# C\n\n## Use `--set`\n\nSome *text*.\n\n## Use `--set`\n\n[up](README.md)\n\n|x|\n|-:|\n|1|\n",
+            ),
+        ];
+        let sources = sources.map(|(name, text)| (name.to_owned(), text.to_owned()));
+        Manual::new(&sources, &repository())
+    }
+
+    #[test]
+    fn the_front_page_orders_the_sidebar() {
+        let manual = manual("# Manual\n[c](c.md) [b](b.md)").unwrap();
+        let folders: Vec<_> = manual.pages().map(|(folder, _)| folder).collect();
+        assert_eq!(folders, ["", "c/", "b/", "a/"]);
+    }
+
+    #[test]
+    fn links_lead_to_the_site() {
+        let front = "# Manual\n[c](./c.md#use---set-1) [lab](../core/model/presets/welcome/start.json) [code](../Cargo.toml)";
+        let manual = manual(front).unwrap();
+        let pages: Vec<_> = manual.pages().map(|(_, html)| html).collect();
+        assert!(pages[0].contains("href=\"../docs/c/#use---set-1\""));
+        assert!(pages[0].contains("href=\"../labs/start/\""));
+        assert!(pages[0].contains("title=\"In the repository: Cargo.toml\">code</span>"));
+        assert!(pages[1].contains("<a href=\"../../docs/\">up</a>"));
+        assert!(pages[1].contains("<h2 id=\"use---set-1\">"));
+        assert!(
+            pages[1].contains("<td>1</td>"),
+            "the page's policy forbids inline styles"
+        );
+        let found = &manual.index()[2];
+        assert_eq!(
+            (&*found.url, &*found.text),
+            ("./c/#use---set", "Some text.")
+        );
+    }
+
+    #[test]
+    fn broken_links_are_errors() {
+        for link in [
+            "d.md",
+            "c.md#nowhere",
+            "#nowhere",
+            "missing.png",
+            "../MISSING.md",
+            "../../x",
+            "/docs",
+        ] {
+            let error = manual(&format!("# Manual\n[x]({link})")).err().unwrap();
+            assert!(error.starts_with("docs/README.md: expected"), "{error}");
+            assert!(error.ends_with(&format!("found \"{link}\"")), "{error}");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! Renders one Markdown page, and collects its sections and links.
+
+use std::path::Path;
+
+use pulldown_cmark::{Alignment, Event, Options, Parser, Tag, TagEnd, html};
+
+use super::links::Target;
+use crate::markup::escaped;
+
+/// A rendered page.
+pub(super) struct Page {
+    /// The file name without `.md`.
+    pub(super) name: String,
+    pub(super) html: String,
+    pub(super) sections: Vec<Section>,
+    /// Every link and image: its destination as written, and as resolved.
+    pub(super) links: Vec<(String, Target)>,
+}
+
+/// A heading and the plain text up to the next heading.
+#[derive(Default)]
+pub(super) struct Section {
+    pub(super) anchor: String,
+    pub(super) title: String,
+    pub(super) text: String,
+}
+
+impl Page {
+    pub(super) fn new(name: &str, markdown: &str, repository: &Path) -> Self {
+        let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+        let events: Vec<_> = Parser::new_ext(markdown, options).collect();
+        let sections = sections(&events);
+        let mut anchors = sections.iter().map(|section| section.anchor.as_str());
+        let (mut anchor, mut closing) = ("", "</a>");
+        let (mut links, mut out) = (Vec::new(), Vec::new());
+        let raw = |text: String| Event::InlineHtml(text.into());
+        for mut event in events {
+            let mut after = None;
+            match &mut event {
+                Event::Start(Tag::Heading { id, .. }) => {
+                    anchor = anchors.next().unwrap_or_default();
+                    *id = Some(anchor.into());
+                }
+                Event::End(TagEnd::Heading(_)) => out.push(raw(format!(
+                    "<a class=\"anchor\" href=\"#{anchor}\" aria-hidden=\"true\" tabindex=\"-1\">#</a>"
+                ))),
+                Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
+                    let target = Target::of(dest_url, name, repository);
+                    let written = dest_url.to_string();
+                    if let Some(address) = target.address(name) {
+                        *dest_url = address.into();
+                    } else if let (Target::Source(path), Event::Start(Tag::Link { .. })) = (&target, &event) {
+                        event = raw(format!("<span title=\"In the repository: {}\">", escaped(path)));
+                        closing = "</span>";
+                    }
+                    links.push((written, target));
+                }
+                Event::End(TagEnd::Link) => {
+                    event = raw(std::mem::replace(&mut closing, "</a>").to_owned());
+                }
+                // Alignment would become an inline style, which the page's content security policy forbids.
+                Event::Start(Tag::Table(columns)) => {
+                    columns.fill(Alignment::None);
+                    out.push(raw(SCROLLER.to_owned()));
+                }
+                Event::Start(Tag::CodeBlock(_)) => out.push(raw(SCROLLER.to_owned())),
+                Event::End(TagEnd::Table | TagEnd::CodeBlock) => after = Some(raw("</div>".to_owned())),
+                _ => {}
+            }
+            out.push(event);
+            out.extend(after);
+        }
+        let mut text = String::new();
+        html::push_html(&mut text, out.into_iter());
+        Self {
+            name: name.to_owned(),
+            html: text,
+            sections,
+            links,
+        }
+    }
+
+    /// The first heading.
+    pub(super) fn title(&self) -> &str {
+        self.sections
+            .first()
+            .map_or(&self.name, |first| &first.title)
+    }
+
+    pub(super) fn has_anchor(&self, anchor: &str) -> bool {
+        self.sections.iter().any(|section| section.anchor == anchor)
+    }
+}
+
+/// Opens a box that scrolls sideways, also by keyboard.
+const SCROLLER: &str = "<div class=\"scroller\" tabindex=\"0\">";
+
+fn sections(events: &[Event<'_>]) -> Vec<Section> {
+    let mut sections: Vec<Section> = Vec::new();
+    let mut in_heading = false;
+    for event in events {
+        let text: &str = match event {
+            Event::Start(Tag::Heading { .. }) => {
+                in_heading = true;
+                sections.push(Section::default());
+                ""
+            }
+            Event::End(TagEnd::Heading(_)) => {
+                in_heading = false;
+                ""
+            }
+            Event::Text(text) | Event::Code(text) => text,
+            Event::SoftBreak
+            | Event::HardBreak
+            | Event::End(TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell) => " ",
+            _ => "",
+        };
+        match sections.last_mut() {
+            Some(section) if in_heading => section.title.push_str(text),
+            Some(section) => section.text.push_str(text),
+            None => {}
+        }
+    }
+    let slugs: Vec<_> = sections
+        .iter()
+        .map(|section| slug(&section.title))
+        .collect();
+    for (place, (section, slug)) in sections.iter_mut().zip(&slugs).enumerate() {
+        section.anchor = match slugs[..place].iter().filter(|other| *other == slug).count() {
+            0 => slug.clone(),
+            earlier => format!("{slug}-{earlier}"),
+        };
+    }
+    sections
+}
+
+/// The anchor that GitHub gives a heading, so that a link works in both places.
+fn slug(title: &str) -> String {
+    let mut slug = title.to_lowercase().replace(' ', "-");
+    slug.retain(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_'));
+    slug
+}
