@@ -21,15 +21,15 @@ class Configuration extends HTMLElement {
   #out = element("pre", { tabIndex: 0, ariaLabel: "Configuration" });
   #remarks = element("ul", { className: "remarks" });
   #copy = element("button", { type: "button", textContent: "Copy", onclick: () => this.#toClipboard() });
-  #in = element("textarea", { rows: 4, spellcheck: false, ariaLabel: "Configuration to read", placeholder: "Paste configuration of this product" });
+  #in = element("textarea", { rows: 4, spellcheck: false, ariaLabel: "Configuration to import", placeholder: "Paste this product's configuration" });
   #said = element("div", { role: "status" });
   #details = element("details", { className: "configuration", ontoggle: () => this.#write() });
 
   connectedCallback() {
     if (this.#details.isConnected) return;
-    const use = element("button", { type: "button", textContent: "Use it for this call", onclick: () => this.#read() });
+    const use = element("button", { type: "button", textContent: "Apply to this call", onclick: () => this.#read() });
     this.#details.append(
-      element("summary", { textContent: "Configuration of products" }),
+      element("summary", { textContent: "Export or import configuration" }),
       element("div", { className: "row" }, this.#product, element("span", { className: "gap" }), this.#copy),
       this.#out,
       this.#remarks,
@@ -65,7 +65,7 @@ class Configuration extends HTMLElement {
       this.settings = read.slice(0, end);
       this.dispatchEvent(new Event("change", { bubbles: true }));
       const lost = read.slice(end + 1).map((textContent) => element("li", { textContent }));
-      const says = lost.length ? "Taken over, but for this:" : "All of it was understood.";
+      const says = lost.length ? "Imported, with these exceptions:" : "All settings were imported.";
       this.#said.replaceChildren(element("p", { textContent: says }), element("ul", { className: "remarks" }, ...lost));
     } catch (reason) {
       this.#said.replaceChildren(element("p", { className: "refusal", textContent: String(reason) }));

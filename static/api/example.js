@@ -37,7 +37,7 @@ function show({ metrics, verdicts, events, digest, truncated }, milliseconds) {
   );
   at("verdicts").replaceChildren(
     ...verdicts.map(({ id, name, holds, says }) => {
-      const line = row(name, holds, says, holds);
+      const line = row(name, { yes: "passed", no: "failed", undecided: "inconclusive" }[holds], says, holds);
       line.dataset.verdict = id;
       return line;
     }),

@@ -42,7 +42,7 @@ function counts([operations, processes, keys, unknown], model, remarks) {
   if (keys) all.push(plural(keys, "key"));
   all.push(`${plural(unknown, "outcome")} unknown`);
   const says = remarks.map((remark) => ` Note: ${remark}.`).join("");
-  return `${all.join(", ")}. Judged as ${model}.${says}`;
+  return `${all.join(", ")}. Checked with the ${model} model.${says}`;
 }
 
 function table({ headings, rows }) {
@@ -65,7 +65,7 @@ export function show(answer, { name, asked, draw: drawn }) {
   at("of").textContent = name;
   at("verdict").textContent = verdict;
   at("says").textContent = says;
-  at("note").textContent = minimal ? part.note : `${part.note} Perhaps fewer operations show it, but the search for them was given up.`;
+  at("note").textContent = minimal ? part.note : `${part.note} This counterexample may not be minimal, because shrinking reached its limit.`;
   at("circle").replaceChildren(...circle.map(({ code, says }) => make("li", make("code", code), says)));
   at("others").replaceChildren(...others.map((fault) => make("li", fault)));
   table(answer);

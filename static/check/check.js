@@ -27,7 +27,7 @@ function ask(question, begun = () => {}) {
       };
       own.onerror = (event) => {
         event.preventDefault();
-        reject("This page cannot judge here: it needs a browser with WebAssembly and module workers, and the whole site.");
+        reject("The checker cannot run. It needs a browser with WebAssembly and module workers, and a complete copy of the site.");
       };
       own.postMessage(question);
     });
@@ -83,7 +83,7 @@ async function judge() {
   const asked = question();
   try {
     const begun = (count) => {
-      if (own === turn) at("status").textContent = `Judging ${count.toLocaleString("en")} operations.`;
+      if (own === turn) at("status").textContent = `Checking ${count.toLocaleString("en")} ${count === 1 ? "operation" : "operations"}.`;
     };
     const answer = await ask({ ask: "check", file: open.file, question: asked }, begun);
     if (own !== turn) return;
@@ -98,7 +98,7 @@ async function judge() {
 function take(file, name, example = "") {
   open = { file, name };
   at("paste").open = false;
-  for (const link of document.querySelectorAll("nav a")) {
+  for (const link of document.querySelectorAll("main nav a")) {
     if (link.hash === `#${example}`) link.setAttribute("aria-current", "true");
     else link.removeAttribute("aria-current");
   }
@@ -111,7 +111,7 @@ const takeText = (text) => take(new Blob([text]), /^\s*(\[\s*)?\{\s*"/.test(text
 
 async function example() {
   const name = location.hash.slice(1);
-  if (![...document.querySelectorAll("nav a")].some((link) => link.hash === `#${name}`)) return;
+  if (![...document.querySelectorAll("main nav a")].some((link) => link.hash === `#${name}`)) return;
   const response = await fetch(new URL(`examples/${name}.edn`, import.meta.url));
   at("question").reset();
   take(await response.blob(), `${name}.edn`, name);
@@ -128,7 +128,7 @@ at("pasted").onclick = () => takeText(at("text").value);
 at("cancel").onclick = () => {
   turn += 1;
   stop();
-  refuse("cancelled, so nothing is known of it.");
+  refuse("cancelled before the check finished.");
 };
 at("question").onsubmit = (event) => event.preventDefault();
 at("question").onchange = judge;

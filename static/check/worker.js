@@ -6,7 +6,7 @@ const ready = load({ module_or_path: new URL("../TOOLS_bg.wasm", import.meta.url
 /** As many bytes as `netsplit check` reads. */
 const MOST = 100_000_000;
 
-const TOO_LARGE = `The history has more than ${MOST / 1e6} MB, which is all that is read here and on the command line.`;
+const TOO_LARGE = `expected a history of at most ${MOST / 1e6} MB, found a larger one; the command line has the same limit.`;
 
 /** The bytes of a file, unpacked if it is compressed by gzip. */
 async function bytes(file) {
@@ -34,8 +34,8 @@ const answers = {
 };
 
 function refusal(reason) {
-  if (reason instanceof WebAssembly.RuntimeError) return "The history needs more memory than a browser gives: try netsplit check in a terminal.";
-  if (reason instanceof TypeError) return "The file is compressed by gzip, and broken.";
+  if (reason instanceof WebAssembly.RuntimeError) return "The browser ran out of memory; run netsplit check on the command line instead.";
+  if (reason instanceof TypeError) return "The gzip file is corrupt.";
   return String(reason);
 }
 

@@ -34,10 +34,10 @@ function picture({ measured, expected, tolerance, standard_error: error, holds }
   return drawn;
 }
 
-const HEADINGS = ["Figure", "Expected", "Measured", "Off by", "Error", "Tolerance", "Runs", ""];
+const HEADINGS = ["Quantity", "Expected", "Measured", "Deviation", "Std. error", "Tolerance", "Runs", ""];
 
 function head() {
-  const cells = HEADINGS.map((text, index) => make("th", { scope: "col", class: COLUMNS[index] }, text || make("span", { class: "unseen" }, "Verdict")));
+  const cells = HEADINGS.map((text, index) => make("th", { scope: "col", class: COLUMNS[index] }, text || make("span", { class: "unseen" }, "Result")));
   return make("thead", {}, make("tr", {}, ...cells));
 }
 
@@ -80,8 +80,8 @@ function line(figure) {
       error.textContent = shown.standard_error;
       tolerance.textContent = shown.tolerance;
       count.textContent = samples;
-      verdict.textContent = holds ? "holds" : "differs";
-      small.textContent = `tolerance ${shown.tolerance}, error ${shown.standard_error}, runs ${samples}`;
+      verdict.textContent = holds ? "passed" : "failed";
+      small.textContent = `tolerance ${shown.tolerance}, std. error ${shown.standard_error}, runs ${samples}`;
     },
   };
 }
@@ -106,23 +106,39 @@ function reference(data) {
   return listed;
 }
 
-/** The topics, from their files: a section of the page each, an entry of the navigation, and what fills them. */
+/**
+ * Writes how many checks of a topic have passed and failed.
+ * @param {HTMLElement} tally
+ * @param {HTMLElement} table
+ */
+function count(tally, table) {
+  const [all, passed, failed, running] = ["[data-figure]", ".yes", ".no", ".waiting"].map((kind) => table.querySelectorAll(`tr${kind}`).length);
+  const parts = [[passed, "passed"], [failed, "failed"], [running, "running"], [all - passed - failed - running, "not run"]];
+  const outcomes = parts.filter(([number]) => number > 0).map(([number, word]) => (number === all ? word : `${number} ${word}`));
+  tally.textContent = `${all} ${all === 1 ? "check" : "checks"}: ${outcomes.join(", ")}`;
+  tally.className = `tally ${failed ? "failed" : passed === all ? "passed" : ""}`;
+}
+
+/** The topics, from their files: a collapsed section of the page each, and what fills them. */
 export function list(ids, texts, measure) {
   return texts.map((text, index) => {
     const data = JSON.parse(text);
     const id = ids[index];
     const references = data.references.map(reference);
-    const button = make("button", { type: "button", disabled: "", "aria-label": `Run ${data.title} here` }, "Run");
+    const button = make("button", { type: "button", disabled: "", "aria-label": `Run ${data.title}` }, "Run");
     const title = make("h2", { id: `${id}-title` }, data.title);
     const table = make("table", { "aria-labelledby": `${id}-title` }, head(), ...references.map(({ group }) => group));
     const about = make("p", { class: "about" }, data.about ?? "");
+    const tally = make("span", {});
+    count(tally, table);
+    new MutationObserver(() => count(tally, table)).observe(table, { subtree: true, attributeFilter: ["class"] });
+    const details = make("details", { id }, make("summary", {}, title, tally), about, table);
     const topic = {
       text,
       references,
       button,
       figures: data.references.reduce((sum, { figures }) => sum + figures.length, 0),
-      section: make("section", { id, "aria-labelledby": `${id}-title` }, make("div", { class: "title" }, title, button), about, table),
-      entry: make("a", { href: `#${id}` }, data.title),
+      section: make("section", { "aria-labelledby": `${id}-title` }, details, button),
       complete: (contents) => references.forEach((reference, index) => reference.complete(contents.references[index])),
     };
     button.onclick = () => measure([topic]);

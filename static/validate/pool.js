@@ -39,7 +39,7 @@ export class Pool {
     worker.onmessage = ({ data }) => this.#hear(desk, data);
     worker.onerror = (event) => {
       event.preventDefault();
-      this.#fail(new Error(event.message || "its worker does not start"));
+      this.#fail(new Error(event.message || "the worker failed to start"));
     };
     this.#send();
   }

@@ -17,7 +17,7 @@ const plural = (count, what) => `${count} ${what}${count === 1 ? "" : "s"}`;
 function fail(error) {
   pool.stop();
   at("problem").textContent =
-    `This page cannot measure here: ${error.message}. It needs a browser with WebAssembly and module workers, and the whole site.`;
+    `The checks cannot run: ${error.message}. They need a browser with WebAssembly and module workers, and a complete copy of the site.`;
   at("problem").hidden = false;
   idle();
   root.dataset.state = "error";
@@ -25,7 +25,7 @@ function fail(error) {
 
 async function fetched(name) {
   const response = await fetch(new URL(`references/${name}.json`, import.meta.url));
-  if (!response.ok) throw new Error(`${name}.json is not there (${response.status})`);
+  if (!response.ok) throw new Error(`${name}.json could not be loaded (HTTP ${response.status})`);
   return response.text();
 }
 
@@ -39,7 +39,7 @@ function offer(text, action) {
 function idle() {
   root.dataset.state = "ready";
   at("progress").hidden = true;
-  offer("Run all here", () => measure(topics));
+  offer("Run all", () => measure(topics));
   for (const { button } of topics) button.disabled = false;
 }
 
@@ -88,21 +88,29 @@ async function measure(wanted) {
 
 function summarise(rows, milliseconds) {
   const holding = rows.filter(({ holds }) => holds).length;
-  const what = holding === rows.length ? `All ${plural(rows.length, "figure")} hold` : `${holding} of ${plural(rows.length, "figure")} hold`;
+  const what = holding === rows.length ? `${plural(rows.length, "check")} passed` : `${rows.length - holding} of ${plural(rows.length, "check")} failed`;
   at("status").textContent = `${what}. Simulated in this browser in ${(milliseconds / 1000).toFixed(1)} s.`;
   idle();
+}
+
+/** Opens the topic that the address names. */
+function reveal() {
+  const topic = at(location.hash.slice(1))?.closest("details");
+  if (!topic) return;
+  topic.open = true;
+  topic.scrollIntoView();
 }
 
 async function start() {
   const ids = JSON.parse(await fetched("index"));
   const texts = await Promise.all(ids.map(fetched));
   topics = list(ids, texts, measure);
-  at("topics").replaceChildren(...topics.map(({ entry }) => entry));
   at("list").replaceChildren(...topics.map(({ section }) => section));
   // The list was not there when the browser looked for it.
-  at(location.hash.slice(1))?.scrollIntoView();
+  reveal();
+  window.onhashchange = reveal;
   await Promise.all(topics.map(async (topic) => topic.complete(await pool.ask({ ask: "contents", text: topic.text }))));
-  at("status").textContent = plural(topics.reduce((sum, { figures }) => sum + figures, 0), "figure");
+  at("status").textContent = plural(topics.reduce((sum, { figures }) => sum + figures, 0), "check");
   idle();
 }
 

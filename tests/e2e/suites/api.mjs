@@ -191,6 +191,6 @@ export const tests = {
     const page = await world.open();
     await page.getByRole("button", { name: "Help" }).click();
     await page.getByRole("link", { name: "your own page" }).click();
-    await page.getByRole("heading", { name: "A run as a function" }).waitFor();
+    await page.getByRole("heading", { name: "JavaScript API" }).waitFor();
   },
 };

@@ -85,9 +85,9 @@ export const tests = {
     const page = await opened(world);
     const verdicts = {
       "write skew": "Not serializable",
-      "half a transfer": "The bank does not add up",
+      "read skew": "The bank does not add up",
       "lost element": "Elements are lost or made up",
-      "a correct one": "Linearizable",
+      "valid history": "Linearizable",
     };
     for (const [name, expected] of Object.entries(verdicts)) {
       await page.getByRole("link", { name }).click();
@@ -102,7 +102,7 @@ export const tests = {
     assert.match(await page.locator("#says").innerText(), /^Write skew \(G2-item\): each of these transactions/);
     assert.equal(await page.locator("#circle li").count(), 2);
     assert.equal(await page.locator("#picture .p-failed").count(), 2);
-    await page.getByLabel("It must be").selectOption("snapshot-isolation");
+    await page.getByLabel("Consistency level").selectOption("snapshot-isolation");
     await page.locator("#verdict").getByText("Snapshot isolation").waitFor();
     assert.match(await page.locator("#command").innerText(), /--consistency snapshot-isolation$/);
   },
@@ -149,7 +149,7 @@ export const tests = {
     assert.equal(await verdict(page), "Not linearizable");
     assert.match(await page.locator("#note").innerText(), /^Pale are the nearest 7 of 9,?998 other operations/);
     await page.locator("#file").setInputFiles({ name: "many.edn", mimeType: "", buffer: Buffer.from(transactions(100_000)) });
-    await page.locator("#status").getByText(/many.edn|Judging/).waitFor();
+    await page.locator("#status").getByText(/many.edn|Checking/).waitFor();
     const slowest = await page.evaluate(async () => {
       let worst = 0;
       for (let turn = 0, before = performance.now(); turn < 10; turn += 1) {
@@ -188,6 +188,6 @@ export const tests = {
     const page = await world.open();
     await page.getByRole("button", { name: "Labs" }).click();
     await page.getByRole("link", { name: "Check a history of Jepsen" }).click();
-    await page.getByRole("heading", { name: "Is this history right?" }).waitFor();
+    await page.getByRole("heading", { name: "Check a history" }).waitFor();
   },
 };

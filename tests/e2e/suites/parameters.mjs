@@ -47,18 +47,18 @@ export const tests = {
 
   "configuration goes out and comes in": async (world) => {
     const page = await atCall(world);
-    await page.getByText("Configuration of products").click();
+    await page.getByText("Export or import configuration").click();
     const out = (part) => inspector(page).locator("pre", { hasText: part });
     await out("static_resources").waitFor();
     await page.getByLabel("Product", { exact: true }).selectOption("resilience4j");
     await out("timelimiter").waitFor();
     const area = inspector(page).locator("textarea");
     await area.fill("resilience4j.retry:\n  instances:\n    app:\n      maxAttempts: 4\n      unheardOf: 1\n");
-    await afterRun(page, () => button(page, "Use it for this call").click());
+    await afterRun(page, () => button(page, "Apply to this call").click());
     await inspector(page).getByText("unheardOf: not understood").waitFor();
     assert.equal(await control(page, "calls.lb->app.retry.attempts").locator("input[type=text]").inputValue(), "4");
     await area.fill("*&%{");
-    await button(page, "Use it for this call").click();
+    await button(page, "Apply to this call").click();
     await inspector(page).locator(".refusal").waitFor();
     assert.deepEqual(await violations(page), []);
   },

@@ -23,7 +23,7 @@ async function opened(world, options) {
 }
 
 const status = (page) => page.getByRole("status");
-const topic = (page, name) => page.getByRole("button", { name: `Run ${name} here` });
+const topic = (page, name) => page.getByRole("button", { name: `Run ${name}`, exact: true });
 
 /** Every row that has been measured, as the page has it. */
 const measured = (page) =>
@@ -39,17 +39,19 @@ const measured = (page) =>
 async function ranCalls(world, options) {
   const page = await opened(world, options);
   await topic(page, "Calls").click();
-  await status(page).getByText("figures hold").waitFor({ timeout: 150_000 });
+  await status(page).getByText("checks passed").waitFor({ timeout: 150_000 });
   return page;
 }
 
 async function asNatively(world) {
-  const rows = await measured(await ranCalls(world));
+  const page = await ranCalls(world);
+  const rows = await measured(page);
+  assert.equal(await page.locator("#calls .tally").innerText(), `${native.size} checks: passed`);
   assert.deepEqual(
     new Map(rows.map(({ name, measured, error }) => [name, { measured, error }])),
     native,
   );
-  assert.ok(rows.every(({ verdict }) => verdict === "holds"), JSON.stringify(rows));
+  assert.ok(rows.every(({ verdict }) => verdict === "passed"), JSON.stringify(rows));
 }
 asNatively.minutes = 4;
 
@@ -70,14 +72,46 @@ export const tests = {
   "every figure of every topic is listed before anything runs": async (world) => {
     const page = await opened(world);
     const figures = await page.locator("tr[data-figure]").count();
-    assert.equal(await status(page).innerText(), `${figures} figures`);
+    assert.equal(await status(page).innerText(), `${figures} checks`);
     assert.ok(figures > 50, `${figures} figures`);
     assert.deepEqual(await measured(page), []);
     assert.equal(await page.getByRole("alert").isVisible(), false);
   },
 
+  "the page opens as a summary, and an anchor opens its topic": async (world) => {
+    const page = await opened(world);
+    assert.equal(await page.locator("details[open]").count(), 0);
+    assert.equal(await page.locator("#calls .tally").innerText(), `${native.size} checks: not run`);
+    await page.goto(world.address("validate/#calls"));
+    await page.locator("#calls tr[data-figure]").first().waitFor();
+    assert.equal(await page.locator("details[open]").count(), 1);
+  },
+
+  "every static page has the same navigation bar": async (world) => {
+    const page = await world.fresh();
+    for (const folder of ["labs/", "reference/", "glossary/", "docs/", "docs/labs/", "check/", "validate/", "api/"]) {
+      await page.goto(world.address(folder));
+      const links = await page.getByRole("navigation", { name: "Site" }).getByRole("link").evaluateAll((all) => all.map(({ href }) => href));
+      const expected = ["labs/", "?lab=own-architecture", "check/", "docs/", "validate/"];
+      assert.deepEqual(links, expected.map((path) => world.address(path)), folder);
+    }
+  },
+
+  "the gallery and the manual can be searched": async (world) => {
+    const page = await world.fresh();
+    for (const [folder, query, first] of [["labs/", "circuit breakers", "labs/circuit-breaker/"], ["docs/", "lab catalogue", "docs/labs/#lab-catalogue"]]) {
+      await page.goto(world.address(folder));
+      await page.getByRole("searchbox").fill(query);
+      assert.equal(await page.locator(".search li a").first().evaluate(({ href }) => href), world.address(first));
+      await page.getByRole("searchbox").fill("zzzz");
+      await status(page).getByText('No results for "zzzz".').waitFor();
+      assert.deepEqual(await violations(page), [], folder);
+    }
+  },
+
   "a reference opens in the lab, and says what is expected": async (world) => {
     const page = await opened(world);
+    await page.locator("#calls > summary").click();
     await page.getByRole("link", { name: "three layers of 4 attempts, the last one fails" }).click();
     await settled(page);
     assert.equal(await page.locator("html").getAttribute("data-state"), "ready");
@@ -87,7 +121,7 @@ export const tests = {
 
   "a run can be stopped and started again": async (world) => {
     const page = await opened(world);
-    await page.getByRole("button", { name: "Run all here" }).click();
+    await page.getByRole("button", { name: "Run all" }).click();
     await status(page).getByText(/^[1-9]\d* of/).waitFor();
     await page.getByRole("button", { name: "Stop" }).click();
     assert.equal(await status(page).innerText(), "Stopped.");
@@ -100,7 +134,7 @@ export const tests = {
     const page = await world.fresh();
     await page.route("**/netsplit.js", (route) => route.abort());
     await page.goto(world.address("validate/"));
-    await page.getByRole("alert").getByText("This page cannot measure here").waitFor();
+    await page.getByRole("alert").getByText("The checks cannot run").waitFor();
     assert.ok((await page.locator("tr[data-figure]").count()) > 50, "the figures are listed");
     world.complaints = world.complaints.filter((complaint) => !/netsplit\.js|ERR_FAILED/.test(complaint));
   },
@@ -108,7 +142,7 @@ export const tests = {
   "the gallery leads to the page of references": async (world) => {
     const page = await world.open();
     await page.getByRole("button", { name: "Labs" }).click();
-    await page.getByRole("link", { name: "Published figures" }).click();
+    await page.getByRole("dialog").locator('a[href$="validate/"]').click();
     await page.getByRole("heading", { name: "Expected and measured" }).waitFor();
   },
 
