@@ -27,9 +27,10 @@ mod preview;
 mod reference;
 mod search;
 
+use std::num::NonZero;
 use std::path::Path;
 use std::process::ExitCode;
-use std::{env, fs};
+use std::{env, fs, thread};
 
 use lab::Lab;
 use manual::Manual;
@@ -101,13 +102,12 @@ fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
     save(&folder.join("index.json"), json(&listed)?)?;
     save(&folder.join("index.html"), gallery::page(&labs))?;
     save(&folder.join("search.json"), json(&gallery::index(&labs))?)?;
-    let previews = Renderer::new();
+    write_previews(&folder, &labs)?;
     for lab in &labs {
         let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.listed.id));
         save(&file(".json"), lab.text)?;
         save(&file(".svg"), lab.picture(lab::WIDE))?;
         save(&file(".narrow.svg"), lab.picture(lab::NARROW))?;
-        save(&file(".png"), previews.png(lab)?)?;
         save(&file("/index.html"), page::of(&template, lab, site)?)?;
     }
     let mut revisions = Vec::new();
@@ -120,6 +120,25 @@ fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
     let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
     let all = serde_json::json!({ "labs": texts, "revisions": revisions });
     save(&bundle, all.to_string())
+}
+
+/// Rendering the previews is the slowest step, so it uses every core.
+fn write_previews(folder: &Path, labs: &[Lab]) -> Result<(), String> {
+    let render = |labs: &[Lab]| {
+        let renderer = Renderer::new();
+        let file = |lab: &Lab| folder.join(format!("{}.png", lab.listed.id));
+        labs.iter()
+            .try_for_each(|lab| save(&file(lab), renderer.png(lab)?))
+    };
+    let cores = thread::available_parallelism().map_or(1, NonZero::get);
+    thread::scope(|scope| {
+        let chunks = labs.chunks(labs.len().div_ceil(cores));
+        let threads: Vec<_> = chunks
+            .map(|chunk| scope.spawn(move || render(chunk)))
+            .collect();
+        let mut results = threads.into_iter().map(thread::ScopedJoinHandle::join);
+        results.try_for_each(|result| result.map_err(|_| "the preview renderer panicked")?)
+    })
 }
 
 fn json(value: &impl serde::Serialize) -> Result<String, String> {
