@@ -121,7 +121,7 @@ export const tests = {
 
   "a run can be stopped and started again": async (world) => {
     const page = await opened(world);
-    await page.getByRole("button", { name: "Run all" }).click();
+    await page.getByRole("button", { name: "Run all", exact: true }).click();
     await status(page).getByText(/^[1-9]\d* of/).waitFor();
     await page.getByRole("button", { name: "Stop" }).click();
     assert.equal(await status(page).innerText(), "Stopped.");
