@@ -127,7 +127,8 @@ export const tests = {
     assert.equal(await status(page).innerText(), "Stopped.");
     assert.equal(await page.locator("tr.waiting").count(), 0, "nothing waits any more");
     await topic(page, "Calls").click();
-    await page.locator("tr[data-measured]").first().waitFor();
+    await page.locator("#calls > summary").click();
+    await page.locator("#calls tr[data-measured]").first().waitFor();
   },
 
   "without the program the page says so, and still lists what is expected": async (world) => {
