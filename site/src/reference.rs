@@ -1,5 +1,6 @@
 //! All that a scenario may say, as a page. It is made from the schema, so it cannot say anything else.
 
+use netsplit_core::params::STANDARD_TERMS;
 use netsplit_core::scenario;
 use serde_json::Value;
 
@@ -120,10 +121,20 @@ fn entry(name: &str, field: &Value, path: &str) -> String {
     } else {
         format!("<details><summary>Details</summary>{inside}</details>")
     };
+    let term = standard_term(name, field);
+    let term = term.map_or_else(String::new, |term| format!(" ({term})"));
     format!(
-        "<dt id=\"{path}\"><code>{name}</code></dt><dd>{}{more}</dd>",
+        "<dt id=\"{path}\"><code>{name}</code>{term}</dt><dd>{}{more}</dd>",
         said(field)
     )
+}
+
+/// The standard term for a key. A key can mean different things in different places, so its description must agree.
+fn standard_term(key: &str, field: &Value) -> Option<&'static str> {
+    let description = field["description"].as_str()?.to_lowercase();
+    let terms = STANDARD_TERMS.iter().filter(|(own, _)| *own == key);
+    let mut terms = terms.map(|(_, term)| *term);
+    terms.find(|term| description.contains(&term.to_lowercase()))
 }
 
 /// One of several words, or of several objects that a field tells apart.

@@ -183,7 +183,7 @@ fn shown(summary: &Summary, evidence: &Evidence) -> String {
         .requests
         .iter()
         .filter(|number| **number != NO_REQUEST);
-    let requests = requests.map(|number| format!("request {number}"));
+    let requests = requests.map(|number| format!("request #{number}"));
     let culprits: Vec<_> = processes.chain(requests).collect();
     let culprits = match culprits.len() {
         0 => String::new(),

@@ -87,7 +87,7 @@ fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
             <tr>
                 <th scope="row">{ &cause.says }</th>
                 <td>{ Unit::Share.print(cause.share) }</td>
-                <td><button type="button" class="link" {onclick}>{ format!("request {example}") }</button></td>
+                <td><button type="button" class="link" {onclick}>{ format!("request #{example}") }</button></td>
             </tr>
         }
     };
