@@ -5,7 +5,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { PREFIX, SITE, World, launch, serve } from "./harness.mjs";
-import { BUTTON, button, drag, edit, editing, labs, settled } from "./page.mjs";
+import { BUTTON, button, drag, edit, editing, labs, settled, slider } from "./page.mjs";
 
 /** How often a slider is moved, how often the page is opened, and how many pictures of a run that plays are timed. */
 const MOVES = 30;
@@ -130,21 +130,29 @@ async function timed(page, act) {
   return [0.5, 0.95].map((share) => milliseconds(quantile(times, share))).join(", ");
 }
 
+/** The name of the first slider that the lab itself defines: the same in every build, wherever the page places it. */
+async function firstLabSlider(page, lab) {
+  const { controls } = JSON.parse(readFileSync(path.join(SITE, "labs", `${lab}.json`), "utf8"));
+  for (const { name } of controls) if (await slider(page, name).count()) return name;
+  throw new Error(`the lab ${lab} defines no slider`);
+}
+
 /** One row of a lab: the times of two drags, around the lab's own value and over all values, and how fast its worker went. */
 async function measureLab(world, lab) {
   const page = await world.fresh();
   await page.addInitScript(watchWorker);
   await page.goto(world.address(`?lab=${lab}`));
   await settled(page);
+  const name = await firstLabSlider(page, lab);
   await delay(PAUSE);
-  const near = await drag(page, MOVES, 0.1);
-  const whole = await drag(page, MOVES, 1);
+  const near = await drag(page, name, MOVES, 0.1);
+  const whole = await drag(page, name, MOVES, 1);
   const runs = await page.evaluate(countEvents);
   await page.context().close();
   const speed = quantile(runs.map(({ events, ms }) => events / ms / 1000), 0.5);
   const events = quantile(runs.slice(0, MOVES + 1).map((run) => run.events), 0.5);
   const cells = [near, whole].flatMap((times) => [0.5, 0.95].map((share) => milliseconds(quantile(times, share))));
-  return `| ${[lab, ...cells, events, `${speed.toFixed(2)} M/s`].join(" | ")} |`;
+  return `| ${[lab, name, ...cells, events, `${speed.toFixed(2)} M/s`].join(" | ")} |`;
 }
 
 async function main() {
@@ -160,9 +168,9 @@ async function main() {
   const cells = [0.5, 0.95].map((share) => milliseconds(quantile(frames, share)));
   console.log(`| a picture while playing, p50 and p95 of ${FRAMES} | ${cells.join(", ")} |`);
   console.log(`| edit to picture at 60 nodes, p50 and p95 | ${await timed(await editing(world, 60), (page) => edit(page, MOVES))} |`);
-  console.log(`| slider to picture with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&baseline=attempts%3D2"), (page) => drag(page, MOVES, 0.1))} |`);
+  console.log(`| slider to picture with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&baseline=attempts%3D2"), (page) => drag(page, "rate", MOVES, 0.1))} |`);
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
-  const columns = ["lab", "slider to picture near the lab's own value, p50", "p95", "over all values, p50", "p95", "events of a run, p50", "worker"];
+  const columns = ["lab", "slider", "slider to picture near the lab's own value, p50", "p95", "over all values, p50", "p95", "events of a run, p50", "worker"];
   console.log(`\n| ${columns.join(" | ")} |\n|${"---|".repeat(columns.length)}`);
   const named = process.argv.slice(2);
   for (const lab of named.length ? named : await labs(await world.open())) console.log(await measureLab(world, lab));

@@ -97,13 +97,13 @@ export const slider = (page, name) => control(page, name).locator("input[type=ra
 export const typed = (page, name) => control(page, name).locator("input:not([type=range])").first();
 
 /**
- * Moves the first slider up and down again, each time when the run before is seen, over a part of its range around its own value.
+ * Moves a control's slider up and down again, each time when the run before is seen, over a part of its range around its own value.
  * Answers with the milliseconds from each move to its picture, measured in the page: what a person feels.
+ * `data-run` is the run of the figure or diagram on screen, which is never ahead of the tiles.
  */
-export const drag = (page, moves, part) => page.evaluate(moveSlider, [moves, part]);
+export const drag = (page, name, moves, part) => slider(page, name).evaluate(moveSlider, [moves, part]);
 
-async function moveSlider([moves, part]) {
-  const slider = document.querySelector("[data-control] input[type=range]");
+async function moveSlider(slider, [moves, part]) {
   const [low, high, own, unit] = [slider.min, slider.max, slider.value, slider.step || 1].map(Number);
   // All in places of the slider, from 0 to `last`.
   const last = Math.round((high - low) / unit);
@@ -222,10 +222,10 @@ export const stretch = async (page) => [
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** What axe finds, as sentences. */
-export async function violations(page) {
+/** What axe finds, as sentences: on the whole page, or within the elements that a selector matches. */
+export async function violations(page, selector) {
   await page.evaluate(axe);
-  const { violations: found } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ["violations"] }));
+  const { violations: found } = await page.evaluate((within) => globalThis.axe.run(within ?? document, { resultTypes: ["violations"] }), selector);
   return found.map(({ id, help, nodes }) => {
     const where = nodes.slice(0, 3).map(({ target, failureSummary }) => `${target} (${oneLine(failureSummary)})`);
     return `${id}: ${help}, at ${where.join("; ")}${nodes.length > 3 ? ` and ${nodes.length - 3} more` : ""}`;

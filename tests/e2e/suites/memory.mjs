@@ -23,6 +23,6 @@ async function staysFlat(page, change) {
 const long = (test) => Object.assign(test, { minutes: 6 });
 
 export const tests = {
-  "two hundred moves of a slider leave nothing behind": long(async (world) => staysFlat(await world.open(), (page, moves) => drag(page, moves, 1))),
+  "two hundred moves of a slider leave nothing behind": long(async (world) => staysFlat(await world.open(), (page, moves) => drag(page, "rate", moves, 1))),
   "two hundred edits leave only their steps of undo behind": long(async (world) => staysFlat(await editing(world, 8), edit)),
 };
