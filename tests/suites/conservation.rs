@@ -113,7 +113,7 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
     let frame = Replay::first_frame(plan, &Arc::new(recording), end);
     let broker = &frame.processes[process];
     let mut rows = broker.rows.iter();
-    let waiting = rows.find(|row| row.label == "events waiting");
+    let waiting = rows.find(|row| row.label == "event backlog");
     let waiting: usize = waiting.map_or(0, |row| row.value.parse().expect("a number"));
     // One that is down keeps them on its disk. After a crash it may deliver again what had come to an end, if the disk did not know of it.
     assert!(

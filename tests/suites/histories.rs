@@ -29,7 +29,7 @@ fn examples_show_what_they_are_called() {
     let (model, holds, says) = found(include_str!("../../static/check/examples/stale-read.edn"));
     assert_eq!((model, holds), ("register", Holds::No));
     assert!(
-        says.contains("read by client 2 at 0.026 s returned 1, but"),
+        says.contains("read by client 2 at 0.026 s returned value 1, but"),
         "{says}"
     );
     let (model, holds, says) = found(include_str!("../../static/check/examples/write-skew.edn"));
@@ -38,12 +38,12 @@ fn examples_show_what_they_are_called() {
     let (model, holds, says) = found(include_str!("../../static/check/examples/bank.edn"));
     assert_eq!((model, holds), ("bank", Holds::No));
     assert!(
-        says.contains("reads 90 in all, and 100 was there before"),
+        says.contains("reads a total balance of 90; the expected total is 100"),
         "{says}"
     );
     let (model, holds, says) = found(include_str!("../../static/check/examples/queue.edn"));
     assert_eq!((model, holds), ("queue", Holds::No));
-    assert_eq!(says, "3 was confirmed, and did not come out.");
+    assert_eq!(says, "Element 3 was acknowledged but never dequeued.");
 }
 
 /// Histories, each with the models that can judge it.
@@ -87,7 +87,10 @@ fn a_history_of_another_model_is_refused_at_the_line_that_does_not_fit() {
             assert!(!fitting.contains(&model), "{model}: {issue}");
             netsplit_tests::sentence::check(&issue);
             assert!(issue.path.starts_with("line "), "{model}: {issue}");
-            assert!(issue.problem.contains("allowed"), "{model}: {issue}");
+            assert!(
+                issue.problem.starts_with("expected ") && issue.problem.contains(", found "),
+                "{model}: {issue}"
+            );
         }
     }
 }

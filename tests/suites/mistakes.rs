@@ -54,7 +54,7 @@ fn refused() -> [Case; 7] {
             "nodes.bank.shards",
             json!(["here", "there"]),
             "nodes.bank.shards",
-            "allowed is the protocol two-phase",
+            "`shards` needs protocol two-phase",
         ),
         (
             "nodes.bank.shards",
@@ -72,7 +72,7 @@ fn refused() -> [Case; 7] {
             "nodes.events.topics.paid.to",
             json!([]),
             "nodes.events.topics.paid.to",
-            "found no subscriber, allowed is at least one of payment, shop, stock",
+            "expected at least one subscriber (payment, shop, stock), found none",
         ),
         (
             "nodes.events.topics.order.retention",
@@ -84,7 +84,7 @@ fn refused() -> [Case; 7] {
             "nodes.bank.steps",
             json!([{ "debit": "here" }, { "credit": "nowhere" }]),
             "nodes.bank.steps.1",
-            "found \"nowhere\", allowed is a participant: here, there",
+            "expected a participant (here, there), found \"nowhere\"",
         ),
         (
             "nodes.accounts.snapshots",
@@ -104,43 +104,43 @@ fn noticed() -> [Case; 7] {
             "nodes.payment.handlers.order",
             json!([]),
             "nodes.events.topics.paid",
-            "nobody publishes events of this topic, so its subscribers never get any",
+            "no handler publishes to this topic, so its subscribers receive no events",
         ),
         (
             "nodes.events.topics.order",
             grouped(1, Value::Null),
             "nodes.events.topics.order.parallel",
-            "payment has 2 processes for 1 partitions: 1 of them get no events",
+            "payment has 2 consumers for 1 partition, which leaves 1 consumer idle",
         ),
         (
             "nodes.events.topics.paid.to",
             json!(["payment"]),
             "nodes.stock",
-            "no event of paid ever comes here: it waits for one before it takes anything, so it takes nothing",
+            "this ledger receives no paid events, so the ledger waits for this confirmation and never makes a reservation",
         ),
         (
             "nodes.payment.handlers.order",
             json!([publish("order"), publish("paid")]),
             "nodes.events.topics.order",
-            "every event leads to another one, without an end: order -> order",
+            "each event triggers another event in an endless cycle: order -> order",
         ),
         (
             "nodes.payment.handlers.order",
             json!([{ "fail": { "400": "20%" } }, publish("order"), publish("order"), publish("paid")]),
             "nodes.events.topics.order",
-            "every event leads to 1.6 others, without an end: order -> order",
+            "each event triggers 1.6 more events in an endless cycle: order -> order",
         ),
         (
             "nodes.events.topics.paid.retention",
             json!("500ms"),
             "nodes.events.topics.paid.retention",
-            "events are kept for 500ms, and one that fails comes again only after 1s: by then they are gone",
+            "the retention period is 500ms, but a failed event is redelivered only after 1s, so events expire first",
         ),
         (
             "nodes.events.topics.order",
             grouped(4, json!("5s")),
             "nodes.events.topics.order.retention",
-            "events are kept for 5s, and a partition whose owner crashes gets another only after 10s: by then they are gone",
+            "the retention period is 5s, but a crashed consumer's partitions are reassigned only after 10s, so events expire first",
         ),
     ]
 }
@@ -181,7 +181,7 @@ fn events_that_explode_end_the_run_which_says_how_they_came_about() {
         "{why}"
     );
     let mut notices = summary.notices.iter();
-    let circle = "every event leads to 2.0 others, without an end: order -> order";
+    let circle = "each event triggers 2.0 more events in an endless cycle: order -> order";
     assert!(
         notices.any(|notice| notice.contains(circle)),
         "{:?}",

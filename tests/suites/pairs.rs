@@ -114,27 +114,27 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.router.pairs",
             json!(["swap"]),
-            "pairs: found \"swap\", allowed are the names",
+            "pairs: expected a request type from `requests` (audit, gift, look, post, search), found \"swap\"",
         ),
         (
             "nodes.router.pairs",
             json!(["search"]),
-            "pairs: found search, which is in `everywhere`",
+            "pairs: expected a request type that is not in `everywhere`, found search",
         ),
         (
             "nodes.router.distance",
             json!(12),
-            "distance: found 12, allowed are 1 to 11",
+            "distance: expected 1 to 11 (less than `keys`), found 12",
         ),
         (
             "nodes.router.keys",
             json!(1),
-            "keys: found 1, allowed are 2 or more",
+            "keys: expected at least 2 keys with `pairs`, found 1",
         ),
         (
             "nodes.b.replication",
             json!({ "mode": "quorum" }),
-            "shards.1: found b, which has no compare-and-set",
+            "shards.1: expected a store that supports compare-and-set, which `pairs` needs, found b",
         ),
     ] {
         let mut document = labs::document(scenario(&json!({ "mode": "single" })));

@@ -151,7 +151,7 @@ fn a_try_that_cannot_be_done_is_refused_with_its_path() {
             "expected a control",
         ),
         (json!({ "set": { "rate": "1ms" } }), "set", "a rate such as"),
-        (json!({ "at": "31s" }), "at", "end of the run at 30s"),
+        (json!({ "at": "31s" }), "at", "within the run (at most 30s)"),
         (
             json!({ "shows": [{ "metric": "luck" }] }),
             "shows.0",

@@ -24,7 +24,7 @@ const SOURCES: [&str; 5] = [
 
 #[test]
 fn the_types_are_those_of_the_core() {
-    let about = "A scenario: a system, what is asked of it, what goes wrong, and what should hold.";
+    let about = "A scenario: a system with its workload, faults and SLOs.";
     let made = interfaces(&SOURCES, &["Summary", "Issue"])
         + &alias("Scenario", about, &Scenario::schema())
         + &alias("Step", "One step of a handler.", &Step::schema());

@@ -67,7 +67,7 @@ fn common_failures_get_their_cause_and_a_cure() {
             assert!(
                 failure
                     .no_cure
-                    .is_some_and(|text| text.starts_with("No cure was found"))
+                    .is_some_and(|text| text.starts_with("No fix was found"))
             );
         }
     }

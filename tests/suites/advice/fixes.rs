@@ -118,7 +118,7 @@ fn regressions_within_the_tolerance_do_not_add_up() {
     assert_eq!((fixed.applied.len(), fixed.skipped.len()), (1, 1));
     let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
     assert!(
-        warning.starts_with("together with the applied fixes"),
+        warning.starts_with("combined with the fixes already applied"),
         "{warning}"
     );
 }

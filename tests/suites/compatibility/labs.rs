@@ -184,8 +184,12 @@ fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
     let released = super::revisions::released_start();
     let pause =
         json!({ "name": "crash", "fault": "pause", "at": "1s", "lasts": "1s", "target": "db" });
+    // A narrower slider breaks no link, because values beyond its ends are accepted. A list of options does.
+    let choice = json!({ "name": "rate", "label": "Rate", "options": [
+        { "name": "10/s", "set": { "workload.users.rate": "10/s" } }
+    ] });
     for (path, value, finding) in [
-        ("controls.0.to", json!("500/s"), "rate=600/s: "),
+        ("controls.0", choice, "rate=600/s: "),
         ("controls.0.name", json!("load"), "rate=10/s: "),
         ("nodes.app.replicas", json!(2), "process app/3 is gone"),
         ("objectives", json!([]), "path objectives.0.want is gone"),

@@ -75,7 +75,7 @@ fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
     assert_eq!(coverage.permanent, ["db/1", "db/2"]);
     let lines = coverage.lines().join("\n");
     assert!(
-        lines.contains("need a longer run: nodes.db.replication.timeout (90.0 s)"),
+        lines.contains("too long to test in this run: nodes.db.replication.timeout (90.0 s)"),
         "{lines}"
     );
 }
@@ -225,8 +225,8 @@ fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
         &service(&json!([{ "fail": { "500": "100%" } }])),
     );
     for (every, says) in [
-        (2, "100 % of the runs fail"),
-        (1, "There is no answer: 8 of 8"),
+        (2, "100 % of runs fail"),
+        (1, "The analysis is inconclusive: 8 of 8"),
     ] {
         let want = Some("availability >= 99%".to_owned());
         let extent = Extent {

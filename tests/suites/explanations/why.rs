@@ -78,17 +78,17 @@ fn a_timeout_names_the_call_and_what_took_the_time() {
     let host_down = json!([{ "fault": "crash", "at": "0s", "target": "target", "scope": "host" }]);
     let partition = json!([{ "fault": "cut", "at": "0s", "from": ["target"] }]);
     for (call, faults, ending) in [
-        ("app->target", json!([]), "mostly work at target"),
-        ("users->app", json!([]), "mostly work at target"),
+        ("app->target", json!([]), "mostly processing at target"),
+        ("users->app", json!([]), "mostly processing at target"),
         (
             "app->target",
             host_down,
-            "mostly target standing still or down",
+            "mostly downtime or pauses of target",
         ),
         (
             "app->target",
             partition,
-            "without a useful response from target",
+            "with no usable response from target",
         ),
     ] {
         let mut scenario = design(

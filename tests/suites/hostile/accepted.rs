@@ -197,7 +197,7 @@ fn a_circle_in_no_time_is_cut_by_the_budget() {
     ]);
     let run: Run = ends("a circle in no time", move || labs::run(&document, 1));
     let says = run.summary.truncated.expect("it ends before its time");
-    assert!(says.contains("cut short at 0.000 s"), "{says}");
+    assert!(says.contains("truncated at 0.000 s"), "{says}");
     assert!(
         run.summary
             .verdicts
@@ -321,7 +321,7 @@ fn a_lag_that_is_longer_than_the_run_is_told() {
     for mode in ["leader-follower", "multi-leader"] {
         let replication = json!({ "mode": mode, "lag": "1h" });
         let document = with(&[("nodes.db.replication", replication)]);
-        let expected = "nodes.db.replication.lag: no write reaches another replica: each waits for 3600s, and the run is over after 2s";
+        let expected = "nodes.db.replication.lag: no write reaches another replica, because the replication lag is 3600s and the run ends after 2s";
         assert_eq!(told(&document), [expected], "{mode}");
     }
 }

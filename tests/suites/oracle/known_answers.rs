@@ -280,7 +280,8 @@ fn the_initial_value_is_honoured_or_refused() {
     for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
         let refused = verdict(model, "ok read nil", five).expect_err(model);
         assert!(
-            refused.starts_with("found --initial 5, allowed"),
+            refused.starts_with("expected nil ")
+                && refused.ends_with(&format!("for model {model}, found --initial 5")),
             "{refused}"
         );
     }
@@ -317,7 +318,11 @@ fn a_completion_that_drops_the_operations_is_refused() {
         ..Question::default()
     };
     let refused = judge(text, &question, |_| {}).expect_err("the write is missing");
-    assert!(refused.problem.ends_with("the invoked operations"));
+    assert!(
+        refused
+            .problem
+            .contains("the same micro-operations as its invocation")
+    );
 }
 
 #[test]
