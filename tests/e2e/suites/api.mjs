@@ -138,27 +138,27 @@ export const tests = {
     assert.deepEqual(topology.nodes.map(({ coordinators }) => coordinators), [2, 0, 0, 0]);
   },
 
-  "what is wrong is thrown with path, found and allowed": async (world) => {
+  "what is wrong is thrown with path, expected and found": async (world) => {
     const page = await elsewhere(world);
     const cases = [
-      [["parse", "?lab=start&rate=fast"], "rate", 'found "fast", allowed is a rate'],
-      [["parse", "?lab=nowhere"], "lab", 'there is no lab called "nowhere", allowed is one of start'],
-      [["parse", "#s1=AAAA"], "s1", "not whole"],
-      [["parse", 7], "link", "found number, allowed is text"],
-      [["run", "nowhere"], "", 'there is no lab called "nowhere", allowed is one of start'],
-      [["run", {}], "v", "found no version, allowed is"],
-      [["run", "{"], "", "this is not JSON"],
-      [["run", { v: 1, nodes: { a: { kind: "shop" } }, workload: {} }], "nodes.a.kind", 'found "shop", allowed is one of client'],
-      [["run", "start", { sed: 1 }], "options", 'found "sed", allowed is seed, set and sample'],
-      [["run", "start", { sample: 0 }], "options.sample", "allowed is a whole number from 1"],
-      [["run", "start", { seed: -1 }], "options.seed", "allowed is a whole number"],
-      [["run", "start", { set: { rate: "9999/s" } }], "rate", "allowed is 10/s to 600/s"],
+      [["parse", "?lab=start&rate=fast"], "rate", 'expected a rate such as 100/s, 6/min or 3600/h, found "fast"'],
+      [["parse", "?lab=nowhere"], "lab", "expected a lab (start, ", 'found "nowhere"'],
+      [["parse", "#s1=AAAA"], "s1", "damaged or truncated"],
+      [["parse", 7], "link", 'expected a string such as "?lab=start&seed=7", found number'],
+      [["run", "nowhere"], "", "expected a lab (start, ", 'found "nowhere"'],
+      [["run", {}], "v", "expected a format version, found no version"],
+      [["run", "{"], "", "invalid JSON"],
+      [["run", { v: 1, nodes: { a: { kind: "shop" } }, workload: {} }], "nodes.a.kind", "expected one of client", 'found "shop"'],
+      [["run", "start", { sed: 1 }], "options", 'expected the key seed, set or sample, found "sed"'],
+      [["run", "start", { sample: 0 }], "options.sample", "expected an unsigned 32-bit integer of at least 1"],
+      [["run", "start", { seed: -1 }], "options.seed", "expected an unsigned 32-bit integer, found"],
+      [["run", "start", { set: { rate: "2000000/s" } }], "rate", "expected 0.001/s to 1000000/s, found 2000000/s"],
     ];
-    for (const [[name, ...all], path, part] of cases) {
+    for (const [[name, ...all], path, ...parts] of cases) {
       const error = await refusal(page, name, ...all);
       assert.ok(error?.isError && error.name === "ScenarioError", JSON.stringify([name, all, error]));
       assert.equal(error.issues[0].path, path);
-      assert.ok(error.message.includes(part) && error.message.includes(path), error.message);
+      assert.ok([path, ...parts].every((part) => error.message.includes(part)), error.message);
     }
   },
 
@@ -182,15 +182,15 @@ export const tests = {
     await page.getByRole("button", { name: "Run" }).click();
     assert.match(await page.locator('[data-metric="availability"]').innerText(), /[\d.]+ %/);
     assert.ok((await page.locator("[data-verdict]").count()) > 0, "verdicts are shown");
-    await page.getByLabel("Lab, link").fill("?lab=start&rate=fast");
+    await page.getByLabel("Lab id, link").fill("?lab=start&rate=fast");
     await page.getByRole("button", { name: "Run" }).click();
-    await page.getByRole("alert").getByText("allowed is a rate").waitFor();
+    await page.getByRole("alert").getByText("expected a rate").waitFor();
   },
 
   "the help leads to the interface": async (world) => {
     const page = await world.open();
     await page.getByRole("button", { name: "Help" }).click();
-    await page.getByRole("link", { name: "your own page" }).click();
+    await page.getByRole("link", { name: "The JavaScript API" }).click();
     await page.getByRole("heading", { name: "JavaScript API" }).waitFor();
   },
 };

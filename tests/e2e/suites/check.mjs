@@ -71,7 +71,7 @@ export const tests = {
     await page.getByRole("link", { name: "stale read" }).click();
     await answered(page);
     assert.equal(await verdict(page), "Not linearizable");
-    assert.match(await page.locator("#says").innerText(), /^Read by client 2 at .* returned 1, but/);
+    assert.match(await page.locator("#says").innerText(), /^The read by client 2 at .* returned value 1, but/);
     const proof = page.locator("#picture .is-proof");
     await proof.first().waitFor();
     assert.deepEqual(await proof.locator("text").allTextContents(), ["write 1", "write 2", "read \u2192 1"]);
@@ -85,8 +85,8 @@ export const tests = {
     const page = await opened(world);
     const verdicts = {
       "write skew": "Not serializable",
-      "read skew": "The bank does not add up",
-      "lost element": "Elements are lost or made up",
+      "read skew": "Bank invariants violated",
+      "lost element": "Lost or unexpected elements found",
       "valid history": "Linearizable",
     };
     for (const [name, expected] of Object.entries(verdicts)) {
@@ -99,7 +99,7 @@ export const tests = {
   "a circle of transactions has an arrow and a sentence for each dependency": async (world) => {
     const page = await opened(world, "#write-skew");
     await page.locator("#picture svg").waitFor();
-    assert.match(await page.locator("#says").innerText(), /^Write skew \(G2-item\): each of these transactions/);
+    assert.match(await page.locator("#says").innerText(), /^Write skew \(G2-item\): these transactions form a forbidden dependency cycle/);
     assert.equal(await page.locator("#circle li").count(), 2);
     assert.equal(await page.locator("#picture .p-failed").count(), 2);
     await page.getByLabel("Consistency level").selectOption("snapshot-isolation");
@@ -120,7 +120,7 @@ export const tests = {
     await page.getByText("Or paste it").click();
     await page.getByLabel("History as text").fill(FINE.replace(":value 1}\n{:process 1", ":value 2}\n{:process 1"));
     await page.getByRole("button", { name: "Check this text" }).click();
-    await page.getByRole("alert").getByText("history.edn: line 2: found value 2").waitFor();
+    await page.getByRole("alert").getByText("history.edn: line 2: expected value 1 in the completion of a write, as invoked on line 1, found 2").waitFor();
     await choose(page, "history.edn.gz", gzipSync(FINE));
     assert.equal(await verdict(page), "Linearizable");
   },
@@ -128,10 +128,10 @@ export const tests = {
   "what is no history is refused with its line and what is allowed": async (world) => {
     const page = await opened(world);
     const refused = {
-      "": /The history is empty; allowed are/,
-      "Dear all,\nhello": /line 1: found "Dear all,", allowed are JSON objects/,
-      "PK\u0003\u0004": /line 1: found a ZIP archive, allowed is text/,
-      "{:process 0, :type :invoke, :f :fly, :value 1}": /line 1: found f .*fly.*, allowed is read/,
+      "": /expected JSON objects, .*, found an empty history/,
+      "Dear all,\nhello": /line 1: expected JSON objects, .*, found "Dear all,"/,
+      "PK\u0003\u0004": /line 1: expected UTF-8 text, found a ZIP archive/,
+      "{:process 0, :type :invoke, :f :fly, :value 1}": /line 1: expected read, .*, found f :fly/,
     };
     for (const [text, sentence] of Object.entries(refused)) {
       await choose(page, "file", text);
@@ -140,14 +140,14 @@ export const tests = {
     }
     await choose(page, "history.edn", FINE);
     await page.getByLabel("Model").selectOption("bank");
-    await page.getByRole("alert").getByText("line 1: found the operation write, allowed are read and transfer").waitFor();
+    await page.getByRole("alert").getByText("line 1: expected read or transfer, found operation write").waitFor();
   },
 
   "ten thousand operations and a hundred thousand transactions are judged while the page answers": async (world) => {
     const page = await opened(world);
     await choose(page, "long.edn", long(5000));
     assert.equal(await verdict(page), "Not linearizable");
-    assert.match(await page.locator("#note").innerText(), /^Pale are the nearest 7 of 9,?998 other operations/);
+    assert.match(await page.locator("#note").innerText(), /^The proof is highlighted; the nearest 7 of 9,?998 other operations are dimmed/);
     await page.locator("#file").setInputFiles({ name: "many.edn", mimeType: "", buffer: Buffer.from(transactions(100_000)) });
     await page.locator("#status").getByText(/many.edn|Checking/).waitFor();
     const slowest = await page.evaluate(async () => {
@@ -187,7 +187,7 @@ export const tests = {
   "the list of labs leads to the page of histories": async (world) => {
     const page = await world.open();
     await page.getByRole("button", { name: "Labs" }).click();
-    await page.getByRole("link", { name: "Check a history of Jepsen" }).click();
+    await page.getByRole("link", { name: "check a Jepsen history" }).click();
     await page.getByRole("heading", { name: "Check a history" }).waitFor();
   },
 };

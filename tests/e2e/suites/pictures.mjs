@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, button, slider, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, button, metrics, slider, violations } from "../page.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
 
@@ -26,7 +26,7 @@ export const tests = {
   "A stands beside B, at the same moment": async (world) => {
     const page = await world.open(`?lab=${LAB}`, WIDE);
     await button(page, /^Pin this run/).click();
-    await page.getByText("Change something").waitFor();
+    await page.getByText("Change a setting").waitFor();
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
     await page.locator(".between").getByText(CONTROL.low, { exact: false }).first().waitFor();
     const before = await diagram(page, "A").innerHTML();
@@ -52,6 +52,30 @@ export const tests = {
     assert.notEqual((await saved(page, "SVG")).name, "diagram.svg");
   },
 
+  "the mechanism figure is saved as SVG and PNG, at the cursor": async (world) => {
+    const page = await world.open("?lab=raft-election&t=5.16s");
+    const description = await page.locator("[data-figure^=consensus] svg").getAttribute("aria-label");
+    assert.match(description, /candidate/i);
+    await share(page);
+    const svg = await saved(page, "SVG");
+    assert.match(svg.name, /^raft-.+\.svg$/);
+    const text = svg.bytes.toString();
+    assert.ok(!text.includes("var("), "every colour is resolved");
+    const label = await page.evaluate((text) => new DOMParser().parseFromString(text, "image/svg+xml").documentElement.getAttribute("aria-label"), text);
+    assert.equal(label, description, "the file shows the same instant as the page");
+    const png = await saved(page, "PNG");
+    assert.equal(png.name, svg.name.replace(".svg", ".png"));
+    const { size, colours } = await page.evaluate(async (bytes) => {
+      const image = await createImageBitmap(new Blob([new Uint8Array(bytes)], { type: "image/png" }));
+      const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+      context.drawImage(image, 0, 0);
+      const pixels = new Uint32Array(context.getImageData(0, 0, image.width, image.height).data.buffer);
+      return { size: [image.width, image.height], colours: new Set(pixels).size };
+    }, [...png.bytes]);
+    assert.deepEqual(size, ["width", "height"].map((side) => 2 * text.match(` ${side}="([\\d.]+)"`)[1]));
+    assert.ok(colours > 100, `the PNG has only ${colours} colours`);
+  },
+
   "a stretch of the run becomes a film while the page is used": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await share(page);
@@ -64,27 +88,30 @@ export const tests = {
   "an embed shows what its writer chose": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await share(page);
-    await dialog(page).getByLabel("Shows").selectOption({ label: "Diagram" });
-    await dialog(page).getByRole("group", { name: "Controls for readers" }).getByLabel("App servers").uncheck();
-    await dialog(page).getByRole("group", { name: "Tiles" }).getByLabel("Goodput").uncheck();
-    const text = await dialog(page).getByLabel("Frame", { exact: true }).inputValue();
+    await dialog(page).getByRole("combobox", { name: "View" }).selectOption({ label: "Diagram" });
+    await dialog(page).getByRole("group", { name: "Controls" }).getByLabel("App timeout").uncheck();
+    await dialog(page).getByRole("group", { name: "Controls" }).getByLabel("App servers").check();
+    await dialog(page).getByRole("group", { name: "Metrics" }).getByLabel("p99 latency", { exact: true }).uncheck();
+    const text = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
     assert.match(text, /view=diagram/);
     assert.match(text, /controls=/);
     await dialog(page).getByRole("button", { name: "Preview" }).click();
     const frame = page.frameLocator("iframe[title=Preview]");
     await frame.locator('html[data-state="ready"] [data-diagram]').waitFor();
-    assert.equal(await frame.locator("[data-metric]").count(), 5, "one tile is left out");
-    assert.equal(await frame.locator(".panel").count(), 0, "there are no charts");
-    assert.equal(await frame.locator(`[data-control=${CONTROL.name}]`).count(), 0);
+    assert.deepEqual(Object.keys(await metrics(page.frames()[1])), ["availability", "worst_second"], "one tile is left out");
+    assert.equal(await frame.locator(".panel, [data-chart]").count(), 0, "there are no charts");
+    assert.deepEqual(await frame.locator("[data-control]").evaluateAll((all) => all.map((one) => one.dataset.control)), ["dies", CONTROL.name]);
     assert.deepEqual(await violations(page), []);
   },
 
-  "an embed of a changed lab brings its own picture": async (world) => {
+  "an embed of a changed lab is a short snippet with the change and the picture of the lab": async (world) => {
     const page = await world.open(`?lab=${LAB}&${CONTROL.name}=${CONTROL.high}`);
     await share(page);
-    const text = await dialog(page).getByLabel("Element", { exact: true }).inputValue();
-    const [, source] = text.match(/<img src="(data:[^"]+)"/);
-    assert.ok(decodeURIComponent(source).includes(`Servers ${CONTROL.high}`), "it has the servers of this state");
+    const text = await dialog(page).getByLabel("Web component", { exact: true }).inputValue();
+    const [, source] = text.match(/<img src="([^"]+)"/);
+    assert.equal(source, world.address(`labs/${LAB}.svg`));
+    assert.ok(text.length < 800, `the snippet has ${text.length} characters`);
+    for (const name of ["link", "href"]) assert.match(text, new RegExp(` ${name}="[^"]*${CONTROL.name}=${CONTROL.high}`));
     await page.evaluate((src) => Object.assign(new Image(), { src }).decode(), source);
   },
 

@@ -42,7 +42,7 @@ const QUESTIONS = {
     await open(page, "Controls");
     await press(button(page, "Pin this run as A"));
     await press(process(page, 2));
-    await press(inspector(page).getByRole("button", { name: "rest", exact: true }));
+    await press(inspector(page).getByRole("button", { name: "until end", exact: true }));
     await afterRun(page, () => press(inspector(page).getByRole("button", { name: "Slow", exact: true })));
     assert.match(await difference(page, "p99"), /^\+/, "it is slower than A");
     await press(page.getByRole("button", { name: /p99.*why/i }));
@@ -52,21 +52,21 @@ const QUESTIONS = {
   "is W=2, R=2, N=3 linearizable?": async (world, { press, options }) => {
     const page = await world.open("?lab=quorum&n=3&w=2&r=2", options);
     const verdicts = page.getByRole("region", { name: "Verdicts" });
-    await press(verdicts.getByRole("button", { name: /^linearizable/i }));
-    assert.match(await verdicts.getByRole("status").textContent(), /^Linearizable: ./, "it says why");
+    await press(verdicts.getByRole("button", { name: /^linearizability/i }));
+    assert.match(await verdicts.getByRole("status").textContent(), /^Linearizability: failed\. Database: Not linearizable: ./, "it says why");
   },
 
   "how do I get it into my post?": async (world, { press, options }) => {
     const page = await world.open("?lab=start", options);
     await press(button(page, /^share$/i));
-    const frame = await dialog(page).getByLabel("Frame", { exact: true }).inputValue();
+    const frame = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
     const [, address] = frame.match(/src="([^"]+)"/);
     const embedded = await world.open(address.replaceAll("&amp;", "&"), options);
-    assert.deepEqual(await metrics(embedded), await metrics(page));
+    assert.deepEqual(Object.entries(await metrics(embedded)), Object.entries(await metrics(page)).slice(0, 3));
   },
 
   "how do I show this very moment?": async (world, { press, open, options }) => {
-    const page = await world.open("?lab=start&t=9s", options);
+    const page = await world.open("?lab=start&t=9s&figure=diagram", options);
     await press(part(page, "app"));
     await open(page, "Charts");
     await press(page.getByRole("tab", { name: "Log" }));
