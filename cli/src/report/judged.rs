@@ -247,7 +247,7 @@ mod tests {
             {"process": 2, "type": "ok", "f": "read", "value": 1}"#;
         let judged = judged(twice, options);
         assert_eq!(judged.finding.holds, Holds::Undecided);
-        assert!(text(&judged).contains("\n\nUndecided: "));
+        assert!(text(&judged).contains("\n\nInconclusive: "));
         assert_eq!(json(&judged)["holds"], "undecided");
         assert_eq!(json(&judged)["violation"], Json::Null);
     }

@@ -250,7 +250,7 @@ mod tests {
         let text = verdicts(&summary, &[&summary.verdicts[0]]);
         assert!(text.starts_with("  failed  Linearizable: It is not.\n"));
         assert!(
-            text.contains("at 2.50 s (db/1, request 3, request 4): 4 reads"),
+            text.contains("at 2.50 s (db/1, request #3, request #4): 4 reads"),
             "{text}"
         );
     }

@@ -60,7 +60,7 @@ fn the_verdict_decides_the_exit_code() {
         assert_eq!((said.code, said.err.as_str()), (1, ""), "{history}");
         assert!(said.out.contains("\nNot linearizable: "), "{}", said.out);
         assert!(
-            said.out.contains("but nothing had written 2"),
+            said.out.contains("but no operation wrote value 2"),
             "{}",
             said.out
         );
@@ -81,18 +81,18 @@ INFO  jepsen.util - 4 :ok :read 1";
 fn a_violation_lists_who_asked_what_and_was_told_what_when() {
     let said = check(STALE, &[]);
     let lines: Vec<_> = said.out.lines().collect();
-    let at = lines.iter().position(|line| line.contains("was told"));
+    let at = lines.iter().position(|line| line.contains("  result  "));
     let shown: Vec<Vec<&str>> = lines[at.unwrap() + 1..]
         .iter()
         .map(|line| line.split("  ").filter(|cell| !cell.is_empty()).collect())
         .map(|cells: Vec<&str>| cells.into_iter().map(str::trim).collect())
         .collect();
-    let written = ["client 1", "write of 2", "done", "line 4", "line 6"];
+    let written = ["client 1", "write of 2", "ok", "line 4", "line 6"];
     let read = ["client 4", "read", "1", "line 7", "line 8"];
     assert!(shown.iter().any(|cells| *cells == written), "{}", said.out);
     let last = shown.last().unwrap();
     assert_eq!(last[..5], read, "{}", said.out);
-    assert_eq!(last[5], "<- does not fit");
+    assert_eq!(last[5], "<- violation");
 }
 
 #[test]
@@ -178,29 +178,37 @@ fn assert_refused(said: &Said, part: &str) {
 #[test]
 fn histories_that_are_refused() {
     for (name, bytes, part) in [
-        ("empty.log", &b""[..], "The history is empty; allowed are"),
-        ("blank.edn", b" \n; nothing\n", "The history is empty"),
+        (
+            "empty.log",
+            &b""[..],
+            "lines of a jepsen.log, found an empty history",
+        ),
+        ("blank.edn", b" \n; nothing\n", "found an empty history"),
         (
             "prose.txt",
             b"it went well",
-            "line 1: found \"it went well\", allowed are",
+            "line 1: expected JSON objects, EDN operation maps or lines of a jepsen.log, found \"it went well\"",
         ),
         (
             "bytes.edn",
             b"{:process 0}\n\xff",
-            "line 2: found bytes that are not UTF-8",
+            "line 2: expected UTF-8 text, found invalid bytes",
         ),
         (
             "list.json",
             b"[{\"process\": 0}]",
-            "line 1: found no type, required are",
+            "line 1: expected the fields process, type and f, found no type",
         ),
-        ("half.json", b"{\"process\": 0,", "line 1: found"),
+        (
+            "half.json",
+            b"{\"process\": 0,",
+            "line 1: expected a complete JSON object, found",
+        ),
         ("half.edn", b"{:process 0", "line 1"),
         (
             "nobody.edn",
             b"{:type :invoke, :f :read}",
-            "line 1: found no process",
+            "line 1: expected the fields process, type and f, found no process",
         ),
         (
             "type.edn",
@@ -215,14 +223,18 @@ fn histories_that_are_refused() {
         (
             "cas.log",
             b"0 :invoke :cas 3",
-            "a pair: the expected value and the new one",
+            "expected a pair [expected new], found cas value 3",
         ),
         (
             "end.log",
             b"0 :ok :read 3",
-            "line 1: found a completion of process 0",
+            "line 1: expected a completion that matches an invocation, found a completion for process 0",
         ),
-        ("nemesis.log", b":nemesis :info :start nil", "no operation"),
+        (
+            "nemesis.log",
+            b":nemesis :info :start nil",
+            "found a history without operations",
+        ),
     ] {
         let path = file(name, bytes);
         let said = netsplit(&["check", &path]);
@@ -240,32 +252,32 @@ fn arguments_that_are_refused() {
         (&["check"][..], "HISTORY"),
         (
             &["check", "nowhere.edn"],
-            "nowhere.edn: found no file of this name, allowed is",
+            "nowhere.edn: expected a file, or - for standard input, found no file with this name",
         ),
-        (&["check", ""], "found no file of this name"),
+        (&["check", ""], "found no file with this name"),
         (
             &["check", env!("CARGO_MANIFEST_DIR")],
-            "found a directory, allowed is a file",
+            "expected a file, found a directory",
         ),
         (
             &["check", "-", "--model", "stack"],
-            "allowed is register or cas-register or kv",
+            "expected register or cas-register or kv",
         ),
         (
             &["check", "-", "--nil", "zero"],
-            "allowed is absent or unknown",
+            "expected absent or unknown",
         ),
         (
             &["check", "-", "--failed-cas", "lost"],
-            "allowed is observed or no-effect",
+            "expected observed or no-effect",
         ),
         (
             &["check", "-", "--keys", "pairs"],
-            "allowed is detect or tuples or field or none",
+            "expected detect or tuples or field or none",
         ),
         (
             &["check", "-", "--initial", "{:a"],
-            "found the end of the text, allowed is a value",
+            "expected a value, found the end of the text",
         ),
         (&["check", "-", "--seed", "1"], "unexpected argument"),
     ] {
@@ -279,7 +291,10 @@ fn an_operation_that_the_model_lacks_is_refused_at_its_line() {
 {"process": 0, "type": "ok", "f": "read", "value": null, "time": 2}
 {"process": 0, "type": "invoke", "f": "cas", "value": [1, 2], "time": 3}"#;
     let said = check(history, &["--model", "register"]);
-    assert_refused(&said, "standard input, line 3: found compare-and-set");
+    assert_refused(
+        &said,
+        "standard input, line 3: expected read or write for model register, found compare-and-set",
+    );
 }
 
 #[cfg(target_os = "linux")]
@@ -287,7 +302,7 @@ fn an_operation_that_the_model_lacks_is_refused_at_its_line() {
 fn what_is_too_large_is_not_read_to_its_end() {
     assert_refused(
         &netsplit(&["check", "/dev/zero"]),
-        "more than 100000000 bytes",
+        "expected at most 100000000 bytes, found more",
     );
 }
 
@@ -309,8 +324,8 @@ fn help_teaches_with_examples() {
         "--initial 0 --nil unknown --failed-cas no-effect",
         "--keys tuples",
         "--read-value result",
-        "records of whole operations",
-        "Exit codes: 0 if it is linearizable",
+        "records in JSON or EDN, one per operation",
+        "Exit codes: 0 if the check passed",
     ] {
         assert!(said.out.contains(part), "{part}");
     }
@@ -327,7 +342,7 @@ const TUPLES: &str = "\
 fn the_place_of_keys_is_said_and_can_be_named() {
     let detected = check(TUPLES, &[]);
     assert_eq!(detected.code, 0, "{}", detected.err);
-    let remark = "\nvalues are [key value], since every read is invoked with [key nil]; --keys none takes them as they stand\n";
+    let remark = "\nvalues are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally\n";
     assert!(detected.out.contains(remark), "{}", detected.out);
     assert!(
         detected.out.contains(" --keys tuples\n"),
@@ -369,7 +384,7 @@ fn an_order_by_index_alone_is_said() {
     let said = check(&history, &[]);
     assert_eq!(said.code, 1, "{}", said.err);
     assert!(
-        said.out.contains("the order is that of the indices, "),
+        said.out.contains("events are ordered by index, "),
         "{}",
         said.out
     );
@@ -414,7 +429,7 @@ fn one_is_singular() {
         "{}",
         said.out
     );
-    let says = "\nLinearizable: 1 operation on one key fits into one order.\n";
+    let says = "\nLinearizable: 1 operation on one key fits a valid sequential order.\n";
     assert!(said.out.contains(says), "{}", said.out);
 }
 
@@ -433,7 +448,7 @@ fn gzip_is_unpacked() {
         assert_eq!((said.code, said.err.as_str()), (1, ""));
         let said = netsplit(&["check", &file("history.jsonl.gz", &bytes)]);
         assert!(
-            said.out.contains("but nothing had written 2"),
+            said.out.contains("but no operation wrote value 2"),
             "{}",
             said.out
         );
@@ -445,15 +460,18 @@ fn gzip_is_unpacked() {
         let said = with_input(&["check", "-"], bytes);
         assert_refused(
             &said,
-            "standard input: found a file compressed by gzip that cannot be unpacked",
+            "standard input: expected a complete gzip file, found one that cannot be decompressed",
         );
     }
     let blanks = " ".repeat(100_000_001);
     let said = with_input(&["check", "-"], &gzip(&blanks));
-    assert_refused(&said, "unpacks to more than 100000000 bytes");
+    assert_refused(
+        &said,
+        "expected at most 100000000 bytes after gzip decompression, found more",
+    );
     assert_refused(
         &with_input(&["check", "-"], &gzip("")),
-        "The history is empty",
+        "found an empty history",
     );
 }
 
@@ -565,5 +583,5 @@ fn what_is_too_hard_is_undecided() {
     let all = |kind: &str| calls.concat().replace("{}", kind);
     let said = check(&(all(":invoke") + &all(":ok")), &["--initial", "0"]);
     assert_eq!((said.code, said.err.as_str()), (3, ""), "{}", said.out);
-    assert!(said.out.contains("\nUndecided: "), "{}", said.out);
+    assert!(said.out.contains("\nInconclusive: "), "{}", said.out);
 }

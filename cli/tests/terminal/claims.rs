@@ -8,7 +8,10 @@ use crate::said::{changed, netsplit, scenario, with_input};
 fn claims_that_hold_exit_with_0() {
     let said = with_input(&["claims", "-"], scenario().to_string().as_bytes());
     assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    assert_eq!(said.out, "-\n  holds  100 % of 3 seeds  It is available.\n");
+    assert_eq!(
+        said.out,
+        "-\n  passed  100 % of 3 seeds  It is available.\n"
+    );
 }
 
 #[test]
@@ -32,7 +35,7 @@ fn a_claim_that_fails_exits_with_1() {
     );
     let text = with_input(&["claims", "-", "--seeds", "2"], scenario.as_bytes()).out;
     assert!(
-        text.contains("fails  0.0 % of 2 seeds (needs 100 %, not on seed 1)  False."),
+        text.contains("failed  0.0 % of 2 seeds (needs 100 %, not on seed 1)  False."),
         "{text}"
     );
 }

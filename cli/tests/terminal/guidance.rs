@@ -22,9 +22,7 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
     let wrong = netsplit(&["guide", "data=gold"]);
     assert_eq!(wrong.code, 2);
     assert!(
-        wrong
-            .err
-            .starts_with("data: found \"gold\", allowed is one of "),
+        wrong.err.starts_with("data: expected one of "),
         "{}",
         wrong.err
     );
@@ -59,12 +57,9 @@ fn lint_says_what_a_change_is_worth() {
     let (_, queue) = said
         .split_once("nodes.app [endless-queue]: ")
         .expect("it is found");
-    assert!(queue.contains("As it is: "), "{said}");
-    assert!(
-        queue.contains("The lab that shows it: backpressure"),
-        "{said}"
-    );
+    assert!(queue.contains("As configured: "), "{said}");
+    assert!(queue.contains("Related lab: backpressure"), "{said}");
     let without = with_input(&["lint", "-", "--seeds", "0"], busy.as_bytes()).out;
-    assert!(!without.contains("As it is: "), "{without}");
+    assert!(!without.contains("As configured: "), "{without}");
     assert_eq!(with_input(&["lint", "-", "--seeds", "-1"], b"{}").code, 2);
 }

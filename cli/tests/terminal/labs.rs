@@ -113,5 +113,5 @@ fn help_teaches_by_examples() {
     }
     let nothing = netsplit(&[]);
     assert_eq!(nothing.code, 2);
-    assert!(nothing.err.contains("Start here"));
+    assert!(nothing.err.contains("Getting started"));
 }

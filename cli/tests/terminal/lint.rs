@@ -30,38 +30,38 @@ fn idle_faults() -> Vec<Noticed> {
         (
             with("faults", json!([crash("3s", "app")])),
             "faults.0",
-            "the run of 3s is over",
+            "the run ends at 3s",
             "earlier",
         ),
         (
             with("faults", json!([crash("1h", "app")])),
             "faults.0",
-            "begins at 3600s",
+            "starts at 3600s",
             "earlier",
         ),
         (
             with("faults", json!([crash("1s", "app/7")])),
             "faults.0",
-            "there is no app/7 now",
-            "name a process",
+            "targets app/7, but the node has no such instance",
+            "target an existing instance",
         ),
         (
             with("faults", json!([cut(json!([]), Value::Null)])),
             "faults.split",
-            "no link leads",
-            "talk to each other",
+            "no link connects the two sides",
+            "processes that exchange messages",
         ),
         (
             with("faults", json!([cut(json!(["app"]), json!(["app"]))])),
             "faults.split",
-            "no link leads",
-            "both sides",
+            "no link connects the two sides",
+            "opposite sides",
         ),
         (
             with("faults", json!([rollout])),
             "faults.0",
-            "all have to serve",
-            "add a process",
+            "the rollout cannot replace any",
+            "add a replica",
         ),
     ]
 }
@@ -72,26 +72,26 @@ fn idle_policies() -> Vec<Noticed> {
         (
             with("objectives", json!([{ "want": "availability >= 101%" }])),
             "objectives.0",
-            "no run can meet",
-            "a bound",
+            "always fails",
+            "choose a threshold",
         ),
         (
             with("objectives", json!([{ "want": "p99 <= -1ms" }])),
             "objectives.0",
-            "no run can meet",
-            "a bound",
+            "always fails",
+            "choose a threshold",
         ),
         (
             with("objectives", json!([{ "want": "availability >= 0%" }])),
             "objectives.0",
-            "no run can miss",
-            "a bound",
+            "always passes",
+            "choose a threshold",
         ),
         (
             changed("/claims/0/holds", json!("goodput >= -1/s")),
             "claims.0",
-            "no run can miss",
-            "a bound",
+            "always passes",
+            "choose a threshold",
         ),
         (
             with(
@@ -99,8 +99,8 @@ fn idle_policies() -> Vec<Noticed> {
                 json!({ "users->app": { "breaker": { "failures": 5 } } }),
             ),
             "calls.users->app",
-            "without a timeout",
-            "give the call a timeout",
+            "a circuit breaker but no timeout",
+            "add a timeout",
         ),
     ]
 }
@@ -127,7 +127,10 @@ fn notices_are_told_by_a_run_too_and_as_json() {
     let late = with("faults", json!([crash("4s", "app")]));
     let run = with_input(&["run", "-", "--json"], late.as_bytes()).json();
     let notice = run["notices"][0].as_str().expect("a sentence");
-    assert!(notice.starts_with("faults.0: begins at 4s"), "{notice}");
+    assert!(
+        notice.starts_with("faults.0: the fault starts at 4s"),
+        "{notice}"
+    );
     let json = with_input(&["lint", "-", "--json"], late.as_bytes());
     assert_eq!(
         (json.code, json.json()[0]["path"].as_str()),
@@ -159,13 +162,17 @@ fn a_key_that_stands_twice_is_refused() {
         assert_eq!((said.code, said.out.as_str()), (2, ""));
         assert!(
             said.err
-                .starts_with("workload.users.rate: this key stands twice"),
+                .starts_with("workload.users.rate: expected each key once, found this key twice"),
             "{}",
             said.err
         );
     }
     let path = file("twice.json", br#"{"v": 1, "v": 1}"#);
-    assert!(netsplit(&["lint", &path]).err.starts_with("v: this key"));
+    assert!(
+        netsplit(&["lint", &path])
+            .err
+            .starts_with("v: expected each key once")
+    );
 }
 
 #[test]
@@ -181,7 +188,7 @@ fn a_failed_slo_comes_first_with_its_cause_and_cure() {
         "objectives.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
         "Cause: the fault faults.crash (App 2 crashes",
         "on lb->app ended as \"refused\", and the call has no retries",
-        "Cure: Retry lb->app",
+        "Fix: Retry lb->app",
         "passes on 2 of 2 seeds instead of 0",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
@@ -219,7 +226,7 @@ fn without_seeds_nothing_is_called_fine_or_fixed() {
     let fixed = with_input(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
     assert_eq!((fixed.code, fixed.json()), (0, scenario()));
     assert!(
-        fixed.err.contains("Left out calls.users->app [no-timeout]"),
+        fixed.err.contains("Skipped calls.users->app [no-timeout]"),
         "{}",
         fixed.err
     );
@@ -246,15 +253,23 @@ fn shared_data_field_scenarios_get_the_expected_diagnostics() {
         (
             "duplicate-keys",
             2,
-            "workload.users.rate: this key stands twice",
+            "workload.users.rate: expected each key once, found this key twice",
         ),
-        ("fault-after-end", 1, "faults.0: begins at 3600s"),
-        ("fault-after-end", 1, "faults.1: there is no s/7 now"),
-        ("fault-after-end", 1, "faults.2: no link leads"),
+        ("fault-after-end", 1, "faults.0: the fault starts at 3600s"),
+        (
+            "fault-after-end",
+            1,
+            "faults.1: the fault targets s/7, but the node has no such instance",
+        ),
+        (
+            "fault-after-end",
+            1,
+            "faults.2: no link connects the two sides",
+        ),
         (
             "breaker-without-timeout",
             1,
-            "calls.gw->p: a breaker on a call without a timeout",
+            "calls.gw->p: this call has a circuit breaker but no timeout",
         ),
     ] {
         let path = folder.join(format!("{name}.json"));

@@ -12,6 +12,7 @@ mod labs;
 mod links;
 mod lint;
 mod outcomes;
+mod positions;
 mod progress;
 mod refusals;
 mod released_flags;

@@ -15,12 +15,12 @@ fn a_truncated_run_passes_nowhere() {
     for (command, flags, code, says) in [
         ("run", &[][..], 1, "truncated"),
         ("run", &["--sample", "2"], 1, "truncated"),
-        ("claims", &[], 1, "undecided on 3"),
+        ("claims", &[], 1, "inconclusive on 3"),
         (
             "compare",
             &["--with", "replicas=5", "--seeds", "2"],
             3,
-            "4 of 4 runs were truncated",
+            "Inconclusive: 4 of 4 runs hit a limit",
         ),
         (
             "sweep",

@@ -15,11 +15,23 @@ fn assert_refused(said: &Said, part: &str) {
 #[test]
 fn arguments_that_make_no_sense() {
     for (arguments, part) in [
-        (&["run", "nowhere"][..], "neither a lab nor a file"),
-        (&["run", "no/such/file.json"], "neither a lab nor a file"),
-        (&["run", ""], "neither a lab nor a file"),
-        (&["claims", "nowhere"], "neither a lab nor a file"),
-        (&["digest", "nowhere"], "neither a lab nor a file"),
+        (
+            &["run", "nowhere"][..],
+            "found no lab or file with this name",
+        ),
+        (
+            &["run", "no/such/file.json"],
+            "found no lab or file with this name",
+        ),
+        (&["run", ""], "found no lab or file with this name"),
+        (
+            &["claims", "nowhere"],
+            "found no lab or file with this name",
+        ),
+        (
+            &["digest", "nowhere"],
+            "found no lab or file with this name",
+        ),
         (&["run", env!("CARGO_MANIFEST_DIR")], "directory"),
         (&["run"], "LAB"),
         (&["run", "start", "start"], "unexpected argument"),
@@ -31,12 +43,15 @@ fn arguments_that_make_no_sense() {
             "whole number from 0",
         ),
         (&["run", "start", "--seed", "1.5"], "whole number from 0"),
-        (&["run", "start", "--max-seconds", "0"], "seconds from 1"),
+        (
+            &["run", "start", "--max-seconds", "0"],
+            "seconds, at least 1",
+        ),
         (&["claims", "start", "--seeds", "0"], "1 to 10000"),
         (&["digest", "start", "--seeds", "-5"], "1 to 10000"),
         (
             &["link", "start", "--base", "https://example.org/?a=b"],
-            "without ? and #",
+            "without ? or #",
         ),
     ] {
         assert_refused(&netsplit(arguments), part);
@@ -48,9 +63,15 @@ fn settings_that_are_not_allowed() {
     for (setting, part) in [
         ("rate", "NAME=VALUE"),
         ("=5", "NAME=VALUE"),
-        ("colour=red", "colour: there is no such control"),
-        ("rate=9999999/s", "rate: found 9999999/s, allowed is"),
-        ("rate=-5/s", "rate: found"),
+        ("colour=red", "colour: expected a control (rate, "),
+        (
+            "rate=9999999/s",
+            "rate: expected 0.001/s to 1000000/s, found 9999999/s",
+        ),
+        (
+            "rate=-5/s",
+            "rate: expected a rate such as 100/s, 6/min or 3600/h, found \"-5/s\"",
+        ),
         ("rate=5ms", "a rate such as"),
         ("rate=", "a rate such as"),
         ("rate=NaN/s", "a rate such as"),
@@ -68,12 +89,16 @@ fn settings_that_are_not_allowed() {
 fn files_that_are_no_scenario() {
     let nested = "[".repeat(100_000);
     for (name, bytes, part) in [
-        ("empty.json", &b""[..], "not JSON"),
-        ("half.json", br#"{"v": 1, "#, "not JSON"),
+        ("empty.json", &b""[..], "invalid JSON"),
+        ("half.json", br#"{"v": 1, "#, "invalid JSON"),
         ("list.json", b"[]", "not an object"),
         ("new.json", br#"{"v": 99}"#, "newer"),
-        ("bytes.json", b"{\"v\": 1, \xff}", "not UTF-8 at offset 9"),
-        ("deep.json", nested.as_bytes(), "not JSON"),
+        (
+            "bytes.json",
+            b"{\"v\": 1, \xff}",
+            "expected UTF-8 text, found invalid bytes at offset 9",
+        ),
+        ("deep.json", nested.as_bytes(), "invalid JSON"),
     ] {
         let path = file(name, bytes);
         for command in ["run", "lint", "link", "open", "digest", "claims"] {
@@ -105,36 +130,39 @@ fn scenarios_that_cannot_be() {
     for (text, part) in [
         (
             with("", "colour", json!("red")),
-            "colour: this field is not known",
+            "found the unknown key \"colour\"",
         ),
         (
             changed("/nodes/app/concurrency", json!("5ms")),
-            "nodes.app.concurrency: found \"5ms\"",
+            "nodes.app.concurrency: expected a whole number, found \"5ms\"",
         ),
         (
             changed("/workload/users/rate", json!("50ms")),
-            "workload.users.rate: found \"50ms\"",
+            "workload.users.rate: expected a rate such as 100/s, 6/min or 3600/h, found \"50ms\"",
         ),
         (
             changed("/nodes/app/replicas", json!(1_000_000)),
-            "nodes.app.replicas: found 1000000, allowed is 1 to 1000",
+            "nodes.app.replicas: expected 1 to 1000, found 1000000",
         ),
         (
             changed("/nodes", Value::Object(crowd)),
-            "nodes: found 30000 nodes",
+            "nodes: expected 1 to 200 nodes, found 30000",
         ),
-        (changed("/nodes", circle), "in a circle: app -> b -> app"),
+        (
+            changed("/nodes", circle),
+            "without a cycle, found app -> b -> app",
+        ),
         (
             changed("/nodes/app", calls("nowhere")),
             "found a call to \"nowhere\"",
         ),
         (
             with("/nodes", "kv", quorum),
-            "nodes.kv.replication.write: found 5, allowed is 1 to 3, the number of replicas",
+            "nodes.kv.replication.write: expected 1 to 3 (the number of replicas), found 5",
         ),
         (
             with("/nodes", "<b>\u{1b}[2J", store.clone()),
-            "1 to 40 of a-z",
+            "1 to 40 characters from a-z",
         ),
         (
             with(
@@ -142,7 +170,7 @@ fn scenarios_that_cannot_be() {
                 "faults",
                 json!([{ "fault": "crash", "at": "1s", "target": "moon" }]),
             ),
-            "faults.0.target: found \"moon\"",
+            "faults.0.target: expected a node (app, users), an instance such as app/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1, found \"moon\"",
         ),
     ] {
         let said = with_input(&["lint", "-"], text.as_bytes());
@@ -159,17 +187,17 @@ fn links_that_are_not_whole() {
     for (link, part) in [
         (
             format!("#s1={}", &whole[..whole.len() / 2]),
-            "cut short on the way",
+            "damaged or truncated",
         ),
-        (format!("#s1={bomb}"), "unfolds to more than"),
+        (format!("#s1={bomb}"), "a link that decompresses to more"),
         (
             format!("#s1={}", pack(&json!({ "v": 99 }))),
-            "made by a newer Netsplit",
+            "needs a newer Netsplit",
         ),
-        ("#s1=%%%".to_owned(), "cut short on the way"),
+        ("#s1=%%%".to_owned(), "damaged or truncated"),
         ("?lab=start&e=999".to_owned(), "a newer Netsplit"),
-        ("?lab=start&x=AAAA".to_owned(), "cut short on the way"),
-        ("?lab=nowhere".to_owned(), "allowed is one of"),
+        ("?lab=start&x=AAAA".to_owned(), "damaged or truncated"),
+        ("?lab=nowhere".to_owned(), "lab: expected a lab (start, "),
     ] {
         assert_refused(&netsplit(&["run", &link]), part);
     }
@@ -219,13 +247,19 @@ fn a_run_that_needs_too_much_is_cut_short() {
 fn what_is_too_large_is_not_read_to_its_end() {
     let large = vec![b' '; 3_000_000];
     let path = file("large.json", &large);
-    assert_refused(&netsplit(&["run", &path]), "more than 2000000 bytes");
+    assert_refused(
+        &netsplit(&["run", &path]),
+        "at most 2000000 bytes, found more",
+    );
     assert_refused(
         &with_input(&["run", "-"], &large),
-        "more than 2000000 bytes",
+        "at most 2000000 bytes, found more",
     );
     if cfg!(target_os = "linux") {
-        assert_refused(&netsplit(&["run", "/dev/zero"]), "more than 2000000 bytes");
+        assert_refused(
+            &netsplit(&["run", "/dev/zero"]),
+            "at most 2000000 bytes, found more",
+        );
     }
 }
 
@@ -242,6 +276,6 @@ fn arguments_that_are_not_utf_8() {
 #[test]
 fn complaints_cannot_steer_the_terminal() {
     let said = netsplit(&["run", "\x1b[2J"]);
-    assert_refused(&said, "neither a lab nor a file");
+    assert_refused(&said, "found no lab or file with this name");
     assert!(!said.err.contains('\x1b'));
 }

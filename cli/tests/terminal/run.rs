@@ -16,7 +16,7 @@ fn objectives_decide_the_exit_code() {
     let held = run(&scenario().to_string(), &[]);
     assert_eq!(held.code, 0, "{}{}", held.out, held.err);
     assert!(
-        held.out.contains("holds  availability >= 99%"),
+        held.out.contains("passed  availability >= 99%"),
         "{}",
         held.out
     );
@@ -24,11 +24,7 @@ fn objectives_decide_the_exit_code() {
     let broken = changed("/objectives", json!([{ "want": "p50 <= 1us" }]));
     let broken = run(&broken, &[]);
     assert_eq!(broken.code, 1);
-    assert!(
-        broken.out.contains("violated  p50 <= 1us"),
-        "{}",
-        broken.out
-    );
+    assert!(broken.out.contains("failed  p50 <= 1us"), "{}", broken.out);
 
     let none = changed("/objectives", json!([]));
     assert_eq!(run(&none, &[]).code, 0);
@@ -44,7 +40,7 @@ fn what_cannot_be_decided_does_not_hold() {
     dead["objectives"] = json!([{ "want": "p99_success <= 1s" }]);
     let said = run(&dead.to_string(), &[]);
     assert!(
-        said.out.contains("undecided  p99_success <= 1s"),
+        said.out.contains("inconclusive  p99_success <= 1s"),
         "{}{}",
         said.out,
         said.err
@@ -57,11 +53,12 @@ fn text_tells_the_whole_run() {
     let said = run(&scenario().to_string(), &[]);
     assert!(said.out.starts_with("Small\n"));
     for part in [
-        "\nMetrics\n",
+        "\nKey metrics\n",
+        "\nOther metrics\n",
         "\nNodes\n",
         "\nRoutes\n",
         "\nVerdicts\n",
-        "\nObjectives\n",
+        "\nSLOs\n",
         "\nDigest ",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
@@ -70,7 +67,7 @@ fn text_tells_the_whole_run() {
     assert!(said.out.contains("seed 1, engine "));
     let verbose = run(&scenario().to_string(), &["--verbose"]);
     assert!(
-        verbose.out.contains("Share of the requests"),
+        verbose.out.contains("Percentage of requests"),
         "{}",
         verbose.out
     );
@@ -195,7 +192,10 @@ fn lint_says_whether_a_scenario_is_fine() {
     let fine = with_input(&["lint", "-"], scenario().to_string().as_bytes());
     assert_eq!(fine.code, 0, "{}", fine.err);
     let (first, rest) = fine.out.split_once('\n').unwrap();
-    assert_eq!(first, "This scenario is fine: 2 nodes, 1 call, 0 faults.");
+    assert_eq!(
+        first,
+        "This scenario is valid and passes its checks: 2 nodes, 1 call, 0 faults."
+    );
     assert!(rest.contains("calls.users->app [no-timeout]: "), "{rest}");
     let strict = with_input(
         &["lint", "-", "--strict"],
@@ -250,11 +250,11 @@ fn a_build_server_gets_test_cases_and_a_summary() {
         "{xml}"
     );
     assert!(
-        xml.contains("failures=\"1\"") && xml.contains("Latency p99"),
+        xml.contains("failures=\"1\"") && xml.contains("p99 latency is"),
         "{xml}"
     );
     assert!(text.starts_with("## Shop \\| \\<b>\n"), "{text}");
-    assert!(text.contains("| **violated** | p99 \\<= 1us |"), "{text}");
+    assert!(text.contains("| **failed** | p99 \\<= 1us |"), "{text}");
     std::fs::remove_dir_all(&folder).expect("it is ours");
     let nowhere = with_input(
         &["run", "-", "--junit", "/nowhere/a.xml"],
@@ -289,7 +289,11 @@ fn slow_requests_say_where_their_time_went() {
     let why = |more: &[&str]| with_input(&[&["why", "-"], more].concat(), text.as_bytes());
     let said = why(&[]);
     assert_eq!(said.code, 0, "{}", said.err);
-    for part in ["slow requests take", "work at app", "\nThe slowest\n"] {
+    for part in [
+        "slow requests take",
+        "processing at app",
+        "\nSlowest request\n",
+    ] {
         assert!(
             said.out.to_lowercase().contains(&part.to_lowercase()),
             "{part}: {}",
@@ -307,7 +311,7 @@ fn slow_requests_say_where_their_time_went() {
     assert_eq!(none.code, 2);
     assert!(
         none.err
-            .contains("--request: there is no request 4000000000; allowed is 0 to "),
+            .contains("--request: expected a request number from 0 to 140, found 4000000000"),
         "{}",
         none.err
     );

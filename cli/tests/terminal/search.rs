@@ -19,8 +19,8 @@ fn a_failure_is_found_told_and_saved() {
     assert_eq!(said.code, 1, "{}{}", said.out, said.err);
     for part in [
         "Small\n",
-        "Violated: availability >= 99%",
-        "It takes one fault on seed",
+        "Failed: availability >= 99%",
+        "The failure needs one fault on seed",
         "  at ",
         "#s1=",
     ] {
@@ -72,7 +72,7 @@ fn a_failure_by_design_was_inevitable_from_the_start() {
     let said = with_input(&arguments, slow.as_bytes());
     assert_eq!(said.code, 0, "{}", said.err);
     assert!(
-        said.out.contains("10 of 10") && said.out.contains("No moment decided it: 100 %"),
+        said.out.contains("10 of 10") && said.out.contains("does not depend on the seed: 100 %"),
         "{}",
         said.out
     );
@@ -81,15 +81,12 @@ fn a_failure_by_design_was_inevitable_from_the_start() {
 #[test]
 fn what_cannot_be_searched_is_refused() {
     for (arguments, part) in [
-        (["search", "--faults", "3..1"], "the smaller one first"),
-        (
-            ["search", "--for", "happiness"],
-            "allowed is a metric with a bound",
-        ),
+        (["search", "--faults", "3..1"], "an ascending range"),
+        (["search", "--for", "happiness"], "expected an SLO such as"),
         (["search", "--runs", "0"], "from 1 to"),
         (
             ["inevitable", "--for", "conservation"],
-            "conservation holds on seed 1",
+            "conservation passes on seed 1",
         ),
         (["inevitable", "--moments", "1"], "from 2 to"),
     ] {
@@ -112,7 +109,7 @@ fn the_bound_comes_with_the_space_that_it_covers() {
     };
     let text = search(&[]).out;
     for part in [
-        "All of this held",
+        "No failure was found",
         "at most one per run: app/1, app/2",
         "Zone loss: not tried",
     ] {
@@ -138,7 +135,7 @@ fn an_undecided_objective_is_inconclusive() {
         said.out
     );
     assert!(
-        !said.out.contains("All of this held") && !said.out.contains("95 %"),
+        !said.out.contains("No failure was found") && !said.out.contains("95 %"),
         "{}",
         said.out
     );
@@ -165,7 +162,7 @@ fn an_objective_that_fails_without_faults_fails_the_search() {
     let impossible = changed("/objectives/0/want", json!("p99 <= 1us"));
     let said = with_input(&["search", "-", "--runs", "2"], impossible.as_bytes());
     assert_eq!(said.code, 1, "{}{}", said.out, said.err);
-    assert!(!said.out.contains("All of this held"), "{}", said.out);
+    assert!(!said.out.contains("No failure was found"), "{}", said.out);
 }
 
 #[test]
@@ -185,7 +182,7 @@ fn why_explains_failed_requests_and_late_events() {
         (&json!("app"), &json!(null))
     );
     let text = netsplit(&["why", "exactly-once"]).out;
-    assert!(text.contains("handler: work at Payment"), "{text}");
+    assert!(text.contains("handler: processing at Payment"), "{text}");
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn a_sweep_says_where_an_objective_tips() {
         "--seeds",
         "2",
     ]);
-    let tips = "On average, availability >= 99% holds at 5ms and not at 2s.";
+    let tips = "On average, availability >= 99% passes at 5ms but fails at 2s.";
     assert!(said.out.contains(tips), "{}{}", said.out, said.err);
 }
 
@@ -101,7 +101,7 @@ fn the_outputs_of_shards_join_to_the_whole() {
 fn what_cannot_be_swept_is_refused() {
     for (arguments, part) in [
         (["--over", "nope=1..3"], "nope"),
-        (["--over", "slots=3..1"], "the smaller one first"),
+        (["--over", "slots=3..1"], "an ascending range"),
         (["--over", "slots=0..3"], "slots"),
     ] {
         let said = netsplit(&[&["sweep", "start"], &arguments[..]].concat());

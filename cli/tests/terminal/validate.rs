@@ -10,8 +10,8 @@ fn rows_that_hold_exit_with_0() {
         "expected  measured  tolerance",
         "\nQueues\n",
         "\n  M/D/1 at 0.5\n  Kleinrock 1975",
-        "  holds  mean time in system / service time    1.500",
-        "2 of 2 figures hold.",
+        "  passed  mean time in system / service time    1.500",
+        "Figures within tolerance: 2 of 2.",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
     }
@@ -49,7 +49,11 @@ fn a_text_that_no_row_has_is_refused() {
     let said = netsplit(&["validate", "--only", "nonsense"]);
     assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
     assert!(
-        said.err.contains("--only: found no row with \"nonsense\""),
+        said.err
+            .starts_with("--only: expected part of a row's name")
+            && said
+                .err
+                .contains("found \"nonsense\", which matches no row"),
         "{}",
         said.err
     );

@@ -41,7 +41,7 @@ fn a_history_of_another_workload_is_refused_with_its_line() {
     assert_eq!(said.code, 2, "{}", said.out);
     assert!(
         said.err
-            .contains("line 2: found the operation txn, allowed are read and transfer"),
+            .contains("line 2: expected read or transfer, found operation txn"),
         "{}",
         said.err
     );
@@ -68,9 +68,9 @@ fn less_than_linearizable_can_be_asked_for() {
     assert_eq!(causal.code, 1, "{}", causal.err);
     for part in [
         "--consistency causal",
-        "but client 1 read 2 from \"y\" (line 6), then read nil from \"x\" (line 8).",
+        "but client 1 read value 2 from \"y\" (line 6), then read value nil from \"x\" (line 8).",
         "write of 1 (key \"x\")",
-        "<- does not fit",
+        "<- violation",
     ] {
         assert!(causal.out.contains(part), "{part}: {}", causal.out);
     }
@@ -79,7 +79,9 @@ fn less_than_linearizable_can_be_asked_for() {
     let refused = asked("serializable");
     assert_eq!(refused.code, 2);
     assert!(
-        refused.err.contains("allowed for the operations on keys"),
+        refused
+            .err
+            .contains("expected a consistency model that applies to the key-value operations"),
         "{}",
         refused.err
     );
@@ -123,6 +125,7 @@ fn an_exhausted_search_budget_exits_with_3() {
 fn an_option_that_does_not_apply_is_refused() {
     let said = with_input(&["check", "-", "--initial", "0"], SKEW.as_bytes());
     assert_eq!(said.code, 2, "{}", said.out);
-    let message = "found --initial 0, allowed for the model list-append is nil";
+    let message =
+        "expected nil or [] (the initial state is empty) for model list-append, found --initial 0";
     assert!(said.err.contains(message), "{}", said.err);
 }

@@ -1,0 +1,76 @@
+//! Errors in a scenario file name their line and column.
+
+use crate::said::{Said, file, netsplit, with_input};
+
+const SCENARIO: &str = r#"{
+  "v": 1,
+  "duration": "3s",
+  "nodes": {
+    "users": { "kind": "client" },
+    "app": { "kind": "service", "replicas": 2 }
+  },
+  "workload": {
+    "users": { "loop": "open", "rate": "50/s",
+      "to": "app" }
+  }
+}"#;
+
+/// Asserts that the input was refused with one error, at this path and with this ending.
+fn assert_error(said: &Said, path: &str, ending: &str) {
+    assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
+    assert_eq!(said.err.lines().count(), 1, "{}", said.err);
+    assert!(said.err.starts_with(&format!("{path}: ")), "{}", said.err);
+    assert!(said.err.trim_end().ends_with(ending), "{}", said.err);
+}
+
+#[test]
+fn an_error_in_a_file_has_the_position_of_its_key() {
+    for (right, wrong, path, ending) in [
+        (
+            r#""replicas": 2"#,
+            r#""replicas": "two""#,
+            "nodes.app.replicas",
+            r#"found "two" (line 6, column 33)"#,
+        ),
+        (
+            r#""duration""#,
+            r#""colour""#,
+            "colour",
+            r#"found the unknown key "colour" (line 3, column 3)"#,
+        ),
+        (
+            r#""to": "app""#,
+            r#""to": "nowhere""#,
+            "workload.users.to",
+            r#""nowhere" (line 10, column 7)"#,
+        ),
+    ] {
+        let text = SCENARIO.replace(right, wrong);
+        let name = file("positions.json", text.as_bytes());
+        for command in ["run", "lint"] {
+            assert_error(&netsplit(&[command, &name]), path, ending);
+            assert_error(&with_input(&[command, "-"], text.as_bytes()), path, ending);
+        }
+    }
+}
+
+#[test]
+fn an_error_caused_by_set_has_no_position() {
+    let name = file("positions-valid.json", SCENARIO.as_bytes());
+    assert_eq!(netsplit(&["run", &name]).code, 0);
+    for (path, value) in [
+        ("nodes.app.replicas", "two"),
+        ("workload.users.to", "nowhere"),
+    ] {
+        let said = netsplit(&["run", &name, "--set", &format!("{path}={value}")]);
+        assert_error(&said, path, &format!("\"{value}\""));
+    }
+}
+
+#[test]
+fn a_wrong_value_that_set_replaces_lends_it_no_position() {
+    let text = SCENARIO.replace(r#""to": "app""#, r#""to": "nowhere""#);
+    let arguments = ["run", "-", "--set", "workload.users.to=elsewhere"];
+    let said = with_input(&arguments, text.as_bytes());
+    assert_error(&said, "workload.users.to", "\"elsewhere\"");
+}
