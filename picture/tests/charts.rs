@@ -169,7 +169,8 @@ fn successes_are_green_and_failures_red_in_any_position() {
         for (index, line) in shown.lines.iter().enumerate() {
             let color = netsplit_picture::chart::color(shown, index);
             assert_eq!(color == 3, line.name == "success", "{}", line.name);
-            assert_eq!(color == 7, line.name == "failure", "{}", line.name);
+            let is_bad = ["failure", "stale", "down"].contains(&line.name.as_str());
+            assert_eq!(color == 7, is_bad, "{}", line.name);
             seen.push(color);
         }
     }
