@@ -155,7 +155,7 @@ fn meant(wanted: &str, word: &str) -> u32 {
         BEGINNING
     } else if ALIKE
         .iter()
-        .any(|group| has(group, stem) && has(group, self::stem(word)))
+        .any(|group| has(group, stem) && has_whole(group, word))
     {
         ALIKE_WORD
     } else {
@@ -166,6 +166,11 @@ fn meant(wanted: &str, word: &str) -> u32 {
 /// True if a word of a group begins so.
 fn has(group: &str, stem: &str) -> bool {
     stem.len() > 2 && group.split(' ').any(|word| word.starts_with(stem))
+}
+
+/// True if a group has the word itself, with any ending: "SLO" is no synonym of "slow".
+fn has_whole(group: &str, word: &str) -> bool {
+    group.split(' ').any(|own| stem(own) == stem(word))
 }
 
 /// A word without its ending: hedging, hedged and hedges are one.
@@ -227,6 +232,13 @@ mod tests {
             assert!(first.contains(&lab), "{words}: {first:?}");
         }
         assert!(search(&all, "nonsense").0.is_empty());
+    }
+
+    #[test]
+    fn synonyms_match_whole_words() {
+        assert_eq!(meant("node", "servers"), ALIKE_WORD);
+        assert_eq!(meant("node", "series"), 0);
+        assert_eq!(meant("latency", "slo"), 0);
     }
 
     #[test]

@@ -177,7 +177,7 @@ impl Known<'_> {
         let own = self.request(read);
         let (at, key, done) = (own.arrived.as_secs(), own.key, self.done());
         let says = format!(
-            "A user had {done} key {key} (request {cause}) before making a write (request {write}). A reader saw that write (request {seen}), but at {at:.3} s got an older value of key {key} (request {read})."
+            "A user had {done} key {key} (request #{cause}) before making a write (request #{write}). A reader saw that write (request #{seen}), but at {at:.3} s got an older value of key {key} (request #{read})."
         );
         let evidence = Evidence {
             at,

@@ -241,7 +241,7 @@ impl Sessions {
             Verb::Write | Verb::CompareAndSet | Verb::Event => "had written a newer value",
         };
         let says = format!(
-            "Found {}. At {:.3} s, a read of key {} (request {}) returned an old value, although the same user {what} in request {}.",
+            "Found {}. At {:.3} s, a read of key {} (request #{}) returned an old value, although the same user {what} in request #{}.",
             counted(broken.len() as u32, "violation", "violations"),
             first.at.as_secs(),
             first.key,

@@ -158,10 +158,10 @@ fn earliest(
 fn broken(operations: &[ClientRequest], nodes: &BTreeSet<usize>, read: usize) -> Judgement {
     let all = nodes.range(..operations.len()).map(|one| *one as u32);
     let mut requests: Vec<_> = all.filter(|one| *one as usize != read).collect();
-    let others: Vec<_> = requests.iter().map(u32::to_string).collect();
+    let others: Vec<_> = requests.iter().map(|one| format!("#{one}")).collect();
     let (at, key) = (operations[read].arrived.as_secs(), operations[read].key);
     let says = format!(
-        "At {at:.3} s, a user read key {key} (request {read}). No order that preserves each user's own order explains this read together with these requests: {}.",
+        "At {at:.3} s, a user read key {key} (request #{read}). No order that preserves each user's own order explains this read together with these requests: {}.",
         listed(others.iter().map(String::as_str))
     );
     requests.drain(..requests.len().saturating_sub(SHOWN - 1));
