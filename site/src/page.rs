@@ -197,7 +197,7 @@ mod tests {
                 "<p class=\"claim\">{}</p>",
                 escaped(&lab.listed.claim)
             )));
-            assert!(page.contains("<base href=\"../../\">") && !page.contains("lab:"));
+            assert!(page.contains("<base href=\"../../\">") && !page.contains("<!-- lab:"));
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
             let scene = lab

@@ -185,7 +185,7 @@ mod tests {
             assert_eq!(count, 1, "{id}");
         }
         assert!(
-            page.contains("Length of the run. From 1ms to 86400s."),
+            page.contains("Simulated duration of the run. Range: 1ms to 86400s."),
             "{page}"
         );
     }

@@ -527,7 +527,7 @@ mod tests {
         let link = Link::follow("https://example.org/netsplit/?lab=start&seed=7").unwrap();
         assert_eq!((link.lab.as_deref(), link.seed), (Some("start"), 7));
         for (text, part) in [
-            ("https://example.org/", "holds no scenario"),
+            ("https://example.org/", "found no scenario in this link"),
             ("?lab=start&rate=fast", "expected a rate"),
             ("?lab=start&e=999", "a newer Netsplit"),
         ] {

@@ -135,7 +135,7 @@ fn refusals_say_what_is_wrong() {
         ),
         (
             connect(&data, "service", "users").unwrap_err(),
-            "clients only call",
+            "clients cannot receive calls",
         ),
         (
             connect(&data, "nobody", "store").unwrap_err(),
@@ -147,7 +147,7 @@ fn refusals_say_what_is_wrong() {
         ),
         (
             edit(&blank(), &Edit::Remove("service".into())).unwrap_err(),
-            "nothing else",
+            "Service is the only node that",
         ),
     ];
     for (issues, part) in refused {

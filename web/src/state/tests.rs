@@ -238,7 +238,9 @@ fn a_link_opens_what_was_open() {
     let again = Rc::new(open(&Link::open(&link, ""))).after(ran(1, 2.0));
     assert_eq!(again.problems.len(), 0, "{:?}", again.problems);
     assert_eq!(again.seen(), state.seen());
-    assert_eq!(state.seen().len(), 3);
+    let names: Vec<_> = state.seen().into_iter().map(|(name, _)| name).collect();
+    // A selection alone would open the architecture diagram instead of the lab's figure.
+    assert_eq!(names, ["tab", "select", "stretch", "figure"]);
 }
 
 #[test]
@@ -552,7 +554,7 @@ fn the_diagram_changes_and_every_change_can_be_taken_back() {
     assert_eq!(after.selection, Some(Selection::Node("store".to_owned())));
     assert!(read(after.design()).get("nodes.store").is_some() && after.run > before.run);
     let refused = after.after(add("nothing", "app"));
-    assert!(refused.editing.as_ref().unwrap()[0].contains("one of client"));
+    assert!(refused.editing.as_ref().unwrap()[0].contains("expected a node kind (client"));
     let back = refused.after(Action::Undo);
     assert_eq!(back.design().text(), before.design().text());
     assert!(back.after(Action::Editor(false)).editing.is_none());

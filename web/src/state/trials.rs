@@ -166,12 +166,12 @@ mod tests {
             "{}",
             report.stage
         );
-        assert!(report.inconclusive[0].contains("event_p99 <= 1s was not decided"));
+        assert!(report.inconclusive[0].contains("event_p99 <= 1s is inconclusive"));
         assert!(
             report
                 .space
                 .iter()
-                .any(|line| line.contains("single processes of db"))
+                .any(|line| line.contains("individual instances of db"))
         );
     }
 

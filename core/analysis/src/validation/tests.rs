@@ -139,7 +139,11 @@ fn a_sweep_goes_from_one_end_to_the_other() {
 #[test]
 fn what_cannot_be_read_is_refused_with_path_and_sentence() {
     for (path, value, part) in [
-        ("/title", json!(5), "title: expected a string, found 5"),
+        (
+            "/title",
+            json!(5),
+            "title: expected a string of at most 4000 bytes, found 5",
+        ),
         (
             "/references/0/runs",
             json!(0),

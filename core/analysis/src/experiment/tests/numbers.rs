@@ -141,7 +141,11 @@ fn latency_of_all_is_what_users_waited() {
         "{}",
         all.says
     );
-    assert!(successes.says.contains("left out"), "{}", successes.says);
+    assert!(
+        successes.says.contains("failed and are excluded"),
+        "{}",
+        successes.says
+    );
 }
 
 #[test]
@@ -233,7 +237,7 @@ fn a_slow_process_is_shown_as_impaired_beside_its_mark() {
         Some("L")
     );
     assert!(
-        slow.impairments[0].says.contains("8 times as long"),
+        slow.impairments[0].says.contains("8x as long"),
         "{:?}",
         slow.impairments
     );

@@ -196,7 +196,8 @@ fn a_fallback_answers_and_is_counted_apart() {
 fn a_fallback_never_confirms_a_write_to_a_store() {
     let refused = refusal(&json!({ "fallback": "static" }));
     assert!(
-        refused.contains("calls.a->b.fallback") && refused.contains("nobody has kept"),
+        refused.contains("calls.a->b.fallback")
+            && refused.contains("writes that were never stored"),
         "{refused}"
     );
     assert_eq!(refusal(&json!({ "fallback": "none" })), "");
@@ -207,7 +208,7 @@ fn a_share_of_slow_calls_needs_to_know_what_is_slow() {
     let breaker = json!({ "rate": { "slow": "50%" } });
     let refused = refusal(&json!({ "breaker": breaker }));
     assert!(
-        refused.contains("does not say which calls are slow"),
+        refused.contains("set `breaker.slow` to a duration"),
         "{refused}"
     );
 }

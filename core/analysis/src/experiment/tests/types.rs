@@ -73,7 +73,10 @@ fn what_is_no_type_is_refused() {
         "{said}"
     );
     let said = refused("p99 of quik <= 1s", &json!(["quick"]));
-    assert!(said.contains("found requests of type \"quik\""), "{said}");
+    assert!(
+        said.contains("`requests` (never, quick, slow), found \"quik\""),
+        "{said}"
+    );
     let said = refused("cost of quick <= 1", &json!(["quick"]));
     assert!(said.contains("expected a metric"), "{said}");
 }

@@ -107,7 +107,7 @@ fn an_aborted_append_must_not_be_read() {
     assert!(
         found.evidence[0]
             .says
-            .contains("(G1a): Line 3 read of key x"),
+            .contains("(G1a): Line 3 read the value that line 1 wrote to key x"),
         "{found:?}"
     );
     let unknown = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");

@@ -151,7 +151,7 @@ fn what_is_written_behind_is_quick_spares_writes_and_is_lost_in_a_crash() {
         .unwrap();
     assert_eq!(verdict.holds, Holds::No);
     assert!(
-        verdict.says.contains("from 10.000 s on"),
+        verdict.says.contains("was lost at 10.000 s"),
         "{}",
         verdict.says
     );
@@ -193,5 +193,5 @@ fn what_is_no_cache_or_store_is_refused() {
     );
     let flush = json!([{ "fault": "flush", "at": "1s", "target": "db" }]);
     let says = refused(nodes("aside", "db"), flush);
-    assert!(says.contains("found db, allowed is a cache"), "{says}");
+    assert!(says.contains("expected a cache, found db"), "{says}");
 }

@@ -153,7 +153,7 @@ fn statements_that_make_no_sense_are_refused_at_their_place() {
             format!("{at}.0"),
             json!({ "require": "ann + >= 100" }),
             "0.require",
-            "found \">\" at character 7, allowed is a number",
+            "expected a number, a name, - or (, found \">\" at character 7",
         ),
         (
             format!("{at}.0"),
@@ -195,7 +195,7 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
             "nodes.app.handlers.any".to_owned(),
             json!([{ "transaction": "steal", "at": "bank" }]),
             "any.0.transaction",
-            "found \"steal\", allowed is a transaction of bank: ann-deposits",
+            "of bank (ann-deposits, ann-withdraws, bob-deposits, bob-withdraws), found \"steal\"",
         ),
         (
             "nodes.app.handlers.any".to_owned(),
@@ -207,7 +207,7 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
             "nodes.app.handlers.any".to_owned(),
             json!([{ "transaction": "steal", "at": "users" }]),
             "any.0.transaction",
-            "found users, which carries out no transactions",
+            "expected a database with transactions, found users",
         ),
         (
             "nodes.app.handlers.any".to_owned(),

@@ -117,14 +117,17 @@ fn only_lock_services_grant_locks_and_one_at_a_time() {
     for (steps, says) in [
         (
             locked("bank", json!([])),
-            "found bank, which grants no locks",
+            "expected a node of kind locks, found bank",
         ),
         (locked("nowhere", json!([])), "found a call to \"nowhere\""),
         (
             locked("locks", locked("locks", json!([]))),
-            "found a lock within a lock",
+            "nested locks are not supported",
         ),
-        (json!([{ "call": "locks" }]), "it only grants locks"),
+        (
+            json!([{ "call": "locks" }]),
+            "a lock service only grants locks",
+        ),
     ] {
         let changes = [("nodes.payments.handlers.any", steps)];
         let issues = plan(&payments(&changes)).unwrap_err().to_string();

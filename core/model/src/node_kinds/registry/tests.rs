@@ -112,17 +112,17 @@ fn what_is_no_registry_is_refused() {
         (
             "nodes.app.registers.at",
             json!("users"),
-            "nodes.app.registers.at: found \"users\"",
+            "nodes.app.registers.at: expected a registry or a broker with a consumer group, found \"users\"",
         ),
         (
             "calls.users->app.discovery.registry",
             json!("app"),
-            "allowed is the registry that app registers at",
+            "expected the registry that app registers with",
         ),
         (
             "nodes.app.replicas",
             json!(33),
-            "found 33 processes of app, allowed on a list are 32",
+            "expected at most 32 instances of app with service discovery, found 33",
         ),
         (
             "workload.users.to",

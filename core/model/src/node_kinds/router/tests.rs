@@ -150,7 +150,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.shards",
             json!(["users", "one", "two", "three"]),
-            "clients only call",
+            "clients cannot receive calls",
         ),
         (
             "nodes.router.active",

@@ -80,7 +80,7 @@ fn a_table_and_the_log_say_what_was_promised_and_accepted() {
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     let tables = replay.state_tables(Instant::from_secs(3.0), 0);
-    let table = tables.iter().find(|table| table.title == "Decrees");
+    let table = tables.iter().find(|table| table.title == "Log slots");
     let table = table.unwrap();
     assert_eq!(table.rows.len(), 1 + 3 + 2, "decrees, acceptors, proposers");
     let cells = table.rows.iter().flat_map(|row| &row.cells);

@@ -179,7 +179,7 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
 fn where_nobody_leads_nothing_is_hit_and_that_is_said() {
     let faults = json!([{ "fault": "crash", "at": "0s", "lasts": "1s", "target": "leader:db" }]);
     let run = runner::run(&store(3, &faults), 1).unwrap();
-    let notice = "faults.0: nobody led at 0s, so leader:db hit nothing";
+    let notice = "faults.0: there was no leader at 0s, so the fault on leader:db had no effect";
     assert_eq!(run.summary.notices, [notice]);
     assert!(run.recording.resolved_targets[0].processes.is_empty());
 }
@@ -196,7 +196,7 @@ fn a_leader_is_sought_where_there_can_be_one() {
         let faults = json!([{ "fault": "crash", "at": "1s", "target": target }]);
         let problem = runner::run(&store(3, &faults), 1).unwrap_err().to_string();
         assert!(
-            problem.contains("faults.0.target") && problem.contains("leader:store"),
+            problem.contains("faults.0.target") && problem.contains("leader:STORE"),
             "{problem}"
         );
     }
@@ -271,12 +271,15 @@ fn the_log_tells_who_is_elected_and_who_steps_down() {
     let has = |lines: &[String], words: &str| lines.iter().any(|line| line.contains(words));
     for words in [
         "(leader), Database ",
-        "stands for election in term 2",
-        "is elected: leads term 2",
+        "starts an election in term 2",
+        "becomes leader of term 2",
         "vote request",
     ] {
         assert!(has(&split, words), "{words}: {split:?}");
     }
     let healed = told(8.0 + Span::from_millis(30).as_secs());
-    assert!(has(&healed, "steps down: follows in term 2"), "{healed:?}");
+    assert!(
+        has(&healed, "steps down to follower in term 2"),
+        "{healed:?}"
+    );
 }

@@ -50,7 +50,7 @@ fn what_has_no_meaning_is_refused_in_a_sentence() {
         ("exp(2h)", "at most 1h"),
         ("exp(2000h)", "at most 1h"),
         ("gamma(1ms)", "pareto(50ms, 1.5)"),
-        ("uniform(10ms, 5ms)", "low end"),
+        ("uniform(10ms, 5ms)", "minimum no greater than the maximum"),
         ("normal(10ms, 0s)", "deviation above zero"),
         ("lognormal(20ms, 90ms)", "p50="),
         ("lognormal(p50=20ms, p99=20ms)", "p99 above"),
@@ -99,13 +99,13 @@ fn size_and_depth_are_limited() {
         nested(5)
             .parse::<Distribution>()
             .unwrap_err()
-            .contains("4 levels")
+            .contains("nested at most 4 deep")
     );
     assert!(
         nested(100_000)
             .parse::<Distribution>()
             .unwrap_err()
-            .contains("4 levels")
+            .contains("nested at most 4 deep")
     );
     let wide = |parts: usize| {
         format!(
@@ -118,7 +118,7 @@ fn size_and_depth_are_limited() {
         wide(33)
             .parse::<Distribution>()
             .unwrap_err()
-            .contains("33 parts")
+            .contains("components or quantiles, found 33")
     );
     let sentence = format!("exp({})", "é".repeat(1000))
         .parse::<Distribution>()

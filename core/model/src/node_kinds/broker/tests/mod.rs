@@ -296,12 +296,12 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([{ "publish": "news", "to": "events" }]),
-            "found the topic \"news\", allowed is one of jobs",
+            "expected a topic of the broker (jobs), found \"news\"",
         ),
         (
             "nodes.shop.handlers.any",
             json!([{ "publish": "jobs", "to": "worker" }]),
-            "allowed is a broker with its topic",
+            "expected a broker that has the topic",
         ),
         (
             "nodes.shop.handlers.any",
@@ -311,7 +311,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.worker.handlers.news",
             json!([]),
-            "allowed are read, write, any, jobs",
+            "(read, write, any, jobs), found \"news\"",
         ),
         (
             "requests",

@@ -126,12 +126,12 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([publish]),
-            "has not delivered what is handled here",
+            "only in the handler of one of its topics (order, paid)",
         ),
         (
             "nodes.payment.handlers.order",
             many,
-            "found 5 transactional events, allowed are 4",
+            "expected at most 4 transactional events, found 5",
         ),
     ] {
         let refused = refused(path, value);

@@ -193,10 +193,10 @@ fn what_was_looked_at_is_counted() {
     assert_eq!(
         says,
         [
-            "1 term was led, each term at most one replica.",
-            "2 entries are the same in every log that has them, and so is all before.",
-            "in 1 election the new leader had all that was committed before.",
-            "2 entries were carried out, the same at each index on all of 3 replicas.",
+            "1 term had a leader, and no term had two.",
+            "2 entries are identical in all logs, including all preceding entries.",
+            "in 1 election, the new leader had every committed entry.",
+            "2 entries were applied, and no replica applied a different entry at the same index.",
         ]
     );
 }
