@@ -187,7 +187,7 @@ fn what_cannot_be_read_is_refused_with_path_and_sentence() {
         (
             "/references/0/figures/0/statistic",
             json!("mode"),
-            "expected one of mean, median, found \"mode\"",
+            "expected one of mean, median, least, most, found \"mode\"",
         ),
         (
             "/references/0/seeds",
