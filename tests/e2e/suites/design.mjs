@@ -5,7 +5,7 @@ import { afterRun, button, metrics, settled, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
-const editor = (page) => page.getByRole("region", { name: "Change the design" });
+const editor = (page) => page.getByRole("region", { name: "Edit the design" });
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const add = (page, title) => editor(page).getByRole("button", { name: title, exact: true });
 const told = (page) => editor(page).getByRole("status");
@@ -48,9 +48,8 @@ async function draw(page, { press, select, connect }) {
 
 /** Begins with an empty diagram. */
 async function begin(page, press) {
-  await press(button(page, /^labs$/i));
-  await press(page.getByRole("button", { name: "Begin a design of your own" }));
-  await afterRun(page, () => press(page.getByRole("button", { name: "Draw it yourself" })));
+  await press(button(page, "New design"));
+  await afterRun(page, () => press(page.getByRole("button", { name: "Start with a blank diagram" })));
 }
 
 const listed = (page) => (_, to) => editor(page).getByRole("combobox", { name: "Connect to" }).selectOption(to);
@@ -98,14 +97,14 @@ export const tests = {
     const page = await world.open("?lab=own-architecture");
     await button(page, /^edit$/i).click();
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
-    await editor(page).getByLabel("Name").fill("Purchases");
+    await editor(page).getByLabel("Name", { exact: true }).fill("Purchases");
     await page.keyboard.press("Tab");
     await page.waitForFunction(() => document.querySelector('[data-node="orders"]').textContent.includes("Purchases"));
     await afterRun(page, () => add(page, "Duplicate").click());
     assert.equal(await node(page, "orders2").count(), 1);
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
     await afterRun(page, () => add(page, "Remove").click());
-    assert.match(await told(page).textContent(), /Went with it: .*fault cut/);
+    assert.match(await told(page).textContent(), /Also removed: .*fault cut/);
     await afterRun(page, () => page.keyboard.press("Control+z"));
     assert.equal(await node(page, "orders").count(), 1);
   },
@@ -116,7 +115,7 @@ export const tests = {
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await afterRun(page, () => add(page, "Add zone").click());
     assert.match(await node(page, "app").textContent(), /home\/b/);
-    await editor(page).getByLabel("New zone, as region/zone").fill("eu/a");
+    await editor(page).getByLabel("Name of the new zone, written as region/zone").fill("eu/a");
     await afterRun(page, () => page.keyboard.press("Enter"));
     assert.equal(await add(page, "eu/a").getAttribute("aria-pressed"), "true");
     await afterRun(page, () => add(page, "home/a").click());
@@ -137,13 +136,13 @@ export const tests = {
     await button(page, /^edit$/i).click();
     await node(page, "db").click({ position: { x: 20, y: 12 } });
     await editor(page).getByRole("combobox", { name: "Connect to" }).selectOption("app");
-    assert.match(await told(page).textContent(), /calls nobody/);
+    assert.match(await told(page).textContent(), /Database cannot call other nodes/);
   },
 
   "the text and the diagram are one": async (world) => {
     const page = await world.open();
     await button(page, /^edit$/i).click();
-    await add(page, "As text").click();
+    await add(page, "Edit as JSON").click();
     const text = editor(page).getByRole("textbox", { name: "The scenario as JSON" });
     const scenario = JSON.parse(await text.inputValue());
     scenario.nodes.db.colour = "red";
@@ -160,20 +159,20 @@ export const tests = {
     const page = await world.open();
     await button(page, /^edit$/i).click();
     await node(page, "app").click({ position: { x: 20, y: 12 } });
-    await page.getByRole("button", { name: "Queue as a control" }).click();
+    await page.getByRole("button", { name: "Show Queue as a control" }).click();
     const control = page.locator(".controls [data-control=queue]");
     await control.waitFor();
     assert.match(await control.textContent(), /queue/i);
     // Its words and its range are the author's.
-    const place = await page.locator(".controls > div > [data-control]").evaluateAll((all) => all.findIndex((one) => one.dataset.control === "queue"));
-    const own = page.locator(".controls > div > details").nth(place);
-    await own.getByText("Range and words").click();
+    const own = page.locator(".controls [data-control=queue] + details");
+    await own.getByText("Range and label").click();
+    const [, place] = (await own.locator("[data-control]").first().getAttribute("data-control")).split(".");
     const type = (name, text) => typed(page, `controls.${place}.${name}`).fill(text);
     await type("label", "Places to wait");
     await page.keyboard.press("Enter");
     await control.getByText("Places to wait").waitFor();
     await type("step", "nothing");
     await page.keyboard.press("Enter");
-    await page.getByRole("alert").getByText(`controls.${place}.step: found`).waitFor();
+    await page.getByRole("alert").getByText(`controls.${place}.step: expected`).waitFor();
   },
 };

@@ -9,8 +9,8 @@ export const tests = {
   "advice says what a change is worth, makes it, and compares": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, "Advice").click();
-    await dialog(page).locator(".worth li", { hasText: /^(As it is|If )/ }).first().waitFor();
-    await dialog(page).getByText("Measuring the fix.").last().waitFor({ state: "detached" });
+    await dialog(page).locator(".worth li", { hasText: /^(As configured|If )/ }).first().waitFor();
+    await dialog(page).getByText("Measuring the effect of the fix").last().waitFor({ state: "detached" });
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => dialog(page).locator("button.do").first().click());
     await page.locator(".between b").first().waitFor();
@@ -31,8 +31,7 @@ export const tests = {
   "a place to begin becomes a scenario, on a phone too": async (world) => {
     for (const options of [{}, PHONE]) {
       const page = await world.open("", options);
-      await button(page, "Labs").click();
-      await button(page, "Begin a design of your own").click();
+      await button(page, "New design").click();
       await afterRun(page, () => dialog(page).getByRole("button", { name: /^Payments/ }).click());
       await page.getByRole("heading", { name: "Payments" }).waitFor();
       assert.ok((await nodes(page).count()) >= 5);
@@ -42,12 +41,12 @@ export const tests = {
   "answers lead to decisions with labs, and to a scenario": async (world) => {
     const page = await world.open();
     await button(page, "Labs").click();
-    await button(page, "Begin a design of your own").click();
-    await dialog(page).getByLabel("What is kept?").selectOption("money");
-    await dialog(page).getByText("Strong: every read sees the last write").waitFor();
+    await dialog(page).getByRole("button", { name: "New design" }).click();
+    await dialog(page).getByLabel("What kind of data do you store?").selectOption("money");
+    await dialog(page).getByText("Strong consistency: every read sees the latest write").waitFor();
     await dialog(page).getByRole("link", { name: "Lab: flash sale" }).waitFor();
     assert.deepEqual(await violations(page), []);
-    await afterRun(page, () => button(page, "Begin with it").click());
-    await page.getByRole("heading", { name: "A design of my own" }).waitFor();
+    await afterRun(page, () => button(page, "Create this design").click());
+    await page.getByRole("heading", { name: "My design" }).waitFor();
   },
 };

@@ -20,7 +20,9 @@ export const tests = {
     const page = await world.open();
     assert.equal(await state(page), "ready");
     assert.ok((await runs(page)) >= 1, "a run was counted");
-    assert.ok(await diagram(page).isVisible(), "the diagram is to be seen");
+    assert.ok(await page.locator(".mechanism svg").first().isVisible(), "the lab opens on its figure");
+    await button(page, "Architecture diagram").click();
+    await diagram(page).waitFor();
     assert.ok((await nodes(page).count()) >= 2, "the diagram has nodes");
     assert.ok((await calls(page).count()) >= 1, "the diagram has calls");
     assert.ok(Object.values(await metrics(page)).every(Boolean), "every tile has a value");

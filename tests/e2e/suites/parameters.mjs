@@ -29,10 +29,10 @@ export const tests = {
 
   "a policy is taken from a product, and says which": async (world) => {
     const page = await atCall(world);
-    const choice = page.getByLabel("Breaker as in a product");
+    const choice = page.getByLabel("Breaker: use a product default");
     await choice.waitFor();
     await afterRun(page, () => choice.selectOption("Hystrix"));
-    await inspector(page).getByText("Hystrix 1.5.18. One probe decides.").waitFor();
+    await inspector(page).getByText("Hystrix 1.5.18. A single half-open probe closes or reopens the breaker.").waitFor();
     assert.equal(await control(page, "calls.lb->app.breaker.open").locator("input[type=text]").inputValue(), "5s");
     assert.deepEqual(await violations(page), []);
   },
@@ -82,7 +82,7 @@ export const tests = {
   "every kind of fault that can hit a part is offered, with its magnitude": async (world) => {
     const page = await world.open(`?lab=${LAB}&t=16s`);
     await node(page, "app").click();
-    await afterRun(page, () => button(page, "Errors").click());
+    await afterRun(page, () => button(page, /^Errors$/).click());
     await afterRun(page, () => slider(page, "faults.1.share").press("End"));
     await calls(page).first().click({ force: true });
     await afterRun(page, () => inspector(page).getByRole("button", { name: "Latency", exact: true }).click());

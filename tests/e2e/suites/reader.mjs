@@ -17,7 +17,7 @@ function watchReader() {
 
 /** A page whose parameter has been changed twice and run, of which its reader has heard nothing; and the new value. */
 async function unheard(world) {
-  const page = await world.open("?lab=start");
+  const page = await world.open("?lab=start&figure=diagram");
   await page.evaluate(watchReader);
   await node(page, "app").dispatchEvent("click");
   const value = Number(await typed(page, PATH).inputValue()) + 2;

@@ -32,10 +32,10 @@ export const tests = {
     const words = await card(page).locator(".better, .worse, .chance").allInnerTexts();
     assert.ok(words.some((word) => /better|worse/.test(word)), `one process does worse than several: ${words}`);
     assert.equal(await compared(page, "offered").locator(".chance").innerText(), "same", "both have the same luck");
-    assert.match(await card(page).getByLabel("In a terminal", { exact: true }).inputValue(), /^netsplit compare '\?lab=/);
+    assert.match(await card(page).getByLabel("CLI command", { exact: true }).inputValue(), /^netsplit compare '\?lab=/);
     assert.deepEqual(await violations(page), []);
     await type(page, CONTROL.high);
-    await card(page).getByText("this is of the earlier design").waitFor();
+    await card(page).getByText("These results are for the earlier design").waitFor();
     await within(page, "Close").click();
     assert.equal(await card(page).count(), 0);
   },
@@ -50,18 +50,18 @@ export const tests = {
     await page.keyboard.press("Tab");
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
-    await card(page).getByText(/^Cancelled, after \d+ of 30 runs/).waitFor();
+    await card(page).getByText(/^Cancelled after \d+ of 30 runs/).waitFor();
     await page.keyboard.press("Enter");
     await ended(page);
-    await card(page).getByText("30 runs have ended").waitFor();
+    await card(page).getByText("Finished 30 runs.").waitFor();
     assert.deepEqual(await violations(page), []);
   },
 
   "a study of truncated runs is inconclusive, and has no means": async (world) => {
     const page = await world.open(`?lab=${LAB}&workload.users.rate=1000000/s`);
     await button(page, "Check 30 seeds").click();
-    await card(page).getByRole("alert").getByText(/^Inconclusive where runs reached/).waitFor();
-    await card(page).locator("[data-judged] td", { hasText: "undecided" }).first().waitFor();
+    await card(page).getByRole("alert").getByText(/^Some results are inconclusive because runs reached/).waitFor();
+    await card(page).locator("[data-judged] td", { hasText: "inconclusive" }).first().waitFor();
     assert.equal(await compared(page, "availability").count(), 0);
   },
 
@@ -69,11 +69,11 @@ export const tests = {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, "Sweep a control").click();
     await ended(page);
-    await card(page).getByText(/^On average, .+ holds at /).first().waitFor();
+    await card(page).getByText(/^On average, .+ passes at /).first().waitFor();
     assert.deepEqual(await violations(page), []);
     const last = values(page).last();
     const chosen = await last.getAttribute("data-value");
-    const name = await card(page).getByLabel("Control").inputValue();
+    const name = await card(page).getByLabel("Control", { exact: true }).inputValue();
     await afterRun(page, () => last.click());
     assert.equal(await typed(page, name).inputValue(), chosen);
     assert.equal(await last.getAttribute("aria-pressed"), "true");
@@ -89,7 +89,7 @@ export const tests = {
   "a sweep has another range and more seeds": async (world) => {
     const page = await world.open(`?lab=${LAB}&rate=200/s`);
     await button(page, "Sweep a control").click();
-    await card(page).getByLabel("Control").selectOption("rate");
+    await card(page).getByLabel("Control", { exact: true }).selectOption("rate");
     const from = card(page).getByLabel("from");
     await from.fill("5 parsecs");
     await from.press("Enter");
@@ -97,20 +97,20 @@ export const tests = {
     await from.fill("100/s");
     await from.press("Enter");
     await card(page).getByLabel("Seeds").selectOption("30");
-    await card(page).getByText("Means of 30 seeds").waitFor();
+    await card(page).getByText("Each point is the mean of 30 seeds").waitFor();
     assert.equal(await values(page).first().getAttribute("data-value"), "100/s");
-    assert.match(await card(page).getByLabel("In a terminal", { exact: true }).inputValue(), /--seeds 30$/);
+    assert.match(await card(page).getByLabel("CLI command", { exact: true }).inputValue(), /--seeds 30$/);
   },
 
   "two controls make a map, and a cell sets both": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, "Sweep a control").click();
-    await card(page).locator("label", { hasText: /^and / }).locator("select").selectOption({ index: 1 });
+    await card(page).getByLabel("Second control").selectOption({ index: 1 });
     await ended(page);
     assert.deepEqual(await violations(page), []);
     const last = values(page).last();
     const chosen = (await last.getAttribute("data-value")).split("|");
-    const names = [await card(page).getByLabel("Across").inputValue(), await card(page).getByLabel(/^Up/).inputValue()];
+    const names = [await card(page).getByLabel("X axis").inputValue(), await card(page).getByLabel("Y axis").inputValue()];
     await afterRun(page, () => last.click());
     assert.deepEqual([await typed(page, names[0]).inputValue(), await typed(page, names[1]).inputValue()], chosen);
     assert.equal(await card(page).getByText("earlier design").count(), 0, "only the controls have moved");
@@ -123,10 +123,10 @@ export const tests = {
     await found.waitFor();
     await ended(page);
     assert.deepEqual(await violations(page), []);
-    await afterRun(page, () => found.getByRole("button", { name: "Open it" }).click());
+    await afterRun(page, () => found.getByRole("button", { name: "Open the failing run" }).click());
     // It is only asked of what is violated.
-    await button(page, "When was it decided?").click();
-    await card(page).getByText(/^(It was decided between|No (single )?moment decided it)/).waitFor();
+    await button(page, "When was failure inevitable?").click();
+    await card(page).getByText(/^(The failure (was determined between|does not depend on the seed|became likely gradually)|No single moment determined)/).waitFor();
     await values(page).first().focus();
     await page.keyboard.press("Enter");
     assert.equal(await page.getByRole("tab", { name: "Log" }).getAttribute("aria-selected"), "true", "a moment leads to the log");

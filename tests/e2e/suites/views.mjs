@@ -118,7 +118,7 @@ export const tests = {
 
   "space-time: causes and effects of a message": async (world) => {
     const page = await chooses(world, "Space-time");
-    await page.waitForFunction(() => /led to/.test(document.querySelector(".details").innerText));
+    await page.waitForFunction(() => /Causal chain, most recent first/.test(document.querySelector(".details").innerText));
     assert.ok((await view(page).locator(".is-past").count()) > 0, "something led to it");
     assert.ok((await view(page).locator(".is-aside").count()) > 0, "the rest steps back");
   },
@@ -195,15 +195,15 @@ export const tests = {
     await rows.first().waitFor();
     const all = await rows.count();
     const choose = (list, words) => page.locator(".sought label", { hasText: new RegExp(`^${list} `) }).locator("select").selectOption(words);
-    await choose("show", "what went wrong or changed");
+    await choose("Show", "failures and changes");
     await page.waitForFunction((all) => document.querySelectorAll(".log tbody tr").length < all, all);
-    await choose("show", "messages");
-    await choose("at", "Database");
+    await choose("Show", "messages");
+    await choose("Node", "Database");
     await page.waitForFunction(() => {
       const places = [...document.querySelectorAll(".log tbody td:nth-child(2)")];
       return places.length > 0 && places.every((place) => place.textContent.includes("Database"));
     });
     await page.getByLabel("Find").fill("nothing says this");
-    await page.getByText("No line has this.").waitFor();
+    await page.getByText("No log lines match the filter.").waitFor();
   },
 };

@@ -13,7 +13,7 @@ const requests = (page) => page.getByRole("group", { name: "The slowest requests
 /** The page with the answer, asked for at the tile. */
 async function asked(world, options = {}) {
   const page = await world.open(LAB, options);
-  await button(page, /^Latency p99, all: why/).click();
+  await button(page, /^p99 latency: why/).click();
   await requests(page).first().waitFor();
   return page;
 }
@@ -48,23 +48,23 @@ export const tests = {
     await bar.focus();
     await page.keyboard.press("Enter");
     await shown(`Requests that took ${words.split(" took ")[1]}`);
-    await button(page, "the slowest instead").click();
+    await button(page, "Show the slowest requests").click();
     await shown("The slowest requests");
     await tab(page, "Charts").click();
-    await button(page, /why, at the cursor$/).click();
+    await button(page, /why were requests slow at the cursor\?$/).click();
     await shown(/^The slowest requests at [\d.]+ s$/);
     await tab(page, "Log").click();
-    await button(page, /^Where the time of request \d+ went$/).click();
-    await shown(/^Request \d+$/);
+    await button(page, /^Latency breakdown of request \d+$/).click();
+    await shown(/^Request #\d+$/);
     await answer(page).locator(".p-waterfall").waitFor();
     assert.deepEqual(await violations(page), []);
   },
 
   "a slow request leads to the moment that decided it": async (world) => {
     const page = await asked(world);
-    await button(page, "When was that decided?").click();
+    await button(page, "When did this become inevitable?").click();
     const card = page.locator(".study");
-    assert.match(await card.getByLabel("In a terminal", { exact: true }).inputValue(), /--for 'request \d+'$/);
+    assert.match(await card.getByLabel("CLI command", { exact: true }).inputValue(), /--for 'request \d+'$/);
     await card.locator("[data-value]").first().waitFor();
   },
 
