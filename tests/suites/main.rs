@@ -28,6 +28,8 @@ mod explanations;
 #[cfg(not(target_arch = "wasm32"))]
 mod faults;
 #[cfg(not(target_arch = "wasm32"))]
+mod figures;
+#[cfg(not(target_arch = "wasm32"))]
 mod forks;
 #[cfg(not(target_arch = "wasm32"))]
 mod global;

@@ -1,0 +1,124 @@
+//! Every lab opens with a figure and tiles that exist, answers its questions, and draws each of its figures within the sheet.
+
+use netsplit_core::figures::{DIAGRAM, Figure};
+use netsplit_core::presets;
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::{Document, Story};
+use netsplit_core::summary::Summary;
+use netsplit_core::time::Instant;
+use netsplit_picture::figure;
+use netsplit_picture::geometry::Rect;
+use netsplit_picture::scene::{Anchor, Element, Shape};
+use netsplit_tests::labs;
+use rayon::prelude::*;
+
+/// A phone, a wide embed and the page.
+const SIZES: [(f64, f64); 3] = [(320.0, 220.0), (680.0, 220.0), (840.0, 380.0)];
+
+/// Every line of text, with the box that its letters cover.
+fn texts(elements: &[Element]) -> Vec<(&str, Rect)> {
+    let mut all = Vec::new();
+    for element in elements {
+        all.extend(texts(element.children()));
+        if let Shape::Text {
+            at,
+            anchor,
+            face,
+            content,
+        } = &element.shape
+            && !content.is_empty()
+        {
+            let (width, height) = (face.width(content), face.size());
+            let left = match anchor {
+                Anchor::Start => at.x,
+                Anchor::Middle => at.x - width / 2.0,
+                Anchor::End => at.x - width,
+            };
+            all.push((
+                content.as_str(),
+                Rect::new(left, at.y - 0.8 * height, width, height),
+            ));
+        }
+    }
+    all
+}
+
+fn drawing_problems(shown: &Figure) -> Vec<String> {
+    let mut problems = Vec::new();
+    if shown.description.trim().is_empty() {
+        problems.push("no description".to_owned());
+    }
+    for (width, height) in SIZES {
+        let scene = figure::draw(shown, width, height);
+        let mut report = |problem: &str| problems.push(format!("{width}x{height}: {problem}"));
+        // SVG text prints NaN as 0, so the scene itself is inspected.
+        if format!("{scene:?}").contains("NaN") {
+            report("a number is NaN");
+        }
+        let texts = texts(&scene.elements);
+        if texts.is_empty() {
+            report("no text");
+        }
+        for (text, rect) in texts {
+            let inside =
+                rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= width && rect.bottom() <= height;
+            if !inside {
+                report(&format!("{text:?} leaves the sheet: {rect:?}"));
+            }
+        }
+    }
+    problems
+}
+
+fn text_problems(story: &Story, summary: &Summary) -> Vec<String> {
+    let mut problems = Vec::new();
+    for tile in &story.tiles {
+        let value = summary.metric(tile).and_then(|metric| metric.value);
+        if !value.is_some_and(f64::is_finite) {
+            problems.push(format!("the tile {tile} has no value"));
+        }
+    }
+    for one in &story.tries.0 {
+        if one.says.contains('?') && one.answer.trim().is_empty() {
+            problems.push(format!("no answer to {:?}", one.says));
+        }
+    }
+    problems
+}
+
+fn has_figure(replay: &Replay, id: &str) -> bool {
+    id == DIAGRAM || replay.figure(id, Instant::from_secs(0.0)).is_some()
+}
+
+fn lab_problems(document: &Document) -> Vec<String> {
+    let run = labs::run(document, 1);
+    let scenario = document.scenario().expect("a lab is valid");
+    let story = &scenario.story;
+    let mut problems = text_problems(story, &run.summary);
+    let replay = Replay::new(run.plan, run.recording);
+    if !has_figure(&replay, &story.figure) {
+        problems.push(format!("the figure {} does not exist", story.figure));
+    }
+    for name in replay.figures() {
+        for at in [0.0, scenario.first_moment(), scenario.duration.as_secs()] {
+            let found = match replay.figure(&name.id, Instant::from_secs(at)) {
+                Some(shown) => drawing_problems(&shown),
+                None => vec!["listed, but missing".to_owned()],
+            };
+            let locate = |problem| format!("{} at {at} s: {problem}", name.id);
+            problems.extend(found.into_iter().map(locate));
+        }
+    }
+    problems
+}
+
+#[test]
+fn every_lab_has_its_figures_tiles_and_answers() {
+    let check = |preset: &presets::Preset| {
+        let problems = lab_problems(&preset.document()).into_iter();
+        let name = |problem| format!("{}: {problem}", preset.id);
+        problems.map(name).collect::<Vec<_>>()
+    };
+    let problems: Vec<_> = presets::all().par_iter().flat_map(check).collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
