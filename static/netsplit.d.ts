@@ -169,11 +169,11 @@ export interface Summary {
   digest: string | null;
 }
 
-/** One problem, and where it is. */
+/** A validation error and its location. */
 export interface Issue {
-  /** Dotted path; empty for the document as a whole. */
+  /** Dotted path of the value; empty for the whole document. */
   path: string;
-  /** Sentence that says what was found and what is allowed. */
+  /** The error message: what was expected and what was found. */
   problem: string;
 }
 
@@ -489,532 +489,575 @@ export type Tone =
   /** Costly or wrong: an open breaker, a stale copy, a failed step. */
   | "bad";
 
-/** A scenario: a system, what is asked of it, what goes wrong, and what should hold. */
+/** A scenario: a system with its workload, faults and SLOs. */
 export type Scenario = {
-  /** Policies of calls, by `caller->callee`; a call without an entry has the defaults. */
+  /** Call policies, keyed by `caller->callee`. A call without an entry uses the defaults. */
   calls?: Record<string, {
-    /** How the caller chooses among the processes of the callee. Default: `"round-robin"`. */
+    /** Load-balancing algorithm that picks an instance of the callee. Default: `"round-robin"`. */
     balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest";
-    /** Stops calling what keeps failing; none if left out. */
+    /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
     breaker?: {
-      /** Turns it on; while it is off, every call passes. Default: `true`. */
+      /** Enables the circuit breaker. While it is disabled, every call passes. Default: `true`. */
       enabled?: boolean;
-      /** Failed probes that open it again. From 1 to 100. Default: `1`. */
+      /** Number of failed probes that reopens the breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
-      /** Failures one after the other that open it; they do not count where `rate` is given. From 1 to 1000. Default: `5`. */
+      /** Failure threshold: the number of consecutive failures that opens the breaker. Ignored if `rate` is set. Range: 1 to 1000. Default: `5`. */
       failures?: number;
-      /** Factor by which it stays open longer after each trial that fails. From 1 to 100. Default: `1.0`. */
+      /** Factor by which the open duration grows each time the breaker reopens from half-open. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
-      /** The longest time that it stays open, if that grows. From 1ms to 86400s. Default: `"3600s"`. */
+      /** Maximum open duration when `growth` is above 1. Range: 1ms to 86400s. Default: `"3600s"`. */
       longest?: string;
-      /** Time that it stays open. From 1ms to 3600s. Default: `"30s"`. */
+      /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
       open?: string;
-      /** Probes under way at once while it is half open. From 1 to 100. Default: `1`. */
+      /** Maximum number of probes in flight while the breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
-      /** Opens it by the share of failures in a window of time, instead of by failures one after the other. */
+      /** Opens the breaker on the failure rate in a sliding window, instead of on consecutive failures. */
       rate?: {
-        /** Counts this number of the last calls instead, however long ago they ended. From 1 to 100000. */
+        /** Uses a count-based window of this many recent calls, instead of a time-based window. Range: 1 to 100000. */
         calls?: number | null;
-        /** Share of failed calls that opens it. From 0.1% to 100%. Default: `"50%"`. */
+        /** Percentage of failed calls that opens the breaker. Range: 0.1% to 100%. Default: `"50%"`. */
         failures?: string;
-        /** With fewer calls in the window than this, shares mean nothing. From 1 to 100000. Default: `20`. */
+        /** Minimum number of calls in the window before the rates are evaluated. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
-        /** Share of slow calls that opens it too; slow successes are no failures then. From 0.1% to 100%. */
+        /** Percentage of slow calls that also opens the breaker. If set, slow successful calls do not count as failures. Range: 0.1% to 100%. */
         slow?: string | null;
-        /** Length of the window of calls that count. From 1ms to 3600s. Default: `"10s"`. */
+        /** Duration of the sliding window. Range: 1ms to 3600s. Default: `"10s"`. */
         window?: string;
       } | null;
-      /** A call that takes longer than this has failed for the breaker even if it succeeds; any may if left out. From 10us to 3600s. */
+      /** Slow call threshold: a call that takes longer counts as a failure, even if it succeeds. Off if omitted. Range: 10us to 3600s. */
       slow?: string | null;
-      /** Successful probes that close it. From 1 to 100. Default: `1`. */
+      /** Number of successful probes that closes the breaker. Range: 1 to 100. Default: `1`. */
       successes?: number;
     } | null;
-    /** Limits the attempts that are under way at once; no limit if left out. */
+    /** Bulkhead: limits the number of attempts in flight. Off if omitted. */
     bulkhead?: {
-      /** Attempts under way at once. From 1 to 100000. Default: `10`. */
+      /** Maximum number of attempts in flight. Range: 1 to 100000. Default: `10`. */
       permits?: number;
-      /** Attempts that may wait for a permit; none if zero. From 0 to 1000000. Default: `0`. */
+      /** Maximum number of attempts that wait for a permit. With 0, a full bulkhead rejects immediately. Range: 0 to 1000000. Default: `0`. */
       queue?: number;
-      /** Time that an attempt may wait for a permit. From 10us to 3600s. Default: `"1s"`. */
+      /** Maximum time that an attempt waits for a permit. Range: 10us to 3600s. Default: `"1s"`. */
       wait?: string;
     } | null;
-    /** The callee is told when nobody waits for an attempt any more, and stops working on it. It tells those whom it has called if those calls cancel too. Default: `false`. */
+    /** Cancellation: the callee stops work when the caller abandons an attempt. Downstream calls must enable it too. Default: `false`. */
     cancel?: boolean;
-    /** Holds connections to the callee, which every attempt needs one of; if left out, connections cost nothing. */
+    /** Connection pool: every attempt needs a connection. If omitted, connections are free and unlimited. */
     connections?: {
-      /** Time that one beyond these may be idle before it is closed. From 1ms to 86400s. Default: `"600s"`. */
+      /** Idle timeout: connections above the minimum are closed after being unused for this long. Range: 1ms to 86400s. Default: `"600s"`. */
       idle?: string;
-      /** Connections that a process opens when it starts; one with a startup probe serves nobody before it has them. From 0 to 10000. Default: `0`. */
+      /** Connections that a replica opens at startup. With a startup probe, the replica is not ready until they are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
-      /** Connections that it keeps, whether they are used or not. It has them when the run begins. From 0 to 10000. Default: `0`. */
+      /** Minimum pool size: connections that stay open even when idle. They are already open when the run begins. Range: 0 to 10000. Default: `0`. */
       least?: number;
-      /** Pause before it tries again to open one, after a refusal. From 1ms to 3600s. Default: `"1s"`. */
+      /** Delay before reconnecting after a refused connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** The most connections. From 1 to 10000. Default: `10`. */
+      /** Maximum pool size. Range: 1 to 10000. Default: `10`. */
       size?: number;
-      /** Time that an attempt may wait for a connection. From 10us to 3600s. Default: `"30s"`. */
+      /** Acquisition timeout: the maximum time that an attempt waits for a connection. Range: 10us to 3600s. Default: `"30s"`. */
       wait?: string;
     } | null;
-    /** Time limit of the whole call with all its attempts; none if left out. From 10us to 3600s. */
+    /** Deadline for the whole call, including retries. No deadline if omitted. Range: 10us to 3600s. */
     deadline?: string | null;
-    /** Has the processes of the callee from a registry; knows all of them, up or not, if left out. */
+    /** Service discovery: gets the callee's instances from a registry. If omitted, the caller knows all instances, up or down. */
     discovery?: {
-      /** Time that the caller keeps a list before it asks again. From 1ms to 86400s. Default: `"10s"`. */
+      /** Interval at which the caller refreshes its list of instances. Range: 1ms to 86400s. Default: `"10s"`. */
       refresh?: string;
-      /** Name of the registry at which the callee registers. */
+      /** The registry that the callee registers with. */
       registry: string;
     } | null;
-    /** Leaves out processes of the callee that keep failing; none if left out. */
+    /** Outlier detection: stops using instances of the callee that keep failing. Off if omitted. */
     eject?: {
-      /** Failures in a row after which a process is left out. From 1 to 1000. Default: `5`. */
+      /** Number of consecutive failures that ejects an instance. Range: 1 to 1000. Default: `5`. */
       failures?: number;
-      /** Time for which it is left out; twice as long the second time, and so on. From 1ms to 3600s. Default: `"30s"`. */
+      /** Base ejection time. The second ejection lasts twice as long, and so on. Range: 1ms to 3600s. Default: `"30s"`. */
       lasts?: string;
-      /** The longest such time. From 1ms to 86400s. Default: `"300s"`. */
+      /** Maximum ejection time. Range: 1ms to 86400s. Default: `"300s"`. */
       longest?: string;
-      /** Share of the processes that may be out at once; one may in any case, unless it is the only one. From 0% to 100%. Default: `"10%"`. */
+      /** Maximum percentage of instances ejected at once. One can always be ejected, unless it is the only instance. Range: 0% to 100%. Default: `"10%"`. */
       most?: string;
     } | null;
-    /** Answer that stands in when the call has failed or the breaker refuses it. Default: `"none"`. */
+    /** The response to use when the call fails or the circuit breaker rejects it. Default: `"none"`. */
     fallback?: "none" | "static";
-    /** Sends a second attempt while the first is still under way; none if left out. */
+    /** Hedged requests: sends a second attempt while the first is still in flight. Off if omitted. */
     hedge?: {
-      /** Time after the first attempt. From 10us to 3600s. Default: `"50ms"`. */
+      /** Delay before the hedged attempt. Range: 10us to 3600s. Default: `"50ms"`. */
       after?: string;
-      /** Second attempts for each call of the last ten seconds. From 0% to 100%. Default: `"10%"`. */
+      /** Maximum hedged attempts, as a percentage of the calls in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
       budget?: string;
-      /** As long after it as this share of the last 200 attempts took; `after` holds until 20 are known. From 0% to 100%. */
+      /** Uses this latency percentile of the last 200 attempts as the delay. `after` applies until 20 attempts have finished. Range: 0% to 100%. */
       quantile?: string | null;
-      /** The callee says when it begins to work on an attempt, and the other one leaves its queue, or is not sent at all (tied requests). Default: `false`. */
+      /** Tied requests: when one attempt starts executing, the other is removed from its queue or never sent. Default: `false`. */
       tied?: boolean;
     } | null;
-    /** Limits which attempts are sent; no limit if left out. */
+    /** A rate limit or adaptive concurrency limit at the caller. Off if omitted. */
     limit?: {
-      /** Calls that may pass at once after a quiet time. From 1 to 1000000. Default: `10`. */
+      /** Bucket size: the largest burst after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
       by: "token-bucket";
-      /** Calls a second. From 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Refill rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
-      /** Time that a call may wait for its turn; it is refused at once if that would take longer. From 0s to 3600s. Default: `"0s"`. */
+      /** Maximum wait for a token. A request that would wait longer is rejected immediately. Range: 0s to 3600s. Default: `"0s"`. */
       wait?: string;
     } | {
       by: "leaky-bucket";
-      /** Calls that may wait; more are refused. From 0 to 1000000. Default: `100`. */
+      /** Maximum number of waiting requests. Further requests are rejected. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
-      /** Calls a second. From 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Drain rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
     } | {
       by: "fixed-window";
-      /** Calls in a window. From 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. From 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-log";
-      /** Calls in a window. From 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. From 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-window";
-      /** Calls in a window. From 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. From 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "aimd";
-      /** Calls at once at first. From 1 to 100000. Default: `20`. */
+      /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
-      /** The greatest limit. From 1 to 100000. Default: `200`. */
+      /** Maximum concurrency limit. Range: 1 to 100000. Default: `200`. */
       max?: number;
-      /** The least limit. From 1 to 100000. Default: `1`. */
+      /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** A call that takes longer is as bad as one that fails. From 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "gradient";
-      /** Calls at once at first. From 1 to 100000. Default: `20`. */
+      /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
-      /** The greatest limit. From 1 to 100000. Default: `200`. */
+      /** Maximum concurrency limit. Range: 1 to 100000. Default: `200`. */
       max?: number;
-      /** The least limit. From 1 to 100000. Default: `1`. */
+      /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** A call that takes longer is as bad as one that fails. From 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "throttle";
-      /** Calls for each one that is accepted, before any is refused. From 1 to 100. Default: `2.0`. */
+      /** Number of requests allowed per accepted request before throttling starts. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
-      /** Time for which calls and their answers count. From 100ms to 3600s. Default: `"120s"`. */
+      /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     } | null;
-    /** Requests say how long the caller will wait, and the callee works no longer on one. Its own calls say it if they propagate too. Default: `false`. */
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when it expires. Downstream calls must enable it too. Default: `false`. */
     propagate?: boolean;
-    /** Size of a request on the wire. From 0B to 1GB. Default: `"1KB"`. */
+    /** Size of a request on the wire. Range: 0B to 1GB. Default: `"1KB"`. */
     request_size?: string;
-    /** Size of a response on the wire. From 0B to 1GB. Default: `"1KB"`. */
+    /** Size of a response on the wire. Range: 0B to 1GB. Default: `"1KB"`. */
     response_size?: string;
-    /** Further attempts after one that has failed. */
+    /** The retry policy. */
     retry?: {
-      /** The share of calls under way that may be retries, as in Envoy; no limit if left out. */
+      /** Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted. */
       active?: {
-        /** Retries that may be under way in any case. From 0 to 100000. Default: `3`. */
+        /** Number of concurrent retries that is always allowed. Range: 0 to 100000. Default: `3`. */
         minimum?: number;
-        /** Retries for each call under way. From 0% to 100%. Default: `"20%"`. */
+        /** Maximum retries in flight, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
         share?: string;
       } | null;
-      /** Attempts in all, the first included; 1 means that nothing is retried. From 1 to 100. Default: `1`. */
+      /** Maximum number of attempts, including the first. 1 disables retries. Range: 1 to 100. Default: `1`. */
       attempts?: number;
-      /** How the wait before the next attempt grows. Default: `"none"`. */
+      /** Backoff: how the delay between attempts grows. Default: `"none"`. */
       backoff?: "none" | "exponential";
-      /** The first wait. From 100us to 3600s. Default: `"100ms"`. */
+      /** Delay before the first retry. Range: 100us to 3600s. Default: `"100ms"`. */
       base?: string;
-      /** The share of retries that a caller allows itself; no limit if left out. */
+      /** Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted. */
       budget?: {
-        /** Retries a second that are allowed with few calls, or none. From 0 to 100000. Default: `10`. */
+        /** Retries per second that are allowed regardless of the call rate. Range: 0 to 100000. Default: `10`. */
         minimum?: number;
-        /** Retries for each call that was made lately. From 0% to 100%. Default: `"20%"`. */
+        /** Maximum retries, as a percentage of recent calls. Range: 0% to 100%. Default: `"20%"`. */
         ratio?: string;
-        /** Time for which a call and a retry are remembered. From 10ms to 3600s. Default: `"10s"`. */
+        /** Time window over which calls and retries are counted. Range: 10ms to 3600s. Default: `"10s"`. */
         window?: string;
       } | null;
-      /** The longest wait. From 100us to 3600s. Default: `"10s"`. */
+      /** Maximum delay between attempts. Range: 100us to 3600s. Default: `"10s"`. */
       cap?: string;
-      /** Factor by which each wait is longer than the one before. From 1 to 100. Default: `2.0`. */
+      /** Backoff multiplier applied to the delay after each attempt. Range: 1 to 100. Default: `2.0`. */
       factor?: number;
-      /** Repeat only what may be done twice: reads, and writes of stores that know a repetition from a new write. Other writes are repeated only if the failure shows that nothing was done. Default: `false`. */
+      /** Retries only idempotent requests: reads, and writes to stores that deduplicate. Other writes are retried only if the failure proves that they had no effect. Default: `false`. */
       idempotent_only?: boolean;
-      /** How waits are spread, so that those who failed together do not come back together. Default: `"none"`. */
+      /** Jitter: randomises delays so that callers that failed together do not retry together. Default: `"none"`. */
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
-      /** Failures that are worth another attempt; those that may go another way, if left out. */
+      /** The failures to retry. The default is all transient failures. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
-      /** Waits at least as long as a callee says that has had too many requests (Retry-After). Default: `true`. */
+      /** Honours Retry-After: waits at least as long as a rate-limiting callee requests. Default: `true`. */
       retry_after?: boolean;
-      /** Tokens that failures take away, as in gRPC; no limit if left out. */
+      /** Retry throttling with tokens, as in gRPC. Off if omitted. */
       tokens?: {
-        /** Tokens at first, and the most there can be. From 1 to 1000. Default: `10`. */
+        /** Initial and maximum number of tokens. Range: 1 to 1000. Default: `10`. */
         most?: number;
-        /** Part of a token that a success gives back. From 0.001 to 1000. Default: `0.1`. */
+        /** Number of tokens that one success earns. Range: 0.001 to 1000. Default: `0.1`. */
         ratio?: number;
       } | null;
     };
-    /** Time that the caller waits for an answer before the attempt has failed; for ever if left out. From 10us to 3600s. */
+    /** Timeout of one attempt. If omitted, the caller waits indefinitely. Range: 10us to 3600s. */
     timeout?: string | null;
   }>;
-  /** Claims that the lab makes. */
+  /** Statements about the lab that are tested over many seeds. */
   claims?: {
-    /** An objective that holds in at least `share` of the seeds. */
+    /** An SLO that must pass for at least `share` of the seeds. */
     holds?: string | null;
-    /** The claim in words. */
+    /** The statement in words. */
     says: string;
-    /** Number of seeds that it is tested on. From 1 to 10000. Default: `100`. */
+    /** Number of seeds to test. Range: 1 to 10000. Default: `100`. */
     seeds?: number;
-    /** Values of controls or paths that differ from the lab's. */
+    /** Settings to apply first, by control name or path. */
     set?: Record<string, unknown>;
-    /** Share of the seeds. From 0% to 100%. Default: `"100%"`. */
+    /** Percentage of seeds for which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     share?: string;
-    /** An objective that is violated in at least `share` of the seeds, and on the default seed. */
+    /** An SLO that must fail for the default seed and for at least `share` of the seeds. */
     violates?: string | null;
   }[];
-  /** Controls that the lab puts in front. */
+  /** The sliders, switches and choices that the page shows first. */
   controls?: {
-    /** Further paths that get the same value. */
+    /** Paths of further parameters that get the same value. */
     also?: string[];
-    /** Name of a control whose value is an upper bound of this one. */
+    /** Name of another control whose value is the upper bound of this control. */
     at_most?: string | null;
-    /** Value at the start, where a template hides it. */
+    /** Initial value of a control with a template. It also determines the unit. */
     default?: unknown;
-    /** Smallest value, within the range of the parameter. */
+    /** Lower end of the slider. A typed value may go down to the parameter's limit. */
     from?: unknown;
-    /** One sentence about its effect. Default: `""`. */
+    /** One sentence that explains the control's effect. Default: `""`. */
     help?: string;
-    /** Title above the slider. */
+    /** The label that the page shows. */
     label: string;
-    /** Name in links; never changes once published. */
+    /** Labels to show instead of values, keyed by value. They override the default labels, such as `unbounded` for `none`. */
+    labels?: Record<string, string>;
+    /** Name of the control in links and in `--set`. Keep it stable once published. */
     name: string;
-    /** Named patches to choose from; the first is the start. */
+    /** The options to choose from. The first is the default. */
     options?: {
-      /** Name in links and on the page. */
+      /** Name of the option in links and on the page. */
       name: string;
-      /** Values by path. */
+      /** The values that the option sets, by path. */
       set?: Record<string, unknown>;
     }[];
-    /** Path of the parameter that it edits. */
+    /** Path of the parameter to edit. */
     path?: string | null;
-    /** Distance between two positions of the slider; round numbers if it is left out. */
+    /** The standard slider that this control replaces, so that the page shows one slider instead of two. */
+    replaces?: "latency" | "loss" | "errors" | "load" | null;
+    /** Step size of the slider. If omitted, the slider uses round numbers. */
     step?: unknown;
-    /** Text around the value, such as `exp({})`. */
+    /** A string to insert the value into, such as `exp({})`. `{*3}` inserts three times the value. */
     template?: string | null;
-    /** Largest value, within the range of the parameter. */
+    /** Upper end of the slider. A typed value may go up to the parameter's limit. */
     to?: unknown;
   }[];
-  /** Requests that come in this last part are not measured: they may have had no time to end. From 0s to 86400s. Default: `"1s"`. */
+  /** Cool-down period: requests that arrive in this last part of the run are not measured, because they may not finish. Range: 0s to 86400s. Default: `"1s"`. */
   cool_down?: string;
-  /** Length of the run. From 1ms to 86400s. Default: `"30s"`. */
+  /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string;
-  /** Family of the preset in the gallery. Default: `"own"`. */
+  /** The family of labs that the gallery lists it under. Default: `"own"`. */
   family?: string;
-  /** Things that go wrong. */
+  /** The faults to inject. */
   faults?: ({
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "crash";
-    /** Until it is back; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** The process (connections are refused) or its host (silence). Default: `"process"`. */
+    /** Whether only the process fails (connections are refused) or its whole host (requests get no response). Default: `"process"`. */
     scope?: "process" | "host";
-    /** Processes that crash: a node, one of its processes such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db`, the leader of that store at that moment. */
+    /** The instances to crash: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db when the fault starts. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
-    /** Time that it takes to come back. From 1us to 3600s. Default: `"2s"`. */
+    /** Boot time: how long an instance is down. Range: 1us to 3600s. Default: `"2s"`. */
     boot?: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "restart";
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Processes to restart. */
+    /** The instances to restart. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
-    /** Time that one takes to come back. From 1us to 3600s. Default: `"2s"`. */
+    /** Boot time of a replacement instance. Range: 1us to 3600s. Default: `"2s"`. */
     boot?: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "rollout";
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Processes of the target that have to serve at any time. From 0 to 1000. Default: `1`. */
+    /** Minimum number of instances that must keep serving during the update. Range: 0 to 1000. Default: `1`. */
     serve?: number;
-    /** Processes to replace. */
+    /** The instances to replace. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "flush";
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
     /** The cache to flush. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "outages";
-    /** Duration; for the rest of the run if left out. At the end all are back. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All instances recover when it ends. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Mean time to failure: how long a process stays up on average; exponential, so it does not age. From 100us to 86400s. Default: `"99s"`. */
+    /** Mean time to failure (MTTF) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"99s"`. */
     mttf?: string;
-    /** Mean time to repair: how long it stays down on average; exponential. From 100us to 86400s. Default: `"1s"`. */
+    /** Mean time to repair (MTTR) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"1s"`. */
     mttr?: string;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** The process (connections are refused) or its host (silence). Default: `"process"`. */
+    /** Whether only the process fails (connections are refused) or its whole host (requests get no response). Default: `"process"`. */
     scope?: "process" | "host";
-    /** Processes that fail: a node, one of its processes such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db`, the leader of that store at the beginning. */
+    /** The instances that fail: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db when the fault starts. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
-    /** Mean time that it lasts; exponential. From 1ms to 86400s. Default: `"1s"`. */
+    /** Mean duration of one fault, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
     each?: string;
-    /** Mean time until something goes wrong with a process; exponential. From 10ms to 86400s. Default: `"10s"`. */
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
+    /** Mean time between faults on one instance, exponentially distributed. Range: 10ms to 86400s. Default: `"10s"`. */
     every?: string;
     fault: "chaos";
-    /** Kinds of trouble. */
+    /** The types of fault to choose from. */
     kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut")[];
-    /** Duration; for the rest of the run if left out. At the end all is well. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All injected faults end with it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Another seed draws other faults. It is not that of the run: the same faults hit every run. From 0 to 1000000. Default: `1`. */
+    /** Seed that chooses the faults. It is independent of the run's seed, so every run gets the same faults. Range: 0 to 1000000. Default: `1`. */
     seed?: number;
-    /** Processes that it hits: nodes, single processes such as `db/2`, `zone:eu/a` or `region:eu`. */
+    /** The targets: nodes, instances such as `db/2`, `zone:eu/a` or `region:eu`. */
     targets: string[];
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "pause";
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Processes that pause. */
+    /** The instances to pause. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
-    /** Factor by which work that begins meanwhile takes longer. From 0.01 to 10000. Default: `10.0`. */
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
+    /** Multiplier for the processing time of work that starts during the fault. Range: 0.01 to 10000. Default: `10.0`. */
     factor?: number;
     fault: "slow";
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Processes that are slow. */
+    /** The instances to slow down. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "cut";
-    /** Targets on one side; `leader:db+1` is the leader of db at that moment, and the replica after it. */
+    /** Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica. */
     from: string[];
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Only messages from `from` to `to` are stopped. Default: `false`. */
+    /** Makes the partition asymmetric: only messages from `from` to `to` are blocked. Default: `false`. */
     one_way?: boolean;
-    /** Targets on the other side; all the rest if left out. */
+    /** Targets on the other side. If omitted, all other nodes. */
     to?: string[] | null;
   } | {
-    /** Added to the latency of each message, one way. From 0s to 3600s. Default: `"100ms"`. */
+    /** One-way latency added to each message. Range: 0s to 3600s. Default: `"100ms"`. */
     add?: string;
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "latency";
-    /** Targets on one side; every link if left out. */
+    /** Targets on one side of the affected links. If omitted, any node. */
     from?: string[] | null;
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Targets on the other side; all the rest if left out. */
+    /** Targets on the other side. If omitted, all other nodes. */
     to?: string[] | null;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "loss";
-    /** Targets on one side; every link if left out. */
+    /** Targets on one side of the affected links. If omitted, any node. */
     from?: string[] | null;
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Only messages from `from` to `to` are lost. Default: `false`. */
+    /** Loses only messages from `from` to `to`. Default: `false`. */
     one_way?: boolean;
-    /** Share of transmissions lost, in place of the link's own where that is smaller. From 0% to 100%. Default: `"10%"`. */
+    /** Packet loss rate during the fault. A link with a higher loss rate keeps its own. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
-    /** Targets on the other side; all the rest if left out. */
+    /** Targets on the other side. If omitted, all other nodes. */
     to?: string[] | null;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "errors";
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** Share of the requests. From 0% to 100%. Default: `"10%"`. */
+    /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
-    /** Processes that answer with errors. */
+    /** The instances that return errors. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
-    /** The offset is backwards. Default: `false`. */
+    /** Sets the clock behind by the offset instead of ahead. Default: `false`. */
     behind?: boolean;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "clock";
-    /** Duration; for the rest of the run if left out. From 1us to 86400s. */
+    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
-    /** How far ahead the clock is set; behind if `behind` is true. From 0s to 86400s. Default: `"0s"`. */
+    /** Clock offset. The clock is ahead unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
     offset?: string;
-    /** How fast the clock runs: 1 is right, 1.1 gains six minutes an hour. From 0.1 to 10. Default: `1.0`. */
+    /** Clock drift as a speed factor: 1 is correct, and 1.1 gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
     rate?: number;
-    /** Processes whose hosts have a wrong clock. */
+    /** The instances whose clocks are skewed. */
     target: string;
   } | {
-    /** Start time. From 0s to 86400s. */
+    /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
+    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    enabled?: boolean;
     fault: "set";
-    /** Name in paths, such as `outage` in `faults.outage.lasts`; without one, its number in the list from 0 on. */
+    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
     name?: string | null;
     /** Path of the parameter, such as `nodes.app.concurrency`. */
     path: string;
     value: unknown;
   })[];
-  /** Name of the preset, where it is one. */
-  id?: string | null;
-  /** The network. */
-  network?: {
-    /** Bytes a second that one link carries in one direction; without limit if left out. From 1B to 1000GB. */
-    bandwidth?: string | null;
-    /** Share of datagrams that arrive twice. From 0% to 100%. Default: `"0%"`. */
-    duplicate?: string;
-    /** Latency between hosts of the same zone. Default: `"500us"`. */
+  /** Latency, packet loss, errors and load that apply to the whole system. */
+  global?: {
+    /** Probability that a request fails with an error, at every service and store. Range: 0% to 100%. Default: `"0%"`. */
+    errors?: string;
+    /** One-way latency added to every message on every link. Range: 0s to 60s. Default: `"0s"`. */
     latency?: string;
-    /** Differences between two nodes, by pair, written `caller->callee`; both directions. */
+    /** Multiplier for every open-loop request rate and closed-loop user count. Range: 0.01 to 1000. Default: `1.0`. */
+    load?: number;
+    /** Probability that a message is lost, on every link. Stream links retransmit it after a delay. Range: 0% to 100%. Default: `"0%"`. */
+    loss?: string;
+  };
+  /** Id of the lab, if the scenario is one. */
+  id?: string | null;
+  /** Network latency, packet loss and bandwidth. */
+  network?: {
+    /** Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted. Range: 1B to 1000GB. */
+    bandwidth?: string | null;
+    /** Percentage of datagrams that are delivered twice. Range: 0% to 100%. Default: `"0%"`. */
+    duplicate?: string;
+    /** One-way latency between hosts in the same zone. Default: `"500us"`. */
+    latency?: string;
+    /** Overrides for the links between two nodes, keyed by `caller->callee`. They apply in both directions. */
     links?: Record<string, {
-      /** Bytes a second in one direction. From 1B to 1000GB. */
+      /** Bandwidth in one direction, in bytes per second. If omitted, the network's bandwidth applies. Range: 1B to 1000GB. */
       bandwidth?: string | null;
-      /** Time of messages of a kind on top of the latency, one way, by the word that the log has for them, such as `write` or `vote`: to be worked on, or to be made durable by their sender. */
+      /** Extra one-way delay by message type, named as in the log (`write`, `vote`). It models processing or disk time at the sender. */
       kinds?: Record<string, string>;
-      /** Latency, one way, instead of what the distance says. */
+      /** One-way latency. If omitted, the network's latency for the zones of the two nodes applies. */
       latency?: string | null;
-      /** Share of transmissions that are lost. From 0% to 100%. */
+      /** Packet loss rate. If omitted, the network's rate applies. Range: 0% to 100%. */
       loss?: string | null;
-      /** Transport of messages: a stream or datagrams. Default: `"stream"`. */
+      /** Whether messages use a stream (like TCP) or datagrams (like UDP). Default: `"stream"`. */
       transport?: "stream" | "datagram";
     }>;
-    /** Share of transmissions that are lost. A stream sends them again; a datagram is gone. From 0% to 100%. Default: `"0%"`. */
+    /** Packet loss rate. A stream retransmits a lost message; a lost datagram never arrives. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
-    /** Latency between regions, by pair, written `eu~us`. */
+    /** One-way latency between pairs of regions, keyed like `eu~us`. */
     regions?: Record<string, string>;
-    /** Share of datagrams that are held back and overtaken. From 0% to 100%. Default: `"0%"`. */
+    /** Percentage of datagrams that are delayed, so that later ones arrive first. Range: 0% to 100%. Default: `"0%"`. */
     reorder?: string;
-    /** Time that a datagram is held back. From 0s to 3600s. Default: `"10ms"`. */
+    /** Extra delay of a reordered datagram. Range: 0s to 3600s. Default: `"10ms"`. */
     reorder_by?: string;
-    /** First wait of a stream before it sends again what was lost; it doubles each time. From 1ms to 60s. Default: `"200ms"`. */
+    /** Initial retransmission timeout of a stream. It doubles after each loss. Range: 1ms to 60s. Default: `"200ms"`. */
     retransmit?: string;
-    /** Latency between two regions that `regions` does not name. Default: `"40ms"`. */
+    /** One-way latency between regions that `regions` does not list. Default: `"40ms"`. */
     wide?: string;
-    /** Latency between zones of the same region. Default: `"1ms"`. */
+    /** One-way latency between zones in the same region. Default: `"1ms"`. */
     zones?: string;
   };
-  /** Nodes of the diagram, by name. */
+  /** The nodes of the system, by name. */
   nodes: Record<string, {
     kind: "client";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Zone the client is in, written `region/zone`. Default: `"home/a"`. */
+    /** The client's zone, written as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
     kind: "balancer";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of one process a month. From $0 to $1000000. Default: `"$20"`. */
+    /** Monthly price per replica. Range: $0 to $1000000. Default: `"$20"`. */
     price?: string;
-    /** Number of processes. From 1 to 200. Default: `1`. */
+    /** Number of replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
-    /** Zones of the processes, in turn, each written `region/zone`. */
+    /** Availability zones, each written `region/zone`. Replicas are assigned to them in turn. */
     zones?: string[];
   } | {
-    /** Requests that one process works on at once; one that waits for a call holds its slot. From 1 to 100000. Default: `16`. */
+    /** Threads per replica: the maximum number of requests in service at once. A request keeps its thread while it waits for a call. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
-    /** Limits the connections to one process, and says what each costs; without limit, and free, if left out. */
+    /** Connection limit per replica, and the cost of accepting a connection. If omitted, connections are unlimited and free. */
     connections?: {
-      /** The most connections at once, used or not (`max_connections`). Others are refused. From 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time of work for each that is opened, in one of its slots. Default: `"5ms"`. */
+      /** Processing time to open one connection. It occupies a thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Steps for each request: by its type, else by its operation (`read`, `write`), else by `any`. An event that the service subscribes to has its steps under its topic, else it is handled as a write. */
+    /** The steps that handle a request. The handler is chosen by request type, then by operation (`read`, `write`), then `any`. An event uses the handler named after its topic, or else the handler for writes. */
     handlers?: Record<string, ({
       work: string;
     } | {
@@ -1030,754 +1073,754 @@ export type Scenario = {
     } | {
       fail: Record<string, string>;
     } | {
-      /** The steps that follow where one of those fails. Without any the handler goes on as if nothing had failed. */
+      /** The steps that run if a tried step fails. If empty, the failure is ignored. */
       else?: Step[];
-      /** The steps that are tried. */
+      /** The steps to try. */
       try: Step[];
     } | {
-      /** The cache. */
+      /** The cache to use. */
       cached: string;
-      /** The steps that find the value, or write it. What a read finds is put into the cache. */
+      /** The steps that run on a cache miss or a write. The result of a read is stored in the cache. */
       load: Step[];
-      /** Fate of the cached value after a write. Default: `"invalidate"`. */
+      /** What a write does to the cached value. Default: `"invalidate"`. */
       on_write?: "invalidate" | "event" | "update" | "nothing";
     } | {
-      /** Calls at once. From 1 to 1000. Default: `10`. */
+      /** Number of parallel calls. Range: 1 to 1000. Default: `10`. */
       calls?: number;
-      /** The node. */
+      /** The node to call. */
       fan_out: string;
-      /** Answers that are enough to go on; all if left out, or if more than there are calls. What is missing then makes the answer a partial one, which counts as a fallback. From 0 to 1000. */
+      /** Number of responses required to continue; all of them if omitted or larger than `calls`. A partial result counts as a fallback. Range: 0 to 1000. */
       need?: number | null;
-      /** Time to wait for all answers before fewer are enough; none if left out. From 10us to 3600s. */
+      /** How long to wait for all responses before `need` of them suffice. If omitted, the handler continues as soon as it has enough. Range: 10us to 3600s. */
       within?: string | null;
     } | {
-      /** The steps. After them the lock is given back, whether they succeed or not. A crash gives nothing back, nor does a deadline that ends the handler. */
+      /** The steps to run. The lock is released afterwards, even if they fail, but not after a crash or an expired deadline. */
       do: Step[];
       /** The lock service. */
       locked: string;
     } | {
-      /** The database. */
+      /** The database that runs the transaction. */
       at: string;
       /** Name of the transaction, as the database declares it. */
       transaction: string;
     } | {
-      /** The handler goes on when the broker has the event, and fails if the broker does not say so. Default: `true`. */
+      /** Waits for the broker's acknowledgement, and fails the handler without it. Default: `true`. */
       confirmed?: boolean;
-      /** The topic. */
+      /** The topic to publish to. */
       publish: string;
-      /** The broker that has the topic. */
+      /** The broker that hosts the topic. */
       to: string;
-      /** The event goes with the acknowledgement of the one that is handled: the broker takes both or neither, and nobody sees it before (a transaction from read to write). Only for an answer to what the same broker has delivered. Default: `false`. */
+      /** Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must come from the same broker. Default: `false`. */
       transactional?: boolean;
     })[]>;
     kind: "service";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of one process a month. From $0 to $1000000. Default: `"$50"`. */
+    /** Monthly price per replica. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** Requests that may wait for a slot in one process; without limit if left out. From 0 to 10000000. */
+    /** Queue capacity per replica: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Each process tells a registry that it is up, for callers with `discovery`, or a broker, for the group of a topic; none does if left out. */
+    /** Heartbeats that each replica sends to a service registry (for callers with `discovery`) or to a broker (to join a consumer group). Off if omitted. */
     registers?: {
-      /** Name of the registry, or of the broker. */
+      /** Name of the registry or broker. */
       at: string;
-      /** Time between two heartbeats. From 1ms to 3600s. Default: `"3s"`. */
+      /** Heartbeat interval. Range: 1ms to 3600s. Default: `"3s"`. */
       every?: string;
     } | null;
-    /** Number of processes. From 1 to 1000. Default: `1`. */
+    /** Number of replicas. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
-    /** Startup of a process that comes up in the middle of the run, before it serves; if left out, it serves at once. */
+    /** Startup time and startup probe of a replica that starts during the run. If omitted, a replica is ready immediately. */
     startup?: {
-      /** Wait before the second restart in a row; it doubles with each further one. From 0s to 3600s. Default: `"10s"`. */
+      /** Delay before the second consecutive restart. It doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       back_off?: string;
-      /** From then to the first probe. From 0s to 3600s. Default: `"0s"`. */
+      /** Initial delay: the time from the end of the boot to the first probe. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** Failed probes after which the process is restarted. From 1 to 10000. Default: `3`. */
+      /** Failure threshold: the number of failed probes after which the replica is restarted. Range: 1 to 10000. Default: `3`. */
       failures?: number;
-      /** The longest such wait. From 0s to 86400s. Default: `"300s"`. */
+      /** Maximum delay before a restart. Range: 0s to 86400s. Default: `"300s"`. */
       longest?: string;
-      /** From one probe to the next. From 1ms to 3600s. Default: `"10s"`. */
+      /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
-      /** Time until it has its program, before it opens any connection. Default: `"2s"`. */
+      /** Boot time, before the replica starts to open connections. Default: `"2s"`. */
       takes?: string;
     } | null;
-    /** How work slows down where much of it is done at once; not at all if left out. */
+    /** Contention: service time grows with the number of concurrent requests. Off if omitted. */
     strain?: {
-      /** Share that each further request adds to the time of work. From 0 to 100. Default: `0.02`. */
+      /** Fraction of the service time that each additional concurrent request adds. Range: 0 to 100. Default: `0.02`. */
       linear?: number;
-      /** Share that each further request adds for each of the others. From 0 to 100. Default: `0.0`. */
+      /** Fraction of the service time that each additional request adds for every other concurrent request (coherence cost). Range: 0 to 100. Default: `0.0`. */
       quadratic?: number;
     } | null;
-    /** How work is slow while a process is new; not at all if left out. */
+    /** Warm-up: a newly started replica is slower for a while. Off if omitted. */
     warm_up?: {
-      /** Factor by which work takes longer at first. From 1 to 1000. Default: `3.0`. */
+      /** Factor by which service time is longer at the start of the warm-up. Range: 1 to 1000. Default: `3.0`. */
       factor?: number;
-      /** Time that it takes to warm up. From 1ms to 3600s. Default: `"10s"`. */
+      /** Duration of the warm-up. Range: 1ms to 3600s. Default: `"10s"`. */
       lasts?: string;
     } | null;
-    /** Zones of the processes, in turn, each written `region/zone`. */
+    /** Availability zones, each written `region/zone`. Replicas are assigned to them in turn. */
     zones?: string[];
   } | {
-    /** Requests that one process works on at once. From 1 to 100000. Default: `32`. */
+    /** Threads: the number of requests that each process serves at once. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Limits the connections to one process, and says what each costs; without limit, and free, if left out. */
+    /** The connection limit of each process, and the cost of a connection. If unset, connections are unlimited and free. */
     connections?: {
-      /** The most connections at once, used or not (`max_connections`). Others are refused. From 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time of work for each that is opened, in one of its slots. Default: `"5ms"`. */
+      /** Processing time to open one connection. It occupies a thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Time the disk takes to make writes durable. Default: `"1ms"`. */
+    /** The time that the disk takes to make writes durable. Default: `"1ms"`. */
     fsync?: string;
     kind: "store";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of one process a month. From $0 to $1000000. Default: `"$200"`. */
+    /** The monthly price of one process. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
-    /** Requests that may wait for a slot in one process; without limit if left out. From 0 to 10000000. */
+    /** Queue limit: the number of requests that may wait for a thread in each process. Unbounded if unset. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** The queue discipline and load shedding policy. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time of work for a read. Default: `"1ms"`. */
+    /** The service time of a read. Default: `"1ms"`. */
     read?: string;
-    /** How the data is replicated. */
+    /** The replication mode and its settings. */
     replication?: {
-      /** Moment at which a write is confirmed: once the disk has it, or as soon as memory has it. Default: `"fsync"`. */
+      /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
       durability?: "fsync" | "memory";
-      /** Keys by which it knows a write that comes again; it carries out every attempt if left out. */
+      /** Idempotency keys, which deduplicate retried writes. If unset, every attempt is executed. */
       idempotency?: {
-        /** The first answer is kept with the key, and given again. Otherwise a later attempt ends with a conflict. Default: `true`. */
+        /** Stores the first response with the key and replays it to retries. Otherwise a retry fails with a conflict. Default: `true`. */
         answers?: boolean;
-        /** Keys are on disk, in one record with their writes. Otherwise they are in memory, and a crash forgets them. Default: `true`. */
+        /** Stores each key on disk, atomically with its write. Otherwise keys are held in memory and lost in a crash. Default: `true`. */
         durable?: boolean;
-        /** Time for which a key is kept after its answer. From 1ms to 31536000s. Default: `"86400s"`. */
+        /** Retention: how long a key is kept after its response. Range: 1ms to 31536000s. Default: `"86400s"`. */
         lasts?: string;
-        /** Treatment of an attempt that comes while another one with its key is being committed. Default: `"wait"`. */
+        /** How to handle a retry that arrives while another attempt with the same key is committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
       } | null;
       mode: "single";
     } | {
-      /** The most entries in one message. From 1 to 10000. Default: `64`. */
+      /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
-      /** A leader that does not hear from a majority steps down. Default: `false`. */
+      /** The leader steps down if it does not hear from a majority. Default: `false`. */
       check_quorum?: boolean;
-      /** The longest time is longer by this; the spread makes split votes rare. From 0s to 60s. Default: `"150ms"`. */
+      /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
-      /** The shortest time without word from a leader before a follower stands for election. From 1ms to 60s. Default: `"150ms"`. */
+      /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string;
-      /** Time between two heartbeats of a leader. From 100us to 60s. Default: `"50ms"`. */
+      /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
-      /** Entries that may be on their way to a follower without an answer; beyond that, new ones wait and then go together. From 1 to 10000. Default: `256`. */
+      /** Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
-      /** New members get the log first, and a vote when they have nearly all of it. Default: `true`. */
+      /** New members join as non-voting learners until they have almost caught up. Default: `true`. */
       learners?: boolean;
-      /** Members among the processes, by number; all if none is named. The others are spare. A change in the middle of a run is carried out by the leader. */
+      /** Voting members, by replica number. The default is all replicas. Changing the list during a run starts a membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
       mode: "raft";
-      /** Ask a majority before raising the term, so that a replica behind a partition deposes nobody. Default: `false`. */
+      /** A replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader. Default: `false`. */
       pre_vote?: boolean;
-      /** Replicas that answer reads, and what makes sure of the answer. Default: `"read-index"`. */
+      /** Read mode: which replicas serve reads, and with which guarantee. Default: `"read-index"`. */
       reads?: "leader-local" | "read-index" | "any" | "causal";
-      /** Number of processes that keep the data. From 1 to 9. Default: `3`. */
+      /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Entries after which a replica keeps its state in place of the log before it, or more if the state is larger than that; never if left out. From 10 to 1000000. */
+      /** Log compaction: the number of entries between snapshots, or the number of keys if that is larger. The default is no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** How the group goes from one list of members to the next. Default: `"joint"`. */
+      /** Reconfiguration method for membership changes. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
     } | {
-      /** Time between two comparisons of a replica with another one, from which it gets what it lacks (anti-entropy). Without it, they never compare. From 1ms to 3600s. */
+      /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. If unset, anti-entropy is off. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
-      /** Processes beside them that keep no data and coordinate what callers ask; without any, the replicas do that themselves. Their zones follow on those of the replicas. From 0 to 9. Default: `0`. */
+      /** Dedicated coordinators, which store no data. With 0, the replicas coordinate requests. They take the entries of `zones` after the replicas. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and read, and those that they depend on. Whoever reads it waits for them from then on. Default: `false`. */
+      /** Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait for those versions. This gives all four session guarantees. Default: `false`. */
       dependencies?: boolean;
-      /** Time between two attempts of a spare to hand a replica the writes that it took in its place (hinted handoff). Without it, it keeps them. From 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff: the interval at which a spare tries to deliver its hints to their replica. If unset, hints are never delivered. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
-      /** Only replicas in the region of the coordinator count for W and R (`LOCAL_QUORUM`). Nobody waits for another region, and users of one miss for a while what was confirmed in another. Default: `false`. */
+      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards W and R. Requests never wait for another region, but reads can miss its recent writes. Default: `false`. */
       local?: boolean;
       mode: "quorum";
-      /** Time without a word from a replica that was asked something, after which a spare is asked in its place. From 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long a coordinator waits for a replica before it uses a spare instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
-      /** R: replicas that must answer a read; N at most. With W + R > N it meets every write that was confirmed before it. From 1 to 9. Default: `2`. */
+      /** Read quorum (R): replicas that must respond to a read. At most N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
-      /** A write first asks R replicas for their versions, to be newer whatever the clocks say: one round trip more. Default: `false`. */
+      /** A write first reads the current version from R replicas, so that clock skew cannot reorder writes. This takes an extra round trip. Default: `false`. */
       read_before_write?: boolean;
-      /** After a read, replicas that were seen to be behind are sent the newest version. Default: `true`. */
+      /** Read repair: after a read, sends the newest version to replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
-      /** N: how many processes keep the data. From 1 to 9. Default: `3`. */
+      /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Users see their own writes and never less than before, even if W + R is not more than N: a read says what its user has seen of the key, and waits for a replica that has it. Default: `false`. */
+      /** Session guarantees (read-your-writes and monotonic reads), even if W + R does not exceed N: a read waits for a replica that has the latest version that its user has seen. Default: `false`. */
       sessions?: boolean;
-      /** Processes beside the replicas that take the writes of those that are away, and answer reads in their place (sloppy quorums). Without any, only the replicas count (strict quorums). Their zones follow on those of the replicas. From 0 to 9. Default: `0`. */
+      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0, quorums are strict. Spares take the entries of `zones` after the replicas. Range: 0 to 9. Default: `0`. */
       spares?: number;
-      /** Time that a coordinator waits for a quorum before it answers that there is none. From 100us to 60s. Default: `"1s"`. */
+      /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
       timeout?: string;
-      /** W: replicas that must have a write on disk before it is confirmed; N at most. From 1 to 9. Default: `2`. */
+      /** Write quorum (W): replicas that must store a write on disk before it is acknowledged. At most N. Range: 1 to 9. Default: `2`. */
       write?: number;
-      /** A read is answered only when W replicas have what it shows: one round trip more where they do not. Default: `false`. */
+      /** Blocking write-back: a read responds only once W replicas store the value that it returns, which can take an extra round trip. Default: `false`. */
       write_back?: boolean;
     } | {
-      /** Replicas that must have a write on disk before it is confirmed. They decide which writes a failover may lose. Default: `"async"`. */
+      /** Replication mode: which replicas must store a write on disk before it is acknowledged. This decides which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Time that a replica may be behind and answer all the same, with bounded reads. It asks the leader with each heartbeat, so a bound below that leaves most reads to the leader. From 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each heartbeat, so a shorter bound sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
       bound?: string;
-      /** Leaders hold a lease: one that the monitor has not answered for the timeout stops by itself. Without it, an old leader that only the monitor cannot reach takes writes beside the new one. Default: `false`. */
+      /** Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader keeps accepting writes beside its successor (split brain). Default: `false`. */
       fencing?: boolean;
-      /** Time between two questions of the monitor to all replicas. From 1ms to 60s. Default: `"200ms"`. */
+      /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string;
-      /** Time that an entry of the log waits before it is sent to the followers: entries that wait are lost with the leader. From 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the leader fails. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "leader-follower";
-      /** Replicas that answer reads: only the leader, or any replica that may. One that may not refers to the leader. Default: `"leader"`. */
+      /** Which replicas may serve reads. A replica that may not serve a read redirects it to the leader. Default: `"leader"`. */
       reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
-      /** Replicas, the leader included. From 1 to 9. Default: `3`. */
+      /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Time that the leader may be silent before the monitor appoints the replica with the longest log that it hears of. From 2ms to 3600s. Default: `"2s"`. */
+      /** Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** Confirmed writes that a replica may lack and answer all the same, with bounded reads; any number if left out. Further writes wait until it has caught up, or has been silent for the bound. From 0 to 1000000. */
+      /** With `bounded` reads, how many acknowledged writes a follower may lack and still serve reads; unlimited if unset. Further writes block until the follower catches up or has been unresponsive for `bound`. Range: 0 to 1000000. */
       versions?: number | null;
-      /** Time that a replica waits for what a session has seen before it refers to the leader, with reads of own writes or causal ones. From 0s to 60s. Default: `"0s"`. */
+      /** With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
-      /** A replica shows a write only after all that the writer's replica had shown before it. Default: `false`. */
+      /** Causal delivery: a replica exposes a write only after all writes that the originating replica had already exposed. Default: `false`. */
       causal?: boolean;
-      /** Resolution of conflicts: two writes of a key conflict if neither replica had the other write when it took its own. Default: `"last-write-wins"`. */
+      /** Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write. Default: `"last-write-wins"`. */
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
-      /** Type of the content of keys. Default: `"register"`. */
+      /** The data type of each key. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal sessions, with all four guarantees: a write carries the versions of all keys that its user has written and read, and those that they depend on. Whoever reads it waits for them from then on. Default: `false`. */
+      /** Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait for those versions. This gives all four session guarantees. Default: `false`. */
       dependencies?: boolean;
-      /** Time after which a replica tells the others again which writes it has, and gets those that it lacks (anti-entropy). From 1ms to 3600s. Default: `"1s"`. */
+      /** Anti-entropy interval: how often a replica tells the others which writes it has and fetches missing writes. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
-      /** Timestamps exceed all that their replica has seen, whatever its clock says. Without it, a write by a clock that is behind may lose to an older one. Default: `false`. */
+      /** Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without them, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
-      /** Time that a write waits before it is sent to the other replicas. From 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "multi-leader";
-      /** Replicas, each of which takes writes. From 1 to 9. Default: `3`. */
+      /** The number of replicas. Each accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Users see their own writes and never less than before, whichever replica they turn to: a read says what its user has seen of the key, and waits for it. Timestamps are hybrid then. Default: `false`. */
+      /** Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user has seen. Implies hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
-      /** Time that a read waits for what its user has seen before the replica refuses it, with sessions. From 0s to 60s. Default: `"1s"`. */
+      /** With `sessions`, how long a read waits for a missing version before it fails. Range: 0s to 60s. Default: `"1s"`. */
       wait?: string;
     } | {
-      /** The longest time that a proposer waits after another one was faster. It draws anew each time; without a wait, two that propose at once may stop each other for ever. From 0s to 60s. Default: `"100ms"`. */
+      /** Maximum random wait before a preempted proposer retries. Without backoff, competing proposers can livelock. Range: 0s to 60s. Default: `"100ms"`. */
       backoff?: string;
-      /** The most requests that are decided together. From 1 to 10000. Default: `64`. */
+      /** Maximum number of requests per log slot. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       mode: "paxos";
-      /** Processes beside them that have no vote and propose what callers ask; without any, the replicas do that themselves. Their zones follow on those of the replicas. From 0 to 9. Default: `0`. */
+      /** Number of dedicated, non-voting proposers. With 0, the acceptors propose. Proposers continue the replicas' zone assignment. Range: 0 to 9. Default: `0`. */
       proposers?: number;
-      /** Number of acceptors: the processes that vote on values and keep the data. From 1 to 9. Default: `3`. */
+      /** Number of acceptors, which vote on values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Time that a proposer waits for a majority before it begins another ballot. From 1ms to 60s. Default: `"500ms"`. */
+      /** Time that a proposer waits for a majority before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
       timeout?: string;
     } | {
-      /** The most entries in one message. From 1 to 10000. Default: `64`. */
+      /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
-      /** Replicas that must have a write on disk before it is confirmed, the leader included; more than half if left out. From 1 to 9. */
+      /** Write quorum: replicas, including the leader, that must store a write before it is acknowledged. The default is a majority. Range: 1 to 9. */
       commit_quorum?: number | null;
-      /** Replicas that must promise to follow before one leads. With the commit quorum they are more than there are, so that both always meet; as few as that allows if left out. From 1 to 9. */
+      /** Promises needed to become leader. The two quorums must add up to more than the number of replicas. The default is the smallest such size. Range: 1 to 9. */
       election_quorum?: number | null;
-      /** The longest time is longer by this; the spread makes duels rare. From 0s to 60s. Default: `"150ms"`. */
+      /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
-      /** The shortest time without word from a leader before a replica stands for election. From 1ms to 60s. Default: `"150ms"`. */
+      /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string;
-      /** Time between two heartbeats of a leader. From 100us to 60s. Default: `"50ms"`. */
+      /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
       mode: "multi-paxos";
-      /** Replicas that answer reads. Default: `"leader"`. */
+      /** Read mode: which replicas serve reads. Default: `"leader"`. */
       reads?: "leader" | "causal";
-      /** Number of processes that keep the data. From 1 to 9. Default: `3`. */
+      /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
     };
-    /** Time of work for a write, before it is made durable. Default: `"1ms"`. */
+    /** The service time of a write, excluding fsync. Default: `"1ms"`. */
     write?: string;
-    /** Zones of the processes, in turn, each written `region/zone`. A failover monitor spans the zones of the replicas and is lost only with a majority of them, unless an entry after those of the replicas places it. */
+    /** Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones and fails only with a majority of them, unless an extra entry gives it a zone of its own. */
     zones?: string[];
   } | {
-    /** Number of shards in use, the first ones. If left out, as many as there are ranges, or all. From 1 to 50. */
+    /** The number of active shards, counted from the start of `shards`. The default is one per key range, or else all of them. Range: 1 to 50. */
     active?: number | null;
-    /** Bytes a second for all keys that move, which are sent one after the other; without limit if left out. From 1KB to 1000GB. */
+    /** Migration bandwidth in bytes per second. Keys are transferred one at a time. Unlimited if unset. Range: 1KB to 1000GB. */
     bandwidth?: string | null;
-    /** Borders of the ranges, if keys are divided by them: the first key of each shard in use but the first. Equal ranges if empty. */
+    /** Split points for range partitioning: the first key of every active shard except the first shard. If empty, the ranges are equal. */
     borders?: number[];
-    /** The most keys of a shard on the ring, as a multiple of the mean (bounded loads); no bound if left out. From 1 to 100. */
+    /** Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset. Range: 1 to 100. */
     bound?: number | null;
-    /** How keys are divided. Default: `"ring"`. */
+    /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
     by?: "modulo" | "ring" | "range" | "region";
-    /** Distance from the key of such a request to its second key; after the last key comes the first. Half of all keys if left out. From 1 to 99999. */
+    /** The offset from the first key of a cross-shard transaction to its second key, wrapping around. The default is half of `keys`. Range: 1 to 99999. */
     distance?: number | null;
-    /** Types of requests that are for no single key, such as a search: they ask every shard that has keys. */
+    /** Scatter-gather: request types, such as searches, that query every shard that owns keys. */
     everywhere?: string[];
-    /** Time the disk takes to note where a key is, or that a transaction is committed. Default: `"1ms"`. */
+    /** The time that the router's disk takes to log a migration or a commit. Default: `"1ms"`. */
     fsync?: string;
-    /** Size of the data of a key. With `bandwidth` it says how long a key is on its way, while requests for it wait. From 1B to 10GB. Default: `"1MB"`. */
+    /** The size of one key's data. With `bandwidth`, it determines how long a key's requests wait during its migration. Range: 1B to 10GB. Default: `"1MB"`. */
     key_size?: string;
-    /** Number of keys, from 0 on. A request for any other key is told that it does not exist. From 1 to 100000. Default: `1000`. */
+    /** The number of keys, numbered from 0. A request for any other key fails as not found. Range: 1 to 100000. Default: `1000`. */
     keys?: number;
     kind: "router";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Types of requests for a key and its neighbours, such as a list: one shard has them by ranges, else every shard is asked. */
+    /** Range scans: request types that read adjacent keys. They query one shard with range partitioning, and every shard otherwise. */
     neighbours?: string[];
-    /** Keys that begin to move a second, while there are any that must; fewer if `bandwidth` does not carry so many. From 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Migration rate: keys that start to migrate per second. `bandwidth` can limit it further. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
     pace?: string;
-    /** Types of requests that read or write their key and a second one in a transaction: both or neither. The router locks them until their shards have answered, so its calls should have timeouts. Shards need compare-and-set, and no other caller. */
+    /** Cross-shard transactions: request types that read or write two keys atomically. The router locks both keys until the shards respond, so give its calls timeouts. Shards must support compare-and-set and have no other callers. */
     pairs?: string[];
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Points of each shard on the ring (virtual nodes): the more, the more equal are the shares. From 1 to 1000. Default: `100`. */
+    /** Virtual nodes per shard on the hash ring. More virtual nodes spread keys more evenly. Range: 1 to 1000. Default: `100`. */
     points?: number;
-    /** Price a month. From $0 to $1000000. Default: `"$50"`. */
+    /** The monthly price. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** The stores, in order. */
+    /** The stores that act as shards, in order. */
     shards: string[];
-    /** Zone of the router, written `region/zone`. Default: `"home/a"`. */
+    /** The router's zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Values that it holds at most; the least recently used one makes room. From 1 to 1000000. Default: `10000`. */
+    /** Maximum number of entries. The least recently used (LRU) entry is evicted first. Range: 1 to 1000000. Default: `10000`. */
     capacity?: number;
-    /** One loads a missing value, and the others wait for it (single flight). Default: `false`. */
+    /** Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result. Default: `false`. */
     coalesce?: boolean;
-    /** Requests that it works on at once. From 1 to 100000. Default: `64`. */
+    /** Threads: the maximum number of requests in service at once. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Time that a write may wait in memory if it is written behind. From 100us to 3600s. Default: `"1s"`. */
+    /** Flush delay: how long a write-behind cache holds a write before it sends it to the store. Range: 100us to 3600s. Default: `"1s"`. */
     delay?: string;
-    /** Eagerness to load a popular value anew before it expires (XFetch): 0 is never, 1 is usual. From 0 to 100. Default: `0.0`. */
+    /** Early refresh (the beta of XFetch): reloads a popular value before it expires. 0 is off, 1 is typical. Range: 0 to 100. Default: `0.0`. */
     eagerness?: number;
-    /** Share by which that time is shortened at most, at random for each value, so that not all expire at once. From 0% to 100%. Default: `"0%"`. */
+    /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. Default: `"0%"`. */
     jitter?: string;
     kind: "cache";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Time that they wait before another one loads it. From 100us to 3600s. Default: `"1s"`. */
+    /** How long coalesced requests wait before another request takes over the load. Range: 100us to 3600s. Default: `"1s"`. */
     lease?: string;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** The store behind it, which it reads and writes by itself. Without one it stands aside: callers load what it does not have and put it there, as the step `cached` does. */
+    /** The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load missing values with the `cached` step. */
     store?: string | null;
-    /** Time to live: how old a value may get; without end if left out. From 100us to 86400s. Default: `"60s"`. */
+    /** Time to live (TTL) of an entry. Entries never expire if it is `null`. Range: 100us to 86400s. Default: `"60s"`. */
     ttl?: string | null;
-    /** Time of work for a request. Default: `"200us"`. */
+    /** Service time per request. Default: `"200us"`. */
     work?: string;
-    /** How it writes to the store behind it. Default: `"through"`. */
+    /** Write policy for the backing store. Default: `"through"`. */
     write?: "through" | "behind" | "around";
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Events that it takes at once. From 1 to 100000. Default: `64`. */
+    /** Threads: the maximum number of publish requests served concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Time the disk takes to make events durable; those that come meanwhile share the next time. Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
     fsync?: string;
-    /** It knows an event that is published again because its answer was lost, and takes it once (idempotent producers). For that it keeps all events that it ever had. Default: `false`. */
+    /** Idempotent producer: the broker detects a retried publish request and stores the event once. This disables log cleanup. Default: `false`. */
     idempotent?: boolean;
-    /** Storage of events until they are done. Default: `"disk"`. */
+    /** Where the broker stores unconsumed events. Default: `"disk"`. */
     keeps?: "disk" | "memory";
     kind: "broker";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of one process a month. From $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price per instance. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
-    /** Events that may wait to be taken; without limit if left out. From 0 to 10000000. */
+    /** Maximum number of queued publish requests; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Several processes keep the log, one of which leads; a single process has it if left out. */
+    /** Replicates the log from a leader to followers. If omitted, the broker is a single instance. */
     replicated?: {
-      /** Copies that an event must have before its publisher is told that it is kept. Default: `"all"`. */
+      /** Producer acks: the replicas that must store an event before the broker acknowledges it. Default: `"all"`. */
       acknowledge?: "none" | "leader" | "all";
-      /** Time between two questions of the controller, and between two messages of a leader that has nothing to send. From 1ms to 60s. Default: `"500ms"`. */
+      /** Interval of the controller's probes and of an idle leader's heartbeats. Range: 1ms to 60s. Default: `"500ms"`. */
       heartbeat?: string;
-      /** Time that a replica may be behind before it is out of sync, which is checked every half of it. From 10ms to 3600s. Default: `"30s"`. */
+      /** Maximum replica lag: a follower that is behind for longer leaves the ISR. The leader checks twice per period. Range: 10ms to 3600s. Default: `"30s"`. */
       lag?: string;
-      /** Replicas that must be in sync for an event to be taken, if all of them are to have it. From 1 to 7. Default: `2`. */
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while fewer replicas are in sync. Range: 1 to 7. Default: `2`. */
       minimum?: number;
-      /** Replicas, the leader included. A controller beside them decides who leads. From 2 to 7. Default: `3`. */
+      /** Replication factor, including the leader. A separate controller elects the leader. Range: 2 to 7. Default: `3`. */
       replicas?: number;
-      /** Time that the leader may be silent before another one leads. From 2ms to 3600s. Default: `"6s"`. */
+      /** Failover timeout: the controller replaces a leader that has not responded for this long. Range: 2ms to 3600s. Default: `"6s"`. */
       timeout?: string;
-      /** Any replica may lead if none that is in sync is there. What it lacks is lost. Default: `false`. */
+      /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that it lacks are lost. Default: `false`. */
       unclean?: boolean;
-      /** Zones of the processes, in turn, each written `region/zone`; that of the broker if there are none. The controller spans the zones of the replicas and is lost only with a majority of them, unless an entry after those of the replicas places it. */
+      /** Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. One extra entry places the controller. Otherwise the controller spans the replicas' zones and fails only with a majority of them. */
       zones?: string[];
     } | null;
-    /** The topics, by name. No other broker has one of the same name. */
+    /** The topics, by name. Topic names are unique across brokers. */
     topics: Record<string, {
-      /** Moment at which an event counts as done. Default: `"after"`. */
+      /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
       acknowledge?: "before" | "after";
-      /** Deliveries after which an event is put aside, among the dead letters; never if left out. From 1 to 10000. */
+      /** Maximum deliveries of an event before it moves to the dead-letter queue; unlimited if omitted. Range: 1 to 10000. */
       deliveries?: number | null;
-      /** Order of deliveries. Default: `"log"`. */
+      /** Delivery order: a partitioned log or an unordered queue. Default: `"log"`. */
       delivery?: "log" | "queue";
-      /** The processes of each subscriber share out the partitions of the log; any of them gets any event if left out. Each subscriber has `registers` with this broker, so that it knows who is up. */
+      /** Consumer group: each partition is assigned to one instance of the subscriber, which needs `registers` with this broker to send heartbeats. If omitted, any instance may receive any event. */
       group?: {
-        /** Partitions that stop while they are shared out anew. Default: `"all"`. */
+        /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
         rebalance?: "all" | "moved";
-        /** Moment at which events are sent. Default: `"at once"`. */
+        /** Fetch mode: long polling or short polling. Default: `"at once"`. */
         sends?: "at once" | "when asked";
-        /** Time after the last heartbeat of a process until its partitions go to others. From 1ms to 86400s. Default: `"10s"`. */
+        /** Session timeout: the time after a consumer's last heartbeat until its partitions are reassigned. Range: 1ms to 86400s. Default: `"10s"`. */
         session?: string;
       } | null;
-      /** Events that are under way to a subscriber at most: partitions of a log, or messages in flight of a queue. From 1 to 10000. Default: `8`. */
+      /** Partitions of a log, or the maximum number of in-flight messages per subscriber of a queue. Range: 1 to 10000. Default: `8`. */
       parallel?: number;
-      /** Pause before an event that was not acknowledged is delivered again. From 100us to 3600s. Default: `"1s"`. */
+      /** Redelivery delay for an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Time for which an event is kept. Who has not acknowledged it by then never gets it; without limit if left out. From 1ms to 31536000s. */
+      /** Retention period. Older events are deleted even if they were not consumed; unlimited if omitted. Range: 1ms to 31536000s. */
       retention?: string | null;
-      /** Services that subscribe. Each gets every event, whatever becomes of the others. */
+      /** The subscribing services. Each subscriber receives every event, independently of the others. */
       to: string[];
     }>;
-    /** Time of work to take an event. Default: `"100us"`. */
+    /** Service time to accept an event. Default: `"100us"`. */
     work?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Zone of the host, as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Requests that it works on at once. From 1 to 100000. Default: `32`. */
+    /** Threads: the maximum number of requests served concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Time the disk takes to make transactions durable; those that come meanwhile share the next time. Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "table";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** An event for each row, in the same transaction; none if left out. */
+    /** Transactional outbox: writes an event in the same transaction as each row. If omitted, the table publishes no events. */
     outbox?: {
-      /** The relay follows the log of the database instead of looking at a table (change data capture); it looks if left out. */
+      /** Change data capture (CDC): the relay tails the database's write-ahead log. If omitted, the relay polls the outbox table. */
       capture?: {
-        /** Events between two such notes. After a crash, those since the last one are published again. From 1 to 1000000. Default: `100`. */
+        /** Checkpoint interval, in events. After a crash, the events since the last checkpoint are published again. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
-      /** Pause before the relay looks for new events, or tries again. From 100us to 3600s. Default: `"100ms"`. */
+      /** Polling interval of the relay, and its delay before a retry. Range: 100us to 3600s. Default: `"100ms"`. */
       poll?: string;
-      /** The topic. */
+      /** The topic to publish to. */
       publish: string;
-      /** The broker that has the topic. */
+      /** The broker that hosts the topic. */
       to: string;
     } | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time of work for a read. Default: `"1ms"`. */
+    /** Service time of a read. Default: `"1ms"`. */
     read?: string;
-    /** Time of work for a write, before it is made durable. Default: `"1ms"`. */
+    /** Service time of a write, excluding the fsync. Default: `"1ms"`. */
     write?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Zone of the host, as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Events that it works on at once. From 1 to 100000. Default: `32`. */
+    /** Number of threads. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** With `takes`: the topic of the events without which the rule `state` takes nothing; none if left out. */
+    /** With `takes` and the rule `state`: a topic whose event must also arrive before the reservation is made. */
     confirms?: string | null;
-    /** Time the disk takes to make changes durable; those that come meanwhile share the next time. Default: `"1ms"`. */
+    /** Time to flush changes to disk. Changes that arrive during a flush share the next one (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "ledger";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Events that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Maximum number of queued events. The default is unbounded. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and drop policy. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Share of the orders for which it has nothing to take. From 0% to 100%. Default: `"0%"`. */
+    /** Percentage of orders that are rejected, for example as out of stock. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** With `takes`: the topics of the events for which it gives back what it took. */
+    /** With `takes`: the topics whose events release the reservation. */
     returns?: string[];
-    /** How it treats events that come late, early or twice. Default: `"trust"`. */
+    /** How late, early and duplicate events are handled. Default: `"trust"`. */
     rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
-    /** States of an order, which begins in the first. */
+    /** States of an order. The first is the initial state. */
     states?: string[];
-    /** In place of states and transitions, for the usual order: the topic of the events for which it takes one. */
+    /** Shorthand for `states` and `transitions`: the topic whose events make a reservation. */
     takes?: string | null;
-    /** Events with which it tells what it did; none if left out. */
+    /** Events that the ledger publishes about its changes. The default is none. */
     tells?: {
-      /** Pause before the relay looks for new events, or tries again. From 100us to 3600s. Default: `"10ms"`. */
+      /** Polling and retry interval of the outbox relay. Range: 100us to 3600s. Default: `"10ms"`. */
       poll?: string;
-      /** Topic for what was refused; nothing is told if left out. */
+      /** Topic for rejections. By default they are not published. */
       refused?: string | null;
-      /** Topic for what was given back; nothing is told if left out. */
+      /** Topic for releases. By default they are not published. */
       returned?: string | null;
-      /** Topic for what was taken; nothing is told if left out. */
+      /** Topic for reservations. By default they are not published. */
       taken?: string | null;
-      /** The broker that has the topics. */
+      /** Broker that hosts the topics. */
       to: string;
     } | null;
-    /** Effects of events on an order. */
+    /** State transitions that events trigger. */
     transitions?: {
-      /** Its effect. Default: `"nothing"`. */
+      /** Side effect of the transition. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";
-      /** The guard: the states in which it may happen. */
+      /** Guard: the states in which the transition is allowed. */
       from: string[];
-      /** The state after it, also if there was nothing to take. */
+      /** The next state, even if the reservation is rejected. */
       into: string;
       /** Topic of the event. */
       on: string;
     }[];
-    /** Time of work for an event. Default: `"5ms"`. */
+    /** Processing time per event. Default: `"5ms"`. */
     work?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Requests that it works on at once. From 1 to 100000. Default: `64`. */
+    /** Threads: the maximum number of requests in service at once. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
     kind: "limiter";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** The limit, by rate or by window. */
+    /** The rate limiting algorithm: a bucket or a window. */
     limit?: {
-      /** Calls that may pass at once after a quiet time. From 1 to 1000000. Default: `10`. */
+      /** Bucket size: the largest burst after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
       by: "token-bucket";
-      /** Calls a second. From 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Refill rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
-      /** Time that a call may wait for its turn; it is refused at once if that would take longer. From 0s to 3600s. Default: `"0s"`. */
+      /** Maximum wait for a token. A request that would wait longer is rejected immediately. Range: 0s to 3600s. Default: `"0s"`. */
       wait?: string;
     } | {
       by: "leaky-bucket";
-      /** Calls that may wait; more are refused. From 0 to 1000000. Default: `100`. */
+      /** Maximum number of waiting requests. Further requests are rejected. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
-      /** Calls a second. From 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Drain rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
     } | {
       by: "fixed-window";
-      /** Calls in a window. From 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. From 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-log";
-      /** Calls in a window. From 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. From 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-window";
-      /** Calls in a window. From 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. From 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "aimd";
-      /** Calls at once at first. From 1 to 100000. Default: `20`. */
+      /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
-      /** The greatest limit. From 1 to 100000. Default: `200`. */
+      /** Maximum concurrency limit. Range: 1 to 100000. Default: `200`. */
       max?: number;
-      /** The least limit. From 1 to 100000. Default: `1`. */
+      /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** A call that takes longer is as bad as one that fails. From 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "gradient";
-      /** Calls at once at first. From 1 to 100000. Default: `20`. */
+      /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
-      /** The greatest limit. From 1 to 100000. Default: `200`. */
+      /** Maximum concurrency limit. Range: 1 to 100000. Default: `200`. */
       max?: number;
-      /** The least limit. From 1 to 100000. Default: `1`. */
+      /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** A call that takes longer is as bad as one that fails. From 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "throttle";
-      /** Calls for each one that is accepted, before any is refused. From 1 to 100. Default: `2.0`. */
+      /** Number of requests allowed per accepted request before throttling starts. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
-      /** Time for which calls and their answers count. From 100ms to 3600s. Default: `"120s"`. */
+      /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     };
-    /** Each key has the limit for itself, as where keys are customers. Default: `false`. */
+    /** Applies the limit to each key separately, for example per customer. Default: `false`. */
     per_key?: boolean;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$50"`. */
+    /** Monthly price. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time of work for a request. Default: `"200us"`. */
+    /** Service time per request. Default: `"200us"`. */
     work?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Amount that each step takes or gives, in dollars. From 1 to 1000000. Default: `100`. */
+    /** Amount of each debit or credit, in dollars. Range: 1 to 1000000. Default: `100`. */
     amount?: number;
-    /** All steps of a saga are ordered at once, and compensated at once where one fails, instead of one after the other. Default: `false`. */
+    /** Runs all steps of a saga, and their compensations, in parallel instead of in sequence. Default: `false`. */
     at_once?: boolean;
-    /** Attempts of an action before the saga turns back. From 1 to 100. Default: `5`. */
+    /** Attempts per step before the transaction is compensated or aborted. Range: 1 to 100. Default: `5`. */
     attempts?: number;
-    /** Attempts of a compensation before the saga is given up and left to a person; without limit if left out. From 1 to 1000. */
+    /** Attempts per compensation before the saga is abandoned. The default is unlimited. Range: 1 to 1000. */
     compensations?: number | null;
-    /** Requests that it works on at once; one holds its slot until its saga has ended. From 1 to 100000. Default: `256`. */
+    /** Number of threads. A request holds its thread until its transaction ends. Range: 1 to 100000. Default: `256`. */
     concurrency?: number;
-    /** Processes of a coordinator of two-phase commit, which agree on its log by Raft: if the one that leads is gone, the next knows what was decided. From 1 to 7. Default: `1`. */
+    /** Replicas of a 2PC coordinator. They share a Raft log, so a new leader knows every decision. Range: 1 to 7. Default: `1`. */
     copies?: number;
-    /** Time the disk takes to make the log of the sagas durable. Default: `"1ms"`. */
+    /** Time to flush the transaction log to disk. Default: `"1ms"`. */
     fsync?: string;
     kind: "orchestrator";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Time from the beginning of a saga until it turns back, however far it is; without limit if left out. From 1ms to 86400s. */
+    /** Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline. Range: 1ms to 86400s. */
     limit?: string | null;
-    /** The longest such wait. From 1ms to 3600s. Default: `"30s"`. */
+    /** Maximum timeout of an attempt. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of the process a month. From $0 to $1000000. Default: `"$50"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** How all of them happen or none: compensated where one fails, or promised by all before any is done. Default: `"saga"`. */
+    /** Protocol that makes the steps atomic. Default: `"saga"`. */
     protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Maximum number of queued requests. The default is unbounded. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and drop policy. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Participants among which the accounts are divided, by the remainder of their numbers, for two-phase commit. A step that names one of them goes to the one that has its account: the key of the request for the first step, any account for the others. */
+    /** Participants that share the accounts by modulo hashing (2PC only). A step that names a shard goes to the shard of its account: the request's key for the first step, and a random account for the others. */
     shards?: string[];
-    /** Steps of a saga, in order: `{"debit": node}` takes the amount, `{"credit": node}` gives it, `{"action": node}` does something that moves no money. */
+    /** Steps in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and `{"action": node}` moves no money. */
     steps: ({
       debit: string;
     } | {
@@ -1785,92 +1828,92 @@ export type Scenario = {
     } | {
       action: string;
     })[];
-    /** Wait for the answer to the first attempt; twice as long for each further one, and up to half more. From 1ms to 3600s. Default: `"1s"`. */
+    /** Timeout of the first attempt. It doubles with each retry, plus up to 50 % jitter. Range: 1ms to 3600s. Default: `"1s"`. */
     timeout?: string;
-    /** Time of work for a request, before its saga begins. Default: `"1ms"`. */
+    /** Processing time before a transaction starts. Default: `"1ms"`. */
     work?: string;
-    /** Zone the orchestrator is in, written `region/zone`. Default: `"home/a"`. */
+    /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Number of accounts. The key of a request, modulo this, is its account. From 1 to 100000. Default: `100`. */
+    /** Number of accounts. A request uses its key modulo this number. Range: 1 to 100000. Default: `100`. */
     accounts?: number;
-    /** Balance of each account at the start, in dollars. A debit without cover is refused. From 0 to 1000000000. Default: `1000000`. */
+    /** Initial balance of each account, in dollars. A debit that would overdraw the account is rejected. Range: 0 to 1000000000. Default: `1000000`. */
     balance?: number;
-    /** Service that it calls after that work, with a write, before it promises: if the call fails, it votes no. An abort does not undo what the service did. Not for sagas. */
+    /** Service that receives a write before the participant votes. If the call fails, the participant votes no. An abort does not undo the call. Not supported for sagas. */
     call?: string | null;
-    /** Time the disk takes to make what was done durable, unless it has a store. Default: `"1ms"`. */
+    /** Time to flush the log to disk, unless `store` is set. Default: `"1ms"`. */
     fsync?: string;
     kind: "participant";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of the process a month. From $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Share of the sagas whose action it refuses though the account would allow it. From 0% to 100%. Default: `"0%"`. */
+    /** Percentage of steps that are rejected regardless of the balance. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** Store that keeps its log in the place of its disk. Promises and commits wait for the store, and after a restart it knows only what the store returns. A call that fails is made again after the timeout of the coordinator; one without a timeout of its own waits for ever for a host that was down. Not for sagas. */
+    /** Store that holds the participant's log instead of its local disk. Votes and commits wait for the store, and recovery reads from it. Failed calls are retried after the coordinator's timeout; without a call timeout, a call to a failed host waits forever. Not supported for sagas. */
     store?: string | null;
-    /** Time of work for an order, before what it does is made durable. Default: `"1ms"`. */
+    /** Processing time per command, before the disk write. Default: `"1ms"`. */
     work?: string;
-    /** Zone the participant is in, written `region/zone`. Default: `"home/a"`. */
+    /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Conditions that each row should meet at the end of the run, where several transactions belong together. Rows whose last request has not ended are left out. */
+    /** Invariants that every row must satisfy at the end of the run, for operations that span several transactions. Rows with an unfinished request are skipped. */
     at_rest?: string[];
-    /** Transactions that it works on at once; one that waits for a lock holds its place. From 1 to 100000. Default: `100`. */
+    /** Threads: the maximum number of concurrent transactions, including those waiting for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
-    /** Limits the connections to one process, and says what each costs; without limit, and free, if left out. */
+    /** Connection limit and per-connection cost. If omitted, connections are unlimited and free. */
     connections?: {
-      /** The most connections at once, used or not (`max_connections`). Others are refused. From 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time of work for each that is opened, in one of its slots. Default: `"5ms"`. */
+      /** Processing time to open one connection. It occupies a thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Aborts transactions that come under a lock that somebody else has got since, by their tokens (fencing). Default: `false`. */
+    /** Fencing tokens: aborts a transaction whose lock has since been granted to another holder. Default: `false`. */
     fencing?: boolean;
-    /** Time the disk takes to make commits durable. Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
     fsync?: string;
-    /** How far transactions are kept from noticing each other. Default: `"serializable"`. */
+    /** Transaction isolation level. Default: `"serializable"`. */
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
     kind: "database";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
-    /** Requests that may wait for a place; without limit if left out. From 0 to 10000000. */
+    /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of rows. The key of a request, modulo this, is its row. From 1 to 100000. Default: `1`. */
+    /** Number of rows. A request's key modulo this number selects its row. Range: 1 to 100000. Default: `1`. */
     rows?: number;
-    /** Conditions that each row should meet after every commit, such as `a + b >= 0`. They are judged, not enforced. */
+    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. They are checked but not enforced. */
     rules?: string[];
-    /** Time of work for a statement. Default: `"200us"`. */
+    /** Service time of a statement. Default: `"200us"`. */
     statement?: string;
-    /** The transactions that callers may ask for, by name, each statement by statement. */
+    /** The available transactions, by name, each as a list of statements. */
     transactions: Record<string, ({
       read: string[];
     } | {
@@ -1878,316 +1921,332 @@ export type Scenario = {
     } | {
       write: Record<string, string>;
     } | {
-      /** Time that passes while the transaction is open, such as that of a caller who computes. */
+      /** Time spent with the transaction open, such as application think time. */
       work: string;
     })[]>;
-    /** The columns of a row, each with its whole number at the start. */
+    /** The columns, each with its initial integer value. */
     values: Record<string, number>;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Zone of the host, as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Requests that it works on at once; those that wait for a lock are not among them. From 1 to 100000. Default: `64`. */
+    /** Number of threads. A request that waits for a lock does not hold one. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
     kind: "locks";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Time after which a lock expires if its owner does not give it back, by the clock here. Others get it then, whether the owner has crashed or is only slow. From 1ms to 3600s. Default: `"5s"`. */
+    /** Lease duration, by the lock service's clock. An unreleased lock then expires, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
     lease?: string;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Maximum number of queued requests. The default is unbounded. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and drop policy. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time of work for a request. Default: `"200us"`. */
+    /** Processing time per request. Default: `"200us"`. */
     work?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Share of the events that its code adds twice to the balance: a bug. The events themselves are right. From 0% to 100%. Default: `"0%"`. */
+    /** Injected bug: the percentage of events that are applied twice to the balance. The stored events remain correct. Range: 0% to 100%. Default: `"0%"`. */
     bug?: string;
-    /** Requests that it works on at once. From 1 to 100000. Default: `32`. */
+    /** Threads: the maximum number of requests served concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Time the disk takes to make events durable; those that come meanwhile share the next time. Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "event-store";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time of work for a read. Default: `"1ms"`. */
+    /** Service time of a read. Default: `"1ms"`. */
     read?: string;
-    /** Time to replay one event after a restart. It serves no request until that is done. From 0s to 1s. Default: `"100us"`. */
+    /** Time to replay one event after a restart. The store serves no requests until the replay ends. Range: 0s to 1s. Default: `"100us"`. */
     replay?: string;
-    /** Time to write one entity to a snapshot, or to read it again after a restart. Events that come while a snapshot is written wait for the disk. From 0s to 1s. Default: `"20us"`. */
+    /** Time to write one entity to a snapshot, or to load it after a restart. Appends wait while a snapshot is written. Range: 0s to 1s. Default: `"20us"`. */
     save?: string;
-    /** Events after which it writes a snapshot of the state of all entities; never if left out. From 1 to 1000000. */
+    /** Snapshot interval, in events. A snapshot holds the state of all entities. If omitted, no snapshots are written. Range: 1 to 1000000. */
     snapshots?: number | null;
-    /** The snapshot from which it begins after a restart. Default: `"same-code"`. */
+    /** Which snapshots the event store may load after a restart. Default: `"same-code"`. */
     trusts?: "same-code" | "any";
-    /** Time of work for a write, before it is made durable. Default: `"1ms"`. */
+    /** Service time of a write, excluding the fsync. Default: `"1ms"`. */
     write?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Zone of the host, as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Time of work for each event. One process takes one after the other, and they need no slot. Default: `"100us"`. */
+    /** Time to apply one event. An instance applies events sequentially, without using a request thread. Default: `"100us"`. */
     apply?: string;
-    /** Events that it asks for at once. From 1 to 100000. Default: `100`. */
+    /** Maximum number of events fetched per poll. Range: 1 to 100000. Default: `100`. */
     batch?: number;
-    /** Moment of the run from which it is rebuilt after a flush, or a crash that takes its state: at its first look from then on it saves its state and position to its disk, and later replays only the events after them. From the first event if left out. From 0s to 86400s. */
+    /** Time at which the projection saves a checkpoint of its state and offset, at its next poll. A rebuild after a flush or crash replays only later events. If omitted, a rebuild replays the whole log. Range: 0s to 86400s. */
     checkpoint?: string | null;
-    /** Requests that one process works on at once. From 1 to 100000. Default: `32`. */
+    /** Threads: the maximum number of concurrent requests per instance. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** The event store. */
+    /** The event store to read from. */
     follows: string;
-    /** Storage of its state. Default: `"disk"`. */
+    /** Where the projection stores its state. Default: `"disk"`. */
     keeps?: "disk" | "memory";
     kind: "projection";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Pause before it asks for new events, once it has seen all. From 100us to 3600s. Default: `"100ms"`. */
+    /** Polling interval once the projection has caught up. Range: 100us to 3600s. Default: `"100ms"`. */
     poll?: string;
-    /** Price of one process a month. From $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price per instance. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
-    /** Requests that may wait for a slot in one process; without limit if left out. From 0 to 10000000. */
+    /** Maximum queue length per instance; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time of work for a read. Default: `"1ms"`. */
+    /** Service time of a read. Default: `"1ms"`. */
     read?: string;
-    /** Number of processes. Each follows the events on its own. From 1 to 1000. Default: `1`. */
+    /** Number of instances. Each instance reads the log independently. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
-    /** Time that it waits for them before it asks again. From 100us to 3600s. Default: `"1s"`. */
+    /** Timeout of a poll, after which the poll is repeated. Range: 100us to 3600s. Default: `"1s"`. */
     timeout?: string;
-    /** Zones of the processes, in turn, each written `region/zone`. */
+    /** Zones, as `region/zone`, assigned to the instances round-robin. */
     zones?: string[];
   } | {
-    /** Requests that one process works on at once. From 1 to 100000. Default: `64`. */
+    /** Threads: the maximum number of concurrent requests per instance. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** How they notice that one of them has failed. */
+    /** The failure detector. */
     detector?: {
       by: "timeout";
-      /** The longest silence that raises no suspicion. From 1ms to 3600s. Default: `"3s"`. */
+      /** Time without a heartbeat after which a member is suspected. Range: 1ms to 3600s. Default: `"3s"`. */
       timeout?: string;
     } | {
       by: "phi";
-      /** The least standard deviation that pauses are assumed to have. From 0s to 3600s. Default: `"100ms"`. */
+      /** Minimum standard deviation assumed for heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
-      /** How unlikely: one time in 10 for 1, in 1000 for 3, in 100 million for 8. From 0.1 to 100. Default: `8.0`. */
+      /** Suspicion threshold. Phi 1 corresponds to a probability of 1 in 10, phi 3 to 1 in 1,000, and phi 8 to 1 in 100 million. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
-      /** Pauses that are remembered. From 2 to 10000. Default: `100`. */
+      /** Number of heartbeat intervals in the sliding window. Range: 2 to 10000. Default: `100`. */
       window?: number;
     } | {
       by: "probe";
-      /** Questions in a row without an answer that raise suspicion. From 1 to 1000. Default: `3`. */
+      /** Failure threshold: consecutive failed probes after which a member is suspected. Range: 1 to 1000. Default: `3`. */
       failures?: number;
-      /** Answers in a row that end it. From 1 to 1000. Default: `1`. */
+      /** Success threshold: consecutive successful probes that clear the suspicion. Range: 1 to 1000. Default: `1`. */
       successes?: number;
-      /** Time limit for an answer; no longer than the interval. From 1ms to 3600s. Default: `"500ms"`. */
+      /** Probe timeout; at most the interval. Range: 1ms to 3600s. Default: `"500ms"`. */
       timeout?: string;
     } | {
       by: "swim";
-      /** Number of others that are asked. From 0 to 100. Default: `3`. */
+      /** Number of members asked to send an indirect ping. Range: 0 to 100. Default: `3`. */
       helpers?: number;
-      /** All others are asked in turn, in an order that is drawn anew each time; else each time any one. Default: `true`. */
+      /** Pings members round-robin, reshuffling the order for each round. Otherwise each target is chosen at random. Default: `true`. */
       in_turn?: boolean;
-      /** Time that an answer may take before others are asked to ask; less than the interval. From 1ms to 3600s. Default: `"300ms"`. */
+      /** Timeout of a direct ping, after which indirect pings are requested; less than the interval. Range: 1ms to 3600s. Default: `"300ms"`. */
       timeout?: string;
     };
-    /** Time for which a process is only suspected before it counts as failed. If it shows meanwhile that it is up, there is no alarm. From 0s to 3600s. Default: `"0s"`. */
+    /** Suspicion timeout: how long a member is suspected before it is declared failed. A message from the member clears the suspicion. Range: 0s to 3600s. Default: `"0s"`. */
     grace?: string;
-    /** Time between two heartbeats, or two questions. From 1ms to 3600s. Default: `"1s"`. */
+    /** Interval between heartbeats or probes. Range: 1ms to 3600s. Default: `"1s"`. */
     interval?: string;
     kind: "cluster";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price of one process a month. From $0 to $1000000. Default: `"$50"`. */
+    /** Monthly price per instance. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** Requests that may wait for a slot in one process; without limit if left out. From 0 to 10000000. */
+    /** Maximum queue length per instance; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of processes. From 2 to 100. Default: `5`. */
+    /** Number of members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
-    /** All begin their intervals when they start; else each begins at a moment of its own. Default: `false`. */
+    /** Aligns the intervals of all members with their start. Otherwise each member starts at a random offset. Default: `false`. */
     together?: boolean;
-    /** Time of work for a request. Default: `"1ms"`. */
+    /** Service time of a request. Default: `"1ms"`. */
     work?: string;
-    /** Zones of the processes, in turn, each written `region/zone`. */
+    /** Zones, as `region/zone`, assigned to the instances round-robin. */
     zones?: string[];
   } | {
-    /** Requests that it works on at once. From 1 to 100000. Default: `64`. */
+    /** Threads: the maximum number of requests served concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
     kind: "registry";
-    /** The name shown in the diagram; the name of the node if left out. */
+    /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Place of the node in the diagram; chosen automatically if left out. */
+    /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
-      /** Column, from the left. From 0 to 100. */
+      /** Column, from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. From 0 to 100. */
+      /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Price a month. From $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Requests that may wait for a slot; without limit if left out. From 0 to 10000000. */
+    /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Order of the queue, and whom it drops. */
+    /** Queue discipline and load shedding. */
     queueing?: {
-      /** Sends away requests that have waited too long while the queue stands; none if left out. */
+      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** Time that waits may stay above it. From 100us to 600s. Default: `"100ms"`. */
+        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Acceptable wait. From 10us to 60s. Default: `"5ms"`. */
+        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
-      /** Order in which requests get a slot. Default: `"fifo"`. */
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time for which a process is listed after its last heartbeat. From 1ms to 86400s. Default: `"10s"`. */
+    /** Time to live (TTL): how long an instance stays registered after its last heartbeat. Range: 1ms to 86400s. Default: `"10s"`. */
     ttl?: string;
-    /** Time of work for a request. Default: `"200us"`. */
+    /** Service time of a request. Default: `"200us"`. */
     work?: string;
-    /** Zone of its host, written `region/zone`. Default: `"home/a"`. */
+    /** Zone of the host, as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   }>;
-  /** Objectives that should hold. */
+  /** SLOs (service level objectives) that the run must meet. */
   objectives?: {
-    /** A sentence such as `availability >= 99.9%`, `p99 <= 250ms`, or the name of a verdict. */
+    /** The SLO, such as `availability >= 99.9%` or `p99 <= 250ms`, or the name of a verdict. */
     want: string;
   }[];
-  /** Types of requests that clients may send and services may tell apart, by name. */
+  /** Request types that clients can send and services can handle separately, by name. */
   requests?: Record<string, {
-    /** Operation of such a request. Default: `"read"`. */
+    /** Whether the request reads or writes. Default: `"read"`. */
     does?: "read" | "write";
-    /** Number of keys. From 1 to 1000000. Default: `1000`. */
+    /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
     keys?: number;
-    /** Priority in a queue that is ordered by it: greater ones go first. From 0 to 9. Default: `0`. */
+    /** Priority in a priority queue. Higher values are served first. Range: 0 to 9. Default: `0`. */
     priority?: number;
-    /** Weight among the types of requests that a client sends. From 0 to 1000000. Default: `1.0`. */
+    /** Relative weight of this type among a client's requests. Range: 0 to 1000000. Default: `1.0`. */
     share?: number;
-    /** Skew of the keys, the exponent of Zipf's law: 0 is uniform, 1 is typical of the web. From 0 to 5. Default: `0.0`. */
+    /** Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
     skew?: number;
-    /** Cost of a stale answer to such a read, such as the refund to somebody who was charged the old price. From $0 to $1000000. Default: `"$0"`. */
+    /** Cost of one stale read, such as a refund to a customer who was charged an old price. Range: $0 to $1000000. Default: `"$0"`. */
     stale_cost?: string;
   }>;
-  /** Story that the page tells about it. */
+  /** The explanation that the page shows with the lab. */
   story?: {
-    /** The lesson, in one or two sentences. Default: `""`. */
+    /** The lab's introduction: the pattern, what goes wrong and what to look at. Default: `""`. */
     claim?: string;
-    /** Moments worth seeing. */
+    /** Notable events, marked on the timeline. */
     cues?: {
-      /** Its moment. From 0s to 86400s. */
+      /** Time of the event. Range: 0s to 86400s. */
       at: string;
-      /** Event of that moment. */
+      /** Duration of the event. Playback slows down so that it takes a few seconds. Range: 0s to 86400s. */
+      lasts?: string | null;
+      /** A short description of the event. */
       says: string;
     }[];
-    /** Things that are not modelled. */
+    /** Names of the one to three controls that an embed shows. */
+    embed_controls?: string[];
+    /** The figure that is shown first, such as `consensus` or `queue:app`; `diagram` is the architecture diagram. Default: `"diagram"`. */
+    figure?: string;
+    /** Search terms: synonyms, abbreviations and product names. */
+    keywords?: string[];
+    /** Aspects of real systems that the lab does not model. */
     not_modelled?: string[];
-    /** Its source. Default: `""`. */
+    /** The instant that is shown first. The default is half a second after the first cue. Range: 0s to 86400s. */
+    opens_at?: string | null;
+    /** The source that the lab is based on. Default: `""`. */
     source?: string;
-    /** A table of its source, beside what is measured. */
+    /** A comparison table from the lab's source, shown beside measured values. */
     table?: {
-      /** Properties that are compared. */
+      /** The properties to compare. */
       columns: {
-        /** The metric that measures it. */
+        /** Id of the metric that measures the property. */
         metric: string;
-        /** Its title, in the words of the source. */
+        /** The column title, as in the source. */
         name: string;
       }[];
-      /** The choices. */
+      /** The designs to compare. */
       rows: {
-        /** Measured values on the default seed, by column. */
+        /** The measured value for each column, with the default seed. */
         measured: string[];
-        /** Its name in the source. */
+        /** The design's name in the source. */
         name: string;
-        /** Words of the source, by column. */
+        /** The source's statement for each column. */
         says: string[];
-        /** Values of controls or paths that differ from the lab's. */
+        /** The settings that select this design, by control name or path. */
         set?: Record<string, unknown>;
       }[];
     } | null;
-    /** Things to try, in their order. */
+    /** Ids of the metrics to show as tiles, the most important first. An embed shows the first three. */
+    tiles?: string[];
+    /** Things to try, in order. */
     tries?: (string | {
-      /** Moment that the cursor goes to; evidence that is opened has one of its own. From 0s to 86400s. */
+      /** The answer to its question, revealed after trying. Default: `""`. */
+      answer?: string;
+      /** The time to move the cursor to. Opening a verdict's evidence overrides it. Range: 0s to 86400s. */
       at?: string | null;
-      /** The step to try and the effect to look at, in words. */
+      /** The figure to switch to; the default keeps the current one. */
+      figure?: string | null;
+      /** What to try and what to look at. */
       says: string;
-      /** Values of controls or paths that differ from the lab's. */
+      /** Settings to apply, by control name or path. */
       set?: Record<string, unknown>;
-      /** Parts of the page that are opened or pointed at. Each metric changes by what is set; each verdict changes or has evidence. */
+      /** Parts of the page to open or highlight. Each listed metric must change, and each verdict must change or have evidence. */
       shows?: ({
         metric: string;
       } | {
@@ -2198,83 +2257,83 @@ export type Scenario = {
         select: string;
       })[];
     })[];
-    /** Things to watch. Default: `""`. */
+    /** What to watch during playback. Default: `""`. */
     watch?: string;
   };
-  /** Title. Default: `"Untitled"`. */
+  /** Title of the scenario. Default: `"Untitled"`. */
   title?: string;
-  /** Version of the format. From 1 to 1. */
+  /** Version of the scenario format. Range: 1 to 1. */
   v: number;
-  /** Requests that come in this first part are not measured. From 0s to 86400s. Default: `"0s"`. */
+  /** Warm-up period: requests that arrive in this first part of the run are not measured. Range: 0s to 86400s. Default: `"0s"`. */
   warm_up?: string;
-  /** Load of each client, by its name. */
+  /** The workload of each client, by client name. */
   workload: Record<string, {
-    /** How requests are spaced. Default: `"poisson"`. */
+    /** The arrival process: evenly spaced or Poisson. Default: `"poisson"`. */
     arrivals?: "constant" | "poisson";
     loop: "open";
-    /** Operations and keys. */
+    /** The read/write mix and the key distribution. */
     mix?: {
-      /** The first of the keys that the client asks for, also by types of requests: clients may have ranges of their own. From 0 to 1000000. Default: `0`. */
+      /** The first key of this client's key range, for all request types. Use it to give clients separate ranges. Range: 0 to 1000000. Default: `0`. */
       first?: number;
-      /** Number of keys. From 1 to 1000000. Default: `1000`. */
+      /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
-      /** Share of requests that are reads; the rest are writes. From 0% to 100%. Default: `"80%"`. */
+      /** Percentage of requests that are reads. The rest are writes. Range: 0% to 100%. Default: `"80%"`. */
       reads?: string;
-      /** Names of the types of requests that the client sends, by their shares; if empty, plain reads and writes. */
+      /** The request types that the client sends, in proportion to their weights. If empty, it sends plain reads and writes. */
       requests?: string[];
-      /** Skew of the keys, the exponent of Zipf's law: 0 is uniform, 1 is typical of the web. From 0 to 5. Default: `0.0`. */
+      /** Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
     };
-    /** A rate that changes steadily to another. */
+    /** Changes the request rate linearly to a new value. */
     ramp?: {
-      /** Start of the ramp. From 0s to 86400s. Default: `"0s"`. */
+      /** Start of the ramp. Range: 0s to 86400s. Default: `"0s"`. */
       at?: string;
-      /** Duration of the ramp. From 1ms to 86400s. Default: `"10s"`. */
+      /** Duration of the ramp. Range: 1ms to 86400s. Default: `"10s"`. */
       over?: string;
-      /** Rate at the end of the ramp, kept from then on. From 0.001/s to 1000000/s. Default: `"300/s"`. */
+      /** Request rate at the end of the ramp and afterwards. Range: 0.001/s to 1000000/s. Default: `"300/s"`. */
       to?: string;
     } | null;
-    /** Requests a second. From 0.001/s to 1000000/s. Default: `"100/s"`. */
+    /** Request rate. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
     rate?: string;
-    /** A burst at another rate. */
+    /** A traffic spike: a different request rate for a limited time. */
     spike?: {
-      /** Start of the spike. From 0s to 86400s. Default: `"10s"`. */
+      /** Start of the spike. Range: 0s to 86400s. Default: `"10s"`. */
       at?: string;
-      /** Duration of the spike. From 1ms to 86400s. Default: `"5s"`. */
+      /** Duration of the spike. Range: 1ms to 86400s. Default: `"5s"`. */
       lasts?: string;
-      /** Rate during the spike. From 0.001/s to 1000000/s. Default: `"500/s"`. */
+      /** Rate during the spike. Range: 0.001/s to 1000000/s. Default: `"500/s"`. */
       rate?: string;
     } | null;
-    /** Node that the requests go to. */
+    /** The node that receives the requests. */
     to: string;
-    /** Number of users whom the requests come from, each from one of them by chance. Without it each comes from somebody new, who has seen and written nothing before. From 1 to 100000. */
+    /** Number of returning users; each request comes from a random one. If omitted, each request comes from a new user with no session history. Range: 1 to 100000. */
     users?: number | null;
   } | {
-    /** Operations of each user, in this order and again from the start; if empty, reads and writes by chance as the mix says. */
+    /** A sequence of operations that each user repeats. If empty, operations are drawn from `mix`. */
     journey?: ("read" | "write")[];
     loop: "closed";
-    /** Operations and keys. */
+    /** The read/write mix and the key distribution. */
     mix?: {
-      /** The first of the keys that the client asks for, also by types of requests: clients may have ranges of their own. From 0 to 1000000. Default: `0`. */
+      /** The first key of this client's key range, for all request types. Use it to give clients separate ranges. Range: 0 to 1000000. Default: `0`. */
       first?: number;
-      /** Number of keys. From 1 to 1000000. Default: `1000`. */
+      /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
-      /** Share of requests that are reads; the rest are writes. From 0% to 100%. Default: `"80%"`. */
+      /** Percentage of requests that are reads. The rest are writes. Range: 0% to 100%. Default: `"80%"`. */
       reads?: string;
-      /** Names of the types of requests that the client sends, by their shares; if empty, plain reads and writes. */
+      /** The request types that the client sends, in proportion to their weights. If empty, it sends plain reads and writes. */
       requests?: string[];
-      /** Skew of the keys, the exponent of Zipf's law: 0 is uniform, 1 is typical of the web. From 0 to 5. Default: `0.0`. */
+      /** Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
     };
-    /** Number of requests that each user sends; without end if left out. From 1 to 1000000000. */
+    /** Number of requests that each user sends. Unlimited if omitted. Range: 1 to 1000000000. */
     requests?: number | null;
-    /** Time a user thinks between an answer and the next request. Default: `"100ms"`. */
+    /** Think time: the pause between a response and the user's next request. Default: `"100ms"`. */
     think?: string;
-    /** Node that the requests go to. */
+    /** The node that receives the requests. */
     to: string;
-    /** True if each read names the last write of its user that was confirmed. A projection answers once it shows that one; others take no notice. Default: `false`. */
+    /** Read-your-writes tokens: each read carries the user's last acknowledged write, and a projection waits until it has applied that write. Other nodes ignore the token. Default: `false`. */
     tokens?: boolean;
-    /** Number of users. From 1 to 100000. Default: `10`. */
+    /** Number of concurrent users. Range: 1 to 100000. Default: `10`. */
     users?: number;
   }>;
 };
@@ -2295,43 +2354,43 @@ export type Step = {
 } | {
   fail: Record<string, string>;
 } | {
-  /** The steps that follow where one of those fails. Without any the handler goes on as if nothing had failed. */
+  /** The steps that run if a tried step fails. If empty, the failure is ignored. */
   else?: Step[];
-  /** The steps that are tried. */
+  /** The steps to try. */
   try: Step[];
 } | {
-  /** The cache. */
+  /** The cache to use. */
   cached: string;
-  /** The steps that find the value, or write it. What a read finds is put into the cache. */
+  /** The steps that run on a cache miss or a write. The result of a read is stored in the cache. */
   load: Step[];
-  /** Fate of the cached value after a write. Default: `"invalidate"`. */
+  /** What a write does to the cached value. Default: `"invalidate"`. */
   on_write?: "invalidate" | "event" | "update" | "nothing";
 } | {
-  /** Calls at once. From 1 to 1000. Default: `10`. */
+  /** Number of parallel calls. Range: 1 to 1000. Default: `10`. */
   calls?: number;
-  /** The node. */
+  /** The node to call. */
   fan_out: string;
-  /** Answers that are enough to go on; all if left out, or if more than there are calls. What is missing then makes the answer a partial one, which counts as a fallback. From 0 to 1000. */
+  /** Number of responses required to continue; all of them if omitted or larger than `calls`. A partial result counts as a fallback. Range: 0 to 1000. */
   need?: number | null;
-  /** Time to wait for all answers before fewer are enough; none if left out. From 10us to 3600s. */
+  /** How long to wait for all responses before `need` of them suffice. If omitted, the handler continues as soon as it has enough. Range: 10us to 3600s. */
   within?: string | null;
 } | {
-  /** The steps. After them the lock is given back, whether they succeed or not. A crash gives nothing back, nor does a deadline that ends the handler. */
+  /** The steps to run. The lock is released afterwards, even if they fail, but not after a crash or an expired deadline. */
   do: Step[];
   /** The lock service. */
   locked: string;
 } | {
-  /** The database. */
+  /** The database that runs the transaction. */
   at: string;
   /** Name of the transaction, as the database declares it. */
   transaction: string;
 } | {
-  /** The handler goes on when the broker has the event, and fails if the broker does not say so. Default: `true`. */
+  /** Waits for the broker's acknowledgement, and fails the handler without it. Default: `true`. */
   confirmed?: boolean;
-  /** The topic. */
+  /** The topic to publish to. */
   publish: string;
-  /** The broker that has the topic. */
+  /** The broker that hosts the topic. */
   to: string;
-  /** The event goes with the acknowledgement of the one that is handled: the broker takes both or neither, and nobody sees it before (a transaction from read to write). Only for an answer to what the same broker has delivered. Default: `false`. */
+  /** Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must come from the same broker. Default: `false`. */
   transactional?: boolean;
 };
