@@ -130,11 +130,11 @@ async function timed(page, act) {
   return [0.5, 0.95].map((share) => milliseconds(quantile(times, share))).join(", ");
 }
 
-/** The name of the first slider that the lab itself defines: the same in every build, wherever the page places it. */
+/** The name of the first slider that the lab itself defines: the same in every build, wherever the page places it. Else the standard latency slider. */
 async function firstLabSlider(page, lab) {
   const { controls } = JSON.parse(readFileSync(path.join(SITE, "labs", `${lab}.json`), "utf8"));
-  for (const { name } of controls) if (await slider(page, name).count()) return name;
-  throw new Error(`the lab ${lab} defines no slider`);
+  for (const name of [...controls.map((one) => one.name), "global.latency"]) if (await slider(page, name).count()) return name;
+  throw new Error(`the lab ${lab} has no slider`);
 }
 
 /** One row of a lab: the times of two drags, around the lab's own value and over all values, and how fast its worker went. */

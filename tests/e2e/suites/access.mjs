@@ -1,7 +1,7 @@
 // Accessibility: axe on every lab, and the keyboard alone.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, button, cards, cursor, dialog, labs, node, timeline, violations } from "../page.mjs";
+import { BUTTON, LAB, button, cards, cursor, diagram, dialog, labs, node, timeline, violations } from "../page.mjs";
 
 function none(found) {
   if (found.length) assert.fail(found.join("\n"));
@@ -17,6 +17,10 @@ async function half(world, colorScheme, from) {
     await page.goto(world.address(`?lab=${lab}`));
     await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
     found.push(...(await violations(page)).map((sentence) => `${lab}: ${sentence}`));
+    if (await diagram(page).count()) continue;
+    await button(page, "Architecture diagram").click();
+    await diagram(page).waitFor();
+    found.push(...(await violations(page, ".main > .diagram")).map((sentence) => `${lab}, diagram: ${sentence}`));
   }
   none(found);
 }
@@ -51,7 +55,7 @@ export const tests = {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, /^edit$/i).click();
     await node(page, "app").click({ position: { x: 20, y: 12 } });
-    await button(page, "As text").click();
+    await button(page, "Edit as JSON").click();
     none(await violations(page));
   },
 

@@ -35,6 +35,7 @@ export const tests = {
   "a drag across the slider ends with its last value": async (world) => {
     const page = await world.open(`?lab=${LAB}&${CONTROL.name}=${CONTROL.high}`);
     await afterRun(page, async () => {
+      await slider(page, CONTROL.name).scrollIntoViewIfNeeded();
       const box = await slider(page, CONTROL.name).boundingBox();
       const y = box.y + box.height / 2;
       await page.mouse.move(box.x + box.width - 8, y);

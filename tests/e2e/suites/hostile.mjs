@@ -15,35 +15,35 @@ const quorum = (parts) => ({ kind: "store", replication: { mode: "quorum", repli
 
 /** Files by name: what they hold, and what the page has to say about where, what was found and what is allowed. */
 const FILES = {
-  "ten megabytes": [() => scenario((it) => (it.title = "a".repeat(10_000_000))), /found a file of 100\d{5} bytes, allowed are 2000000/],
-  "nothing at all": [() => "", /this is not JSON: EOF/],
-  "half a file": [() => scenario(() => {}).slice(0, 120), /this is not JSON: EOF .* line 1 column 120/],
-  "bytes that are no text": [() => Buffer.from([0x7b, 0xff, 0xfe, 0x00]), /this is not JSON: .* line 1 column 2/],
-  "a list": [() => "[1, 2]", /found JSON that is not an object, allowed is a scenario/],
-  "another version": [() => scenario((it) => (it.v = 2)), /v: found version 2, allowed is 1: .* newer Netsplit/],
-  "deep nesting": [() => nesting(100_000), /this is not JSON: recursion limit exceeded/],
-  "nesting just below the limit": [() => nesting(100), /nodes: found a list, allowed is an object/],
-  "an unknown field": [() => scenario((it) => (it.nodes.app.colour = 1)), /nodes\.app\.colour: this field is not known; allowed are/],
-  "a wrong unit": [() => scenario((it) => (it.workload.users.rate = "5ms")), /workload\.users\.rate: found "5ms", allowed is a rate/],
-  "a number out of range": [() => scenario((it) => (it.nodes.app.replicas = 0)), /nodes\.app\.replicas: found 0, allowed is 1 to 1000/],
-  "a million replicas": [() => scenario((it) => (it.nodes.app.replicas = 1e6)), /nodes\.app\.replicas: found 1000000, allowed is 1 to 1000/],
+  "ten megabytes": [() => scenario((it) => (it.title = "a".repeat(10_000_000))), /expected a file of at most 2000000 bytes, found 100\d{5} bytes/],
+  "nothing at all": [() => "", /invalid JSON: EOF/],
+  "half a file": [() => scenario(() => {}).slice(0, 120), /invalid JSON: EOF .* line 1 column 120/],
+  "bytes that are no text": [() => Buffer.from([0x7b, 0xff, 0xfe, 0x00]), /invalid JSON: .* line 1 column 2/],
+  "a list": [() => "[1, 2]", /expected a scenario .*, found JSON that is not an object/],
+  "another version": [() => scenario((it) => (it.v = 2)), /v: expected version 1, found version 2; .* newer Netsplit/],
+  "deep nesting": [() => nesting(100_000), /invalid JSON: recursion limit exceeded/],
+  "nesting just below the limit": [() => nesting(100), /nodes: expected an object .*, found a list/],
+  "an unknown field": [() => scenario((it) => (it.nodes.app.colour = 1)), /nodes\.app\.colour: expected one of kind, .*, found the unknown key "colour"/],
+  "a wrong unit": [() => scenario((it) => (it.workload.users.rate = "5ms")), /workload\.users\.rate: expected a rate .*, found "5ms"/],
+  "a number out of range": [() => scenario((it) => (it.nodes.app.replicas = 0)), /nodes\.app\.replicas: expected 1 to 1000, found 0/],
+  "a million replicas": [() => scenario((it) => (it.nodes.app.replicas = 1e6)), /nodes\.app\.replicas: expected 1 to 1000, found 1000000/],
   "more nodes than fit": [
     () => scenario((it) => Object.assign(it.nodes, Object.fromEntries(Array.from({ length: 60_000 }, (_, index) => [`n${index}`, { kind: "store" }])))),
-    /nodes: found 60003 nodes, allowed (is|are) 1 to 200/,
+    /nodes: expected 1 to 200 nodes, found 60003/,
   ],
-  "a quorum larger than N": [() => scenario((it) => (it.nodes.db = quorum({ write: 5, read: 1 }))), /nodes\.db\.replication\.write: found 5, allowed is 1 to 3/],
-  "a call to nowhere": [() => scenario((it) => (it.nodes.app = calling("nowhere"))), /nodes\.app\.handlers\.any\.0: found a call to "nowhere", allowed/],
+  "a quorum larger than N": [() => scenario((it) => (it.nodes.db = quorum({ write: 5, read: 1 }))), /nodes\.db\.replication\.write: expected 1 to 3 .*, found 5/],
+  "a call to nowhere": [() => scenario((it) => (it.nodes.app = calling("nowhere"))), /nodes\.app\.handlers\.any\.0: expected a node .*, found a call to "nowhere"/],
   "a circle of calls": [
     () => scenario((it) => Object.assign(it.nodes, { app: calling("b"), b: calling("app") })),
-    /nodes\.(app|b): .*in a circle: app -> b -> app/,
+    /nodes\.(app|b): expected calls without a cycle, found app -> b -> app/,
   ],
   "a fault that hits nothing": [
     () => scenario((it) => (it.faults = [{ fault: "crash", at: "1s", target: "moon" }])),
-    /faults\.0\.target: found "moon", allowed is/,
+    /faults\.0\.target: expected a node .*, found "moon"/,
   ],
   "a name of markup and control characters": [
     () => scenario((it) => (it.nodes["<img src=x onerror='document.title=1'>\u0007\u001b[31m"] = { kind: "store" })),
-    /nodes\.<img src=x .*: .*1 to 40 of a-z/,
+    /nodes\.<img src=x .*: expected a name of 1 to 40 characters from a-z/,
   ],
 };
 
@@ -124,7 +124,7 @@ export const tests = {
       it.workload.users = { loop: "closed", to: "app", users: 5, think: "0s" };
     };
     await afterRun(page, () => open(page, scenario(endless)));
-    await page.getByText(/^The run was cut short at 0.000 s, because it may take 64 MB of memory/).waitFor();
+    await page.getByText(/^The run was truncated at 0.000 s because it reached the limit of 64 MB of memory/).waitFor();
     assert.equal(await state(page), "ready");
   },
 
@@ -138,7 +138,7 @@ export const tests = {
     const link = "?lab=layered-architecture&rate=600/s";
     await page.goto(world.address(link));
     await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
-    await page.getByText(/^The run was cut short at .*, because simulating the rest would take too long/).waitFor();
+    await page.getByText(/^The run was truncated at .* because simulating the rest would take too long/).waitFor();
     assert.ok(Object.values(await metrics(page)).some(Boolean), "what there is is shown");
   },
 };

@@ -44,7 +44,7 @@ export const tests = {
     await button(page, BUTTON.labs).click();
     await cards(page).first().waitFor();
     assert.deepEqual(names, ["labs/index.json"]);
-    await dialog(page).locator(`a[href="?lab=${LAB}"]`).click();
+    await dialog(page).locator(`.cards a[href="?lab=${LAB}"]`).click();
     await page.waitForURL(new RegExp(`lab=${LAB}`));
     await settled(page);
     assert.deepEqual(names, ["labs/index.json", `labs/${LAB}.json`]);
@@ -61,7 +61,7 @@ export const tests = {
     await page.context().setOffline(true);
     world.absent = /./;
     await page.evaluate((lab) => history.pushState(null, "", `?lab=${lab}`) ?? dispatchEvent(new PopStateEvent("popstate")), LAB);
-    await alert(page).getByText(`the lab "${LAB}" could not be fetched`).waitFor();
+    await alert(page).getByText(`the lab "${LAB}" could not be loaded`).waitFor();
     assert.equal(await title(page).innerText(), before, "the lab that was open stays");
     await page.context().setOffline(false);
     await page.getByRole("button", { name: "Try again" }).click();
@@ -74,7 +74,7 @@ export const tests = {
     const page = await world.open();
     await page.context().setOffline(true);
     await button(page, BUTTON.labs).click();
-    await dialog(page).getByText("The list of labs could not be fetched").waitFor();
+    await dialog(page).getByText("The list of labs could not be loaded").waitFor();
     await page.context().setOffline(false);
     await dialog(page).getByRole("button", { name: "Try again" }).click();
     await cards(page).first().waitFor();

@@ -44,7 +44,7 @@ export const tests = {
 
   "no WebAssembly": async (world) => {
     const page = await without(world, () => delete window.WebAssembly);
-    assert.match(await alert(page).textContent(), /needs a browser with WebAssembly/);
+    assert.match(await alert(page).textContent(), /Check that your browser supports WebAssembly/);
     assert.ok(await page.locator("#shell .at-wide svg").isVisible(), "what was painted first stays");
     assert.match(world.complaints.pop(), /the console says/, "the cause is there for whoever runs the site");
   },

@@ -116,7 +116,7 @@ export const tests = {
       return top >= 0 && bottom <= innerHeight;
     });
     const other = await world.open(`?lab=${LAB}&chart=weather`);
-    await alert(other).getByText("This run has no chart called weather.").waitFor();
+    await alert(other).getByText('The link opens the chart "weather", but this run has no such chart.').waitFor();
   },
 
   "a shared link shows the same in a fresh profile": async (world) => {
@@ -172,7 +172,7 @@ export const tests = {
   "a run that needs too much ends early and says so": async (world) => {
     const flood = scenario(({ workload }) => ({ workload: { users: { ...workload.users, rate: "1000000/s" } } }));
     const page = await world.open(flood);
-    await page.getByText(/^The run (was cut short|ended) at/).waitFor();
+    await page.getByText(/^The run was truncated at .* because/).waitFor();
     assert.equal(await state(page), "ready");
   },
 };

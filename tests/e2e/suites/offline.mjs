@@ -30,7 +30,7 @@ export const tests = {
       await page.goto(world.address("?lab=quorum"));
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
       assert.equal(await state(page), "ready");
-      assert.match(await page.title(), /strong/i);
+      assert.match(await page.title(), /^Quorum reads and writes/);
       await page.goto(world.address("glossary/"));
       await page.getByRole("heading", { name: "Glossary" }).waitFor();
     } finally {

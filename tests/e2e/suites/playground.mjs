@@ -52,6 +52,22 @@ export const tests = {
     await page.waitForURL(/figure=diagram/);
   },
 
+  "a run counts as shown only once its figure and its tiles are drawn": async (world) => {
+    const page = await world.open(link(), DESKTOP);
+    const watcher = await page.evaluateHandle(() => {
+      const read = () => [".mechanism .canvas", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
+      const seen = { before: read(), read };
+      new MutationObserver(() => (seen.counted ??= document.documentElement.dataset.run === "2" ? read() : undefined))
+        .observe(document.documentElement, { attributeFilter: ["data-run"] });
+      return seen;
+    });
+    await afterRun(page, () => enter(typed(page, "global.latency"), "100ms"));
+    const { before, counted, after } = await watcher.evaluate(({ before, counted, read }) => ({ before, counted, after: read() }));
+    assert.notEqual(after[0], before[0], "the figure changes");
+    assert.notEqual(after[1], before[1], "the tile changes");
+    assert.deepEqual(counted, after);
+  },
+
   "a selected node has its own sliders below the standard ones": async (world) => {
     const page = await world.open(link("select=app"), DESKTOP);
     assert.equal(await page.locator(".standard input[type=range]").count(), 4);
