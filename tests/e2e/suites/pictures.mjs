@@ -55,7 +55,7 @@ export const tests = {
   "the mechanism figure is saved as SVG and PNG, at the cursor": async (world) => {
     const page = await world.open("?lab=raft-election&t=5.16s");
     const description = await page.locator("[data-figure^=consensus] svg").getAttribute("aria-label");
-    assert.match(description, /candidate/i);
+    assert.match(description, /Split vote in term 5/);
     await share(page);
     const svg = await saved(page, "SVG");
     assert.match(svg.name, /^raft-.+\.svg$/);

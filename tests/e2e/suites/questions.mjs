@@ -25,6 +25,7 @@ const difference = (page, metric) => page.locator(`[data-metric="${metric}"] .d`
 const QUESTIONS = {
   "three retries or a budget?": async (world, { press, open, options }) => {
     const page = await world.open("?lab=start&select=lb->app", options);
+    await press(button(page, "more metrics"));
     await press(page.locator('[data-part="calls.lb->app.retry"] > summary'));
     const attempts = typed(page, "calls.lb->app.retry.attempts");
     await attempts.fill("4");
@@ -39,6 +40,8 @@ const QUESTIONS = {
 
   "what does one slow server do to my p99?": async (world, { press, open, options }) => {
     const page = await world.open("?lab=start&t=1s", options);
+    // A phone shows two tiles, and p99 is the third.
+    if (options?.isMobile) await press(button(page, "more metrics"));
     await open(page, "Controls");
     await press(button(page, "Pin this run as A"));
     await press(process(page, 2));
