@@ -78,8 +78,10 @@ const QUESTIONS = {
     const again = await world.open(link, options);
     await settled(again);
     assert.equal(await cursor(again), await cursor(page));
-    await inspector(again).waitFor();
     assert.equal(await again.getByRole("tab", { name: "Log" }).getAttribute("aria-selected"), "true");
+    // On a phone the Charts sheet replaces the inspector until it is closed.
+    await open(again, "Charts");
+    await inspector(again).waitFor();
   },
 };
 
