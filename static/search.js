@@ -81,7 +81,7 @@ function make(tag, properties, ...children) {
 }
 
 const box = /** @type {HTMLElement} */ (document.querySelector(".search"));
-const [input, status, results] = /** @type {[HTMLInputElement, HTMLElement, HTMLElement]} */ ([...box.children]);
+const [input, statusLine, results] = /** @type {[HTMLInputElement, HTMLElement, HTMLElement]} */ ([...box.children]);
 const content = /** @type {HTMLElement} */ (document.getElementById("content"));
 const indexUrl = new URL(box.dataset.index ?? "", location.href);
 
@@ -113,7 +113,7 @@ function result({ url, title, text, picture }, word) {
  * @param {HTMLElement[]} items
  */
 function show(message, items = []) {
-  status.textContent = message;
+  statusLine.textContent = message;
   results.replaceChildren(...items);
   content.hidden = items.length > 0;
 }
