@@ -144,7 +144,7 @@ export const tests = {
 
   "a badge opens its evidence and moves the cursor there": async (world) => {
     const page = await world.open(address(STALE));
-    const badge = page.locator(".badge.bad", { hasText: "Linearizable" });
+    const badge = page.locator(".badge.bad", { hasText: "Linearizability: failed" });
     const before = await cursor(page);
     await badge.focus();
     await page.keyboard.press("Enter");
