@@ -27,6 +27,8 @@ pub struct Design {
     global: Vec<ControlState>,
     /// Number of its faults.
     pub faults: u32,
+    /// Its faults as written, as a JSON list.
+    pub fault_list: String,
     /// Name and label of each of its nodes.
     pub nodes: Vec<(String, String)>,
     /// True if its author has placed a node. The others are laid out anew with each change.
@@ -61,6 +63,9 @@ impl Design {
             controls,
             global,
             faults: faults.map_or(0, Vec::len) as u32,
+            fault_list: document
+                .get("faults")
+                .map_or_else(String::new, Value::to_string),
             nodes: nodes().map(labelled).collect(),
             has_places: nodes().any(|(_, node)| !node["place"].is_null()),
         }))

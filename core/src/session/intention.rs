@@ -80,6 +80,9 @@ impl Intention {
         };
         match self {
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
+            Self::Set(name, text) if is_slo(name) => {
+                amend(&|document| set_slo(document, name, text))
+            }
             Self::Set(name, text) => amend(&|document| Ok(apply(document, name, text)?)),
             Self::Change(settings) => amend(&|document| change(document, settings)),
             Self::Try(place) => amend(&|document| try_out(document, &*then()?, *place)),
@@ -113,6 +116,17 @@ impl Amended {
             Self::Refused(_) => None,
         }
     }
+}
+
+fn is_slo(path: &str) -> bool {
+    let rest = path.strip_prefix("objectives.");
+    rest.is_some_and(|rest| rest.strip_suffix(".want").is_some())
+}
+
+/// Only the planner can check an SLO, so an invalid one is refused here instead of in the next run.
+fn set_slo(document: &mut Document, path: &str, text: &str) -> Result<(), Issues> {
+    document.set(path, text.trim().into())?;
+    runnable(&document.text()).map(drop)
 }
 
 /// The settings of a try apply to the original, so that it shows what it says, whatever was done before.

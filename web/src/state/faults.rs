@@ -3,7 +3,7 @@
 //! Such a slider stands for a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
 use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Document, Editor};
+use netsplit_core::scenario::{ControlState, Editor, read_json};
 use netsplit_core::session::{Design, Intention};
 use serde_json::{Value, json};
 
@@ -12,11 +12,12 @@ use serde_json::{Value, json};
 pub struct FaultList(Vec<Value>);
 
 impl FaultList {
-    /// Reads the list without validating the scenario.
+    /// The list that the worker sent with the design.
     pub fn of(design: &Design) -> Self {
-        let document = (design.faults > 0).then(|| Document::parse(design.text()).ok());
-        let faults = |document: Document| document.get("faults")?.as_array().cloned();
-        Self(document.flatten().and_then(faults).unwrap_or_default())
+        match read_json(design.fault_list.as_bytes()) {
+            Ok(Value::Array(faults)) => Self(faults),
+            _ => Self::default(),
+        }
     }
 
     /// False if the fault is switched off.

@@ -1,7 +1,6 @@
 //! Steps that change the settings. The worker carries out intentions, one at a time; later steps wait, so that they keep their order.
 
 use netsplit_core::params::Issues;
-use netsplit_core::scenario::Document;
 use netsplit_core::session::{Amended, Intention, Reading, Source};
 
 use super::editing::TEXT;
@@ -58,19 +57,13 @@ impl State {
         })
     }
 
-    /// The intention that the worker gets for a value that is not a plain parameter.
+    /// The intention that the worker gets for the slider of a node or call.
     fn resolve(&self, intention: &Intention) -> Option<Intention> {
         let Intention::Set(name, text) = intention else {
             return None;
         };
-        if let Some((slider, part)) = PartSlider::named(name) {
-            return Some(slider.intention(part, text, &FaultList::of(self.design())));
-        }
-        // Only the planner can check an SLO. `Write` plans the scenario, so an invalid SLO is refused in its field.
-        name.strip_prefix("objectives.")?.strip_suffix(".want")?;
-        let mut document = Document::parse(self.design().text()).ok()?;
-        document.set(name, text.trim().into()).ok()?;
-        Some(Intention::Write(document.text()))
+        let (slider, part) = PartSlider::named(name)?;
+        Some(slider.intention(part, text, &FaultList::of(self.design())))
     }
 
     /// True while a step has not been taken yet.

@@ -82,8 +82,13 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
     let topology = &props.summary.topology;
     let layout = use_memo((width, height, props.summary.clone()), |_| {
-        let [across, down] =
+        let [mut across, down] =
             [Direction::Across, Direction::Down].map(|way| Layout::within(topology, way, width));
+        // In a low box, a wide layout may shrink less than one that is folded to the box's width.
+        let unfolded = Layout::within(topology, Direction::Across, 2.0 * width);
+        if scale(&unfolded) > scale(&across) {
+            across = unfolded;
+        }
         if scale(&down) > scale(&across) && scale(&across) < 1.0 {
             down
         } else {
