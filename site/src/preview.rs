@@ -163,6 +163,6 @@ mod tests {
         };
         assert!(dark(65, 115) > 1000, "the title is missing");
         assert!(dark(130, 630) > 200, "the figure is missing");
-        assert!(image.pixels().iter().all(|pixel| pixel.is_opaque()));
+        assert!(image.pixels().iter().all(|pixel| pixel.alpha() == u8::MAX));
     }
 }

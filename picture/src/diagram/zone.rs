@@ -78,10 +78,10 @@ mod tests {
     use super::*;
 
     fn row(zones: &[Option<&'static str>]) -> Vec<(Option<&'static str>, f64)> {
-        let area = |(place, zone): (usize, &Option<&'static str>)| {
-            (*zone, Rect::new(place as f64 * 200.0, 0.0, 100.0, 50.0))
+        let area = |(place, zone): (usize, Option<&'static str>)| {
+            (zone, Rect::new(place as f64 * 200.0, 0.0, 100.0, 50.0))
         };
-        let frames = joined(zones.iter().enumerate().map(area).collect()).into_iter();
+        let frames = joined(zones.iter().copied().enumerate().map(area).collect()).into_iter();
         frames.map(|(zone, rect)| (zone, rect.width)).collect()
     }
 

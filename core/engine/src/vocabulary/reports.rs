@@ -75,11 +75,10 @@ impl ReportName {
     pub fn print(self, value: u64) -> String {
         match self {
             Self::Role => ReplicaRole::ALL[value.min(3) as usize].word().to_owned(),
-            Self::Vote if value == 0 => "none".to_owned(),
+            Self::Vote | Self::Ballot if value == 0 => "none".to_owned(),
             Self::Vote | Self::Leader => format!("replica {value}"),
             Self::LogLength if value == 1 => "1 entry".to_owned(),
             Self::LogLength => format!("{value} entries"),
-            Self::Ballot if value == 0 => "none".to_owned(),
             Self::Ballot => {
                 let ballot = BallotId(value as u32);
                 format!("{} (proposer {})", ballot.round(), ballot.proposer() + 1)

@@ -6,7 +6,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::driver::Deed;
 use netsplit_engine::observer::{Course, Moment};
-use netsplit_engine::plan::{Op, Plan, Settings};
+use netsplit_engine::plan::{Op, Plan, Program, Settings};
 use netsplit_engine::recording::{Recording, What};
 use netsplit_engine::vocabulary::{MessageKind, Observed, ReportName};
 
@@ -47,7 +47,7 @@ fn operations(
     let mut ops = plan.settings[0].nodes[node]
         .handlers
         .all()
-        .flat_map(|own| own.ops());
+        .flat_map(Program::ops);
     let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
     let served = attempts
         .received_by(process, Instant::NEVER)

@@ -253,7 +253,7 @@ impl Index {
         for entry in &recording.entries {
             match entry.what {
                 What::Status { process, status } => {
-                    self.statuses[process as usize].push((entry.at, status))
+                    self.statuses[process as usize].push((entry.at, status));
                 }
                 What::Sent { request, .. } | What::Lost { request, .. } => {
                     if let Some(position) = requests.get(&request.into()) {

@@ -158,7 +158,7 @@ fn subscription(
                 .owner
                 .set(at, u32::from(by) + 1),
             GroupChange::GivenUp { partition } | GroupChange::Orphaned { partition } => {
-                partitions[partition as usize].owner.set(at, 0)
+                partitions[partition as usize].owner.set(at, 0);
             }
         }
     }
