@@ -66,17 +66,22 @@ fn seats(members: &[Member], area: Rect) -> Vec<Point> {
     (0..count).map(seat).collect()
 }
 
+/// Explains the arc of the election timer, below `area`.
+fn timer_legend(canvas: &mut Canvas, area: Rect) {
+    let at = Point::new(area.x + 6.0, area.bottom() + 10.0);
+    canvas.arc(Paint::Line(Color::Accent), at, 5.0, 0.0, 0.7);
+    canvas.text(
+        Text::SMALL,
+        at.shifted(10.0, 0.0),
+        area.width,
+        "election timer",
+    );
+}
+
 fn cluster(canvas: &mut Canvas, state: &Consensus, mut area: Rect) {
     if area.height > 240.0 && state.members.iter().any(|one| one.timer.is_some()) {
         area.height -= 16.0;
-        let at = Point::new(area.x + 6.0, area.bottom() + 10.0);
-        canvas.arc(Paint::Line(Color::Accent), at, 5.0, 0.0, 0.7);
-        canvas.text(
-            Text::SMALL,
-            at.shifted(10.0, 0.0),
-            area.width,
-            "election timer",
-        );
+        timer_legend(canvas, area);
     }
     let crowd = state.members.len().max(5) as f64;
     let radius = (area.width.min(area.height) * 0.42 / crowd).clamp(10.0, 22.0);

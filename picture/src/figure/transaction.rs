@@ -25,19 +25,7 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Transaction) {
     }
     area.height -= 12.0;
     let shown = state.lanes.len().min((area.height / MIN_LANE) as usize);
-    let footer = match state.lanes.len() - shown {
-        0 if shown > 0 && area.width > 480.0 => {
-            format!("{}. Long waits are compressed.", state.title)
-        }
-        0 => state.title.clone(),
-        more => format!("+{more} more. {}", state.title),
-    };
-    canvas.text(
-        Text::SMALL.right(),
-        Point::new(area.right(), area.bottom() + 7.0),
-        area.width,
-        &footer,
-    );
+    footer(canvas, state, area, shown);
     let names = if area.width < 480.0 { 78.0 } else { 116.0 };
     let plot = Rect::new(area.x + names, area.y, area.width - names, area.height);
     let margin = (plot.height / shown as f64 / 2.0).min(22.0);
@@ -73,59 +61,90 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Transaction) {
             .iter()
             .filter(|one| (one.from.0.max(one.to.0) as usize) < shown)
     };
-    let ends = |arrow: &Arrow| {
-        let edge = if arrow.from.0 < arrow.to.0 {
-            BAR / 2.0
-        } else {
-            -BAR / 2.0
-        };
-        let from = point(arrow.from).shifted(0.0, edge);
-        let progress = if arrow.is_lost { 0.85 } else { arrow.progress };
-        (
-            from,
-            from.towards(point(arrow.to).shifted(0.0, -edge), progress),
-        )
-    };
     for arrow in arrows() {
-        let (from, to) = ends(arrow);
-        if arrow.is_lost {
-            canvas.line(Paint::Dashed(Color::Plain), from, to);
-            labels::cross(canvas, Paint::Line(Color::Bad), to, 3.5);
-        } else if from.distance(to) > 7.0 {
-            canvas.arrow(color(arrow.tone), from, to);
-        }
+        message(canvas, arrow, ends(arrow, point));
     }
     for (index, lane) in lanes() {
-        for period in lane.states.iter().chain(&lane.outages) {
-            let (from, to) = (point((index, period.from)), point((index, period.to)));
-            bar(
-                canvas,
-                period,
-                Rect::new(from.x, from.y - BAR / 2.0, (to.x - from.x).max(2.0), BAR),
-            );
-        }
-        labels.reserve(Rect::new(
-            plot.x,
-            point((index, 0.0)).y - BAR / 2.0,
-            plot.width,
-            BAR,
-        ));
+        bars(canvas, lane, |x| point((index, x)));
+        let top = point((index, 0.0)).y - BAR / 2.0;
+        labels.reserve(Rect::new(plot.x, top, plot.width, BAR));
     }
     for arrow in arrows() {
-        let (from, to) = ends(arrow);
-        let centers = [0.5, 0.75, 0.25, 0.85, 0.15].map(|part| {
-            let center = from.towards(to, part);
-            Point::new(
-                center.x.max(plot.x + Text::SMALL.width(&arrow.label) / 2.0),
-                center.y,
-            )
-        });
-        labels.place(
-            canvas,
-            Text::SMALL.colored(color(arrow.tone)),
-            &arrow.label,
-            &centers,
-        );
+        label(canvas, &mut labels, arrow, ends(arrow, point), plot);
+    }
+}
+
+/// Draws the title below `area`, with the number of lanes that did not fit.
+fn footer(canvas: &mut Canvas, state: &Transaction, area: Rect, shown: usize) {
+    let footer = match state.lanes.len() - shown {
+        0 if shown > 0 && area.width > 480.0 => {
+            format!("{}. Long waits are compressed.", state.title)
+        }
+        0 => state.title.clone(),
+        more => format!("+{more} more. {}", state.title),
+    };
+    canvas.text(
+        Text::SMALL.right(),
+        Point::new(area.right(), area.bottom() + 7.0),
+        area.width,
+        &footer,
+    );
+}
+
+/// Where an arrow starts, and how far it has come.
+fn ends(arrow: &Arrow, point: impl Fn((u32, f64)) -> Point) -> (Point, Point) {
+    let edge = if arrow.from.0 < arrow.to.0 {
+        BAR / 2.0
+    } else {
+        -BAR / 2.0
+    };
+    let from = point(arrow.from).shifted(0.0, edge);
+    let progress = if arrow.is_lost { 0.85 } else { arrow.progress };
+    (
+        from,
+        from.towards(point(arrow.to).shifted(0.0, -edge), progress),
+    )
+}
+
+/// Draws a message as an arrow, or as a dashed line to a cross if it is lost.
+fn message(canvas: &mut Canvas, arrow: &Arrow, (from, to): (Point, Point)) {
+    if arrow.is_lost {
+        canvas.line(Paint::Dashed(Color::Plain), from, to);
+        labels::cross(canvas, Paint::Line(Color::Bad), to, 3.5);
+    } else if from.distance(to) > 7.0 {
+        canvas.arrow(color(arrow.tone), from, to);
+    }
+}
+
+/// Places the label of an arrow at a free spot along it.
+fn label(
+    canvas: &mut Canvas,
+    labels: &mut Labels,
+    arrow: &Arrow,
+    (from, to): (Point, Point),
+    plot: Rect,
+) {
+    let centers = [0.5, 0.75, 0.25, 0.85, 0.15].map(|part| {
+        let center = from.towards(to, part);
+        Point::new(
+            center.x.max(plot.x + Text::SMALL.width(&arrow.label) / 2.0),
+            center.y,
+        )
+    });
+    labels.place(
+        canvas,
+        Text::SMALL.colored(color(arrow.tone)),
+        &arrow.label,
+        &centers,
+    );
+}
+
+/// Draws the states and outages of a lane.
+fn bars(canvas: &mut Canvas, lane: &Lane, point: impl Fn(f64) -> Point) {
+    for period in lane.states.iter().chain(&lane.outages) {
+        let (from, to) = (point(period.from), point(period.to));
+        let rect = Rect::new(from.x, from.y - BAR / 2.0, (to.x - from.x).max(2.0), BAR);
+        bar(canvas, period, rect);
     }
 }
 

@@ -201,6 +201,10 @@ fn what_cannot_be_read_is_refused_with_path_and_sentence() {
         let issues = Topic::parse(&topic.to_string()).unwrap_err().to_string();
         assert!(issues.contains(part), "{part}: {issues}");
     }
+}
+
+#[test]
+fn what_is_not_json_is_refused() {
     assert!(
         Topic::parse("{")
             .unwrap_err()

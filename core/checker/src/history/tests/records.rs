@@ -169,6 +169,11 @@ fn records_that_are_refused() {
     ] {
         assert!(problem(&text).starts_with(says), "{}", problem(&text));
     }
+}
+
+#[test]
+fn records_refuse_tuple_keys_and_take_a_named_read_value() {
+    let read = r#"{"client":0,"input":{"op":"get"},"call":1,"output":3,"return":2}"#;
     let tuples = ReadOptions {
         keys: Keys::Tuples,
         ..ReadOptions::default()

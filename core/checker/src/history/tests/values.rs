@@ -189,9 +189,21 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
     assert_ne!(json(&long), json(&long.replace("99", "98")));
 }
 
+/// Checks that each value is refused with the message that is paired with it.
+fn assert_edn_is_refused(cases: &[(&str, &str)]) {
+    for (value, says) in cases {
+        let text = format!("{{:process 0 :type :invoke :f :write :value {value}}}");
+        let issue = problem(&text);
+        assert!(
+            issue.starts_with(&format!("line 1: {says}")),
+            "{value}: {issue}"
+        );
+    }
+}
+
 #[test]
 fn data_that_is_none_is_refused() {
-    for (value, says) in [
+    assert_edn_is_refused(&[
         ("##Foo", "expected ##Inf, ##-Inf or ##NaN, found \"##Foo\""),
         (
             "^{:a 1}",
@@ -218,6 +230,12 @@ fn data_that_is_none_is_refused() {
             "expected unique map keys and set elements, found :a/b twice",
         ),
         ("{:a}", "expected a value, found \"}\""),
+    ]);
+}
+
+#[test]
+fn malformed_edn_tokens_are_refused() {
+    assert_edn_is_refused(&[
         (
             "12abc",
             "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"12abc\"",
@@ -264,14 +282,11 @@ fn data_that_is_none_is_refused() {
             "#<Foo>",
             "expected a set #{...}, a tag such as #inst, #_ or ##Inf, found \"#<\"",
         ),
-    ] {
-        let text = format!("{{:process 0 :type :invoke :f :write :value {value}}}");
-        let issue = problem(&text);
-        assert!(
-            issue.starts_with(&format!("line 1: {says}")),
-            "{value}: {issue}"
-        );
-    }
+    ]);
+}
+
+#[test]
+fn malformed_json_values_are_refused() {
     for (value, says) in [
         (
             r#"{"a":1,"a":2}"#,

@@ -144,9 +144,7 @@ impl Index {
                         clock,
                         update: None,
                     });
-                    for other in taken.iter().filter_map(|own| own.last()) {
-                        self.compare(at, other.1, write);
-                    }
+                    self.compare_with_latest(at, &taken, write);
                     continue;
                 }
                 Observed::Merged {
@@ -184,6 +182,13 @@ impl Index {
             histories[here].push(state.updated(at, &siblings[here]));
         }
         self.keys.push((key, histories));
+    }
+
+    /// Compares a write with the latest one that each replica took.
+    fn compare_with_latest(&mut self, at: Instant, taken: &[Vec<(u32, u32)>], write: u32) {
+        for other in taken.iter().filter_map(|own| own.last()) {
+            self.compare(at, other.1, write);
+        }
     }
 
     /// Records a conflict if neither write had seen the other.

@@ -67,7 +67,7 @@ impl Index {
             match (seen.what, placements.last_mut()) {
                 (Observed::Placed { keys, .. }, Some(last)) => last.1.push(keys),
                 (Observed::Moved { key, from, to }, Some(last)) => {
-                    last.2.push((seen.at, key, from, to))
+                    last.2.push((seen.at, key, from, to));
                 }
                 _ => {}
             }
@@ -126,6 +126,13 @@ impl Index {
             shard.is_up |= moment.status(process) == Status::Up;
         }
     }
+}
+
+/// Whether a node is a router when the run starts.
+pub(super) fn is_router(plan: &Plan, node: u32) -> bool {
+    plan.settings[0].nodes[node as usize]
+        .machine_as::<RouterSettings>()
+        .is_some()
 }
 
 /// The initial shard of each key: computed where the placement has no random salt, else the first shard that served the key.

@@ -11,7 +11,6 @@ use netsplit_engine::plan::Plan;
 use serde::{Deserialize, Serialize};
 
 use super::{Family, Subject};
-use crate::node_kinds::router::RouterSettings;
 
 pub(super) const FAMILY: Family = Family {
     word: "ring",
@@ -105,8 +104,7 @@ pub struct Flow {
 fn subjects(plan: &Plan) -> Vec<Subject> {
     let nodes = (0..).zip(&plan.shape.topology.nodes);
     let subjects = nodes.filter_map(|(index, node): (u32, _)| {
-        plan.settings[0].nodes[index as usize].machine_as::<RouterSettings>()?;
-        Some(Subject {
+        index::is_router(plan, index).then(|| Subject {
             name: node.name.clone(),
             title: format!("Shards: {}", node.label),
             index,
