@@ -24,7 +24,7 @@ export const BUTTON = {
   previous: /^previous event/i,
   share: /^share$/i,
   crash: /^crash$/i,
-  cut: /^cut$/i,
+  cut: /^partition$/i,
   undo: /^undo$/i,
   labs: /^labs$/i,
   theme: /^theme/i,

@@ -126,6 +126,7 @@ export const tests = {
   "the background moves the cursor": async (world) => {
     const page = await opened(world, "Space-time");
     const before = await cursor(page);
+    await view(page).scrollIntoViewIfNeeded();
     const box = await view(page).boundingBox();
     await page.mouse.click(box.x + box.width * 0.9, box.y + 8);
     await page.waitForFunction(

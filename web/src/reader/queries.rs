@@ -115,7 +115,10 @@ impl Query for Mishaps {
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
         let mishap = |fault: Value| Mishap {
-            name: capital(fault["fault"].as_str().unwrap_or_default()),
+            name: match fault["fault"].as_str().unwrap_or_default() {
+                "cut" => "Partition".to_owned(),
+                kind => capital(kind),
+            },
             faults: self
                 .durations
                 .iter()

@@ -188,9 +188,15 @@ pub struct Sweep {
     scale: Scale,
 }
 
-/// Controls of a scenario that are sliders.
+/// The sliders of a scenario: its own, then the standard ones.
 pub fn sliders(design: &Design) -> Vec<ControlState> {
     let mut all = design.controls.clone();
+    let standard = design.standard.iter();
+    all.extend(
+        standard
+            .filter(|one| !design.controls.contains(one))
+            .cloned(),
+    );
     all.retain(|control| matches!(control.editor, Editor::Slider { .. }));
     all
 }

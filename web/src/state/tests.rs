@@ -530,6 +530,7 @@ fn a_sweep_stays_true_while_only_its_control_moves() {
     let state = state.after(set(path, "7", false));
     assert!(!is_alike(&state));
     assert_eq!(Sweep::new(state.design(), &of("nope")), None);
+    assert!(Sweep::new(state.design(), &of("global.errors")).is_some());
     let part = Range {
         ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
         ..of("rate")

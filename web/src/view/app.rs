@@ -163,7 +163,7 @@ fn notices(state: &State) -> Html {
     }
     let (first, more) = said.split_at(said.len().min(NOTICES));
     let list = |said: &[&String]| {
-        html! { <ul>{ for said.iter().map(|said| html! { <li key={(*said).clone()}>{ said }</li> }) }</ul> }
+        html! { <ul>{ for said.iter().map(|said| html! { <li key={(*said).clone()}>{ super::notice(said) }</li> }) }</ul> }
     };
     html! {
         <div class="notices" role="status">

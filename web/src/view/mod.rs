@@ -79,6 +79,16 @@ fn chosen(event: &Event) -> String {
     list.map_or_else(String::new, |list| list.value())
 }
 
+/// A notice of a run, with a fault called by its name instead of its path in the scenario.
+fn notice(text: &str) -> String {
+    let path = text.strip_prefix("faults.");
+    match path.and_then(|rest| rest.split_once(": the fault ")) {
+        Some((index, rest)) if index.parse::<u32>().is_ok() => format!("A fault {rest}"),
+        Some((name, rest)) => format!("The fault \"{name}\" {rest}"),
+        None => text.to_owned(),
+    }
+}
+
 /// A moment as the page prints it everywhere: seconds to the millisecond.
 fn moment(seconds: f64) -> String {
     format!("{seconds:.3} s")
@@ -94,4 +104,17 @@ fn coarse(cursor: f64, duration: f64) -> f64 {
 fn by_hand(seconds: f64, duration: f64) -> f64 {
     let step = if duration >= 1.0 { 1e3 } else { 1e6 };
     (seconds * step).round() / step
+}
+
+#[cfg(test)]
+mod tests {
+    use super::notice;
+
+    #[test]
+    fn a_notice_names_a_fault_without_its_path() {
+        let named = notice("faults.outage: the fault targets db/5");
+        assert_eq!(named, "The fault \"outage\" targets db/5");
+        assert_eq!(notice("faults.0: the fault ends"), "A fault ends");
+        assert_eq!(notice("app: no traffic"), "app: no traffic");
+    }
 }

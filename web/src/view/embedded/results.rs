@@ -119,7 +119,7 @@ fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html
             <summary {class}>{ icon.draw() }<span>{ name }</span><b>{ status }</b></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for all.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ notice }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::view::notice(notice) }</li> }) }
             </ul>
         </details>
     }
