@@ -77,6 +77,10 @@ pub struct Session {
     past: VecDeque<Past>,
     /// Answers to give.
     ready: Vec<Response>,
+    /// The figure that was requested last. It is sent ahead of each run's result, which saves a slider one round trip.
+    watched: String,
+    /// The result of a run whose figure has just been sent.
+    behind_figure: Option<Reply>,
     documents: Documents,
 }
 
@@ -213,7 +217,10 @@ impl Session {
                     diagram: viewer.space_time(&wanted),
                 });
             }
-            Request::Figure { run, at, id } => self.look(run, |past| past.figure(&id, at)),
+            Request::Figure { run, at, id } => {
+                self.look(run, |past| past.figure(&id, at));
+                self.watched = id;
+            }
             Request::Read(reading) => self.read(&reading),
             Request::Why { run, wanted } => self.inquire(run, wanted, latency_only),
             Request::Explain { run, wanted } => self.inquire(run, wanted, explained),
@@ -295,6 +302,9 @@ impl Session {
 
     /// Simulates about this many events, unless an answer is ready; returns a reply as soon as there is one.
     pub fn work(&mut self, events: u32) -> Option<Reply> {
+        if let Some(reply) = self.behind_figure.take() {
+            return Some(reply);
+        }
         if !self.ready.is_empty() {
             return Some(Reply {
                 answer: self.ready.remove(0),
@@ -338,7 +348,13 @@ impl Session {
         let recording = Arc::new(simulation.finish());
         let mut summary = experiment::judge(&plan, &recording);
         let bulk = summary.detach();
-        let frame = Replay::first_frame(&plan, &recording, Instant::from_secs(at));
+        let at = Instant::from_secs(at);
+        let (frame, figure) = Replay::first_frame_and_figure(&plan, &recording, at, &self.watched);
+        let figure = figure.map(|figure| Response::Figure {
+            run,
+            names: figures::names(&plan),
+            figure: Some(Box::new(figure)),
+        });
         self.keep(Past {
             run,
             seed,
@@ -347,13 +363,19 @@ impl Session {
             replay: OnceCell::new(),
             viewer: Viewer::new(plan, recording),
         });
-        Reply {
+        let ran = Reply {
             answer: Response::Ran {
                 run,
                 summary: Box::new(summary),
                 frame,
             },
             bulk,
+        };
+        let Some(answer) = figure else { return ran };
+        self.behind_figure = Some(ran);
+        Reply {
+            answer,
+            bulk: Vec::new(),
         }
     }
 
@@ -376,6 +398,7 @@ impl Session {
     /// True if there is nothing to do until the next question.
     pub fn is_idle(&self) -> bool {
         let waits = self.ahead.as_ref().is_none_or(|ahead| ahead.is_over);
-        waits && self.running.is_none() && self.inquiry.is_none() && self.ready.is_empty()
+        let owes = !self.ready.is_empty() || self.behind_figure.is_some();
+        waits && self.running.is_none() && self.inquiry.is_none() && !owes
     }
 }

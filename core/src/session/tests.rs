@@ -196,3 +196,31 @@ fn a_session_answers_what_is_inside_a_node() {
     assert_eq!((run, node, state_tables.len()), (7, 0, 1));
     assert_eq!(state_tables[0].rows.len(), 6, "indices and five replicas");
 }
+
+#[test]
+fn the_last_requested_figure_comes_ahead_of_the_next_run() {
+    let mut session = Session::new();
+    let run = |run| Request::Run {
+        run,
+        scenario: netsplit_model::presets::first().document().text(),
+        seed: 1,
+        at: 15.0,
+    };
+    session.ask(run(1));
+    assert!(matches!(answer(&mut session), Response::Ran { .. }));
+    session.ask(Request::Figure {
+        run: 1,
+        at: 15.0,
+        id: "queue:app".to_owned(),
+    });
+    let Response::Figure { figure, .. } = answer(&mut session) else {
+        panic!("a figure was requested");
+    };
+    assert!(figure.is_some());
+    session.ask(run(2));
+    let ahead = answer(&mut session);
+    assert!(matches!(ahead, Response::Figure { run: 2, figure: same, .. } if same == figure));
+    assert!(!session.is_idle());
+    assert!(matches!(answer(&mut session), Response::Ran { run: 2, .. }));
+    assert!(session.is_idle());
+}

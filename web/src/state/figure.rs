@@ -21,8 +21,26 @@ impl State {
         if self.baseline.is_some() || self.following.is_some() {
             DIAGRAM
         } else {
-            &self.outline.figure
+            self.story_figure()
         }
+    }
+
+    /// The story's figure. If a control has replaced its mechanism, such as Raft by quorums, the most specific figure stands in.
+    fn story_figure(&self) -> &str {
+        let own = self.outline.figure.as_str();
+        let exists = || self.figures.iter().any(|name| name.matches(own));
+        match self.figures.first() {
+            Some(first) if own != DIAGRAM && self.figure_run > 0 && !exists() => &first.id,
+            _ => own,
+        }
+    }
+
+    /// True if the wanted figure at the cursor has arrived with its run.
+    pub fn has_current_figure(&self) -> bool {
+        let is_current = |figure: &Shared<Figure>| {
+            figure.name.matches(self.wanted_figure()) && (figure.at - self.cursor).abs() < 1e-9
+        };
+        self.figure_run == self.shown && self.figure.as_ref().is_some_and(is_current)
     }
 
     /// True if a figure takes the place of the architecture diagram, even while the figure is still in flight.
@@ -35,7 +53,7 @@ impl State {
     /// Number of the run that the figure or diagram on screen belongs to; 0 before the first.
     pub fn drawn_run(&self) -> u32 {
         if self.shows_figure() {
-            self.figure_run
+            self.figure_run.min(self.shown)
         } else {
             self.shown
         }
@@ -69,7 +87,12 @@ impl State {
     ) {
         // A link that compares runs A first, but the figure that it names belongs to B.
         let is_of_a = self.figure_run == 0 && self.baseline.is_some() && run < self.run;
-        if is_of_a || run < self.first_run.max(self.figure_run) {
+        // The worker sends the figure that it was last asked for ahead of a run; another may be wanted by now.
+        let is_wanted =
+            |name: &FigureName| self.figure_run > 0 && name.matches(self.wanted_figure());
+        let is_unwanted =
+            run > self.shown && !figure.as_ref().is_some_and(|one| is_wanted(&one.name));
+        if is_of_a || is_unwanted || run < self.first_run.max(self.figure_run) {
             return;
         }
         if self.figure_run == 0 {

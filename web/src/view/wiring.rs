@@ -187,9 +187,14 @@ fn use_figure(state: &Handle, engine: &Engine) {
     let sent = use_mut_ref(|| None);
     let wanted = Some((run, at, id.to_owned()));
     if is_due && *sent.borrow() != wanted {
-        sent.replace(wanted);
-        let (at, id) = (state.cursor, id.to_owned());
-        engine.ask(Request::Figure { run, at, id });
+        let is_new_run = sent
+            .replace(wanted)
+            .is_some_and(|(before, ..)| before != run);
+        // A figure that is still in flight would replace the current one, so only a new run may skip the request.
+        if !(is_new_run && state.has_current_figure()) {
+            let (at, id) = (state.cursor, id.to_owned());
+            engine.ask(Request::Figure { run, at, id });
+        }
     }
 }
 

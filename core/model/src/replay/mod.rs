@@ -77,14 +77,31 @@ impl Replay {
 
     /// The frame at one moment, for callers that need no other: the recording is read only up to that moment.
     pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
-        let from_the_start = Self {
+        Self::without_keyframes(plan, recording).frame(at)
+    }
+
+    /// The same with a figure, from one pass over the recording.
+    #[doc(hidden)]
+    pub fn first_frame_and_figure(
+        plan: &Arc<Plan>,
+        recording: &Arc<Recording>,
+        at: Instant,
+        id: &str,
+    ) -> (Frame, Option<Figure>) {
+        let replay = Self::without_keyframes(plan, recording);
+        replay.look(at, |moment| {
+            (replay.frame_of(moment), replay.figures.at(id, moment))
+        })
+    }
+
+    fn without_keyframes(plan: &Arc<Plan>, recording: &Arc<Recording>) -> Self {
+        Self {
             tables: OnceLock::new(),
             figures: Figures::of(plan),
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
             keyframes: vec![State::start(plan)],
-        };
-        from_the_start.frame(at)
+        }
     }
 
     /// State tables of a node at a moment, what happened at that moment included.
