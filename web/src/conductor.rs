@@ -153,7 +153,7 @@ fn without_finding(search: &Search) -> String {
     if search.outcome() == Holds::No {
         let violated = search.violated_before().join(", ");
         sentences.push(format!(
-            "Excluded from the search because they fail without added faults: {violated}"
+            "These checks already fail without added faults, so the search excludes them: {violated}"
         ));
     }
     let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
@@ -165,7 +165,9 @@ fn without_finding(search: &Search) -> String {
     sentences.push(match search.bound() {
         Some(bound) if search.outcome() == Holds::No => format!("Other checks fail in {bound}"),
         Some(bound) => format!("Checks fail in {bound}"),
-        None if search.is_over() => "No run passed, so there is no confidence bound".to_owned(),
+        None if search.is_over() => {
+            "No run passed, so there is no confidence bound on the failure rate".to_owned()
+        }
         None => "No run has passed yet".to_owned(),
     });
     sentences.join(". ")

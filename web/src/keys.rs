@@ -89,7 +89,7 @@ pub const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "Shift + Left, Right",
-        says: "Go to the previous or next key event or fault",
+        says: "Go to the previous or next key event or fault (diamonds on the timeline mark the lab's key events)",
         finds: |press| press.arrow(true).map(|forward| Command::Cue { forward }),
     },
     Binding {
@@ -104,7 +104,7 @@ pub const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "1 to 9",
-        says: "Focus the lab's first to ninth control",
+        says: "Move the keyboard focus to the lab's control with that number",
         finds: |press| press.number().map(Command::Control),
     },
     Binding {

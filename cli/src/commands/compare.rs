@@ -85,7 +85,7 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
         ));
     } else if inconclusive > 0 {
         output::note(&format!(
-            "Inconclusive: in {inconclusive} of {all} runs an SLO could not be decided; `netsplit run` gives the reason."
+            "Inconclusive: in {inconclusive} of {all} runs an SLO could not be checked; `netsplit run` gives the reason."
         ));
     } else {
         return Holds::Yes;

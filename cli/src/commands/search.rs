@@ -89,12 +89,12 @@ fn nothing(search: &Search) -> String {
     let bound = match search.bound() {
         Some(bound) if search.outcome() == Holds::No => format!("Other violations in {bound}\n"),
         Some(bound) => format!("Violations in {bound}\n"),
-        None => "No run passed, so there is no confidence bound.\n".to_owned(),
+        None => "No run passed, so there is no confidence bound on the failure rate.\n".to_owned(),
     };
     let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
         0 => String::new(),
         runs => format!(
-            "Not counted: {} of {} runs, in which an SLO had no fault to recover from, no time to recover or nothing to check.\n",
+            "Not counted: {} of {} runs. These runs could not check an SLO: there was no fault to recover from, no time to recover or nothing to check.\n",
             count(runs),
             count(search.tried())
         ),
@@ -105,7 +105,7 @@ fn nothing(search: &Search) -> String {
             0 => never.push(want.clone()),
             runs if runs == search.tried() => passed.push(want.clone()),
             runs => passed.push(format!(
-                "{want} (checked in {} of {} runs)",
+                "{want} (passed in {} of {} runs; the other runs could not check it)",
                 count(runs),
                 count(search.tried())
             )),
@@ -118,7 +118,7 @@ fn nothing(search: &Search) -> String {
         section("Not checked in any run", &never),
         before(search),
         section(
-            "Fault space searched; the result says nothing about faults outside it",
+            "Fault space searched; the result does not cover other faults",
             &search.coverage().lines(),
         ),
     ]

@@ -37,7 +37,7 @@ pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
         truncated: run.summary.truncated.as_deref(),
     };
     if report.why.slow.requests == 0 {
-        return Err(Issue::whole("no request was sent in the measured window").into());
+        return Err(Issue::whole("no request was sent in the measurement window").into());
     }
     if asked.json {
         output::print_json(&report)?;

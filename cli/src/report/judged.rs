@@ -92,10 +92,10 @@ const MARK: &str = "<- violation";
 fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
     match (violation.minimal, guarantee) {
         (true, Guarantee::Linearizable | Guarantee::Sequential) => {
-            "No valid order exists for these operations. The set is minimal: an order would exist if any one outcome were unknown:"
+            "No valid order exists for these operations. The set is minimal: a valid order would exist if the outcome of any one operation were unknown:"
         }
         (true, _) => {
-            "These operations prove the violation. The set is minimal: the proof needs every outcome:"
+            "These operations prove the violation. The set is minimal: the proof needs the outcome of every listed operation:"
         }
         (false, _) => {
             "These operations prove the violation. The set may not be minimal, because the search reached --max-steps:"

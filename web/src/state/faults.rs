@@ -123,7 +123,7 @@ impl PartSlider {
         };
         let name = format!("{}@{part}", self.fault);
         ControlState {
-            help: format!("Applies to {part} only, for the whole run."),
+            help: format!("This fault affects only {part} and lasts for the whole run."),
             original: self.kind.print(0.0),
             ..plain_control(name, self.label, editor, self.kind.print(value))
         }

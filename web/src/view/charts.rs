@@ -162,7 +162,7 @@ fn OverTime(props: &OverTimeProps) -> Html {
                 <h3>{ &chart.title }</h3>
                 <span class="gap" />
                 if chart.id == "latency" {
-                    <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the cursor?", chart.title)} onclick={why}>{ "why?" }</button>
+                    <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the selected time?", chart.title)} onclick={why}>{ "why?" }</button>
                 }
                 <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
                     onclick={flip(|manner| manner.log = !manner.log)}>{ "log" }</button>

@@ -24,7 +24,7 @@ pub fn Help(props: &HelpProps) -> Html {
     html! {
         <Modal title="Help" on_close={close}>
             <p>
-                { "Netsplit simulates a distributed system in your browser. Drag a slider, or select a node or call in the \
+                { "Netsplit simulates a distributed system in your browser. Drag a slider to change a setting, or select a node or call in the \
                    architecture diagram to inject a fault. Every change reruns the simulation from the start and updates all \
                    metrics, charts and verdicts. Runs are deterministic: the same link always gives the same results." }
             </p>
@@ -41,7 +41,7 @@ pub fn Help(props: &HelpProps) -> Html {
             { scene::draw(&diagram::key(), Vec::new()) }
             <h3>{ "Sliders" }</h3>
             <p>
-                { "The arrow keys move a slider by one step, and Page Up and Page Down by ten. Double-click a slider to reset it. \
+                { "The arrow keys move a slider by one step; Page Up and Page Down move it by ten steps. Double-click a slider to reset it. \
                    You can also type a value with its unit, such as 250ms, 0.1% or 300/s. A dot marks a value that differs from the lab's default." }
             </p>
             <h3>{ "Playback" }</h3>
@@ -52,7 +52,7 @@ pub fn Help(props: &HelpProps) -> Html {
             <h3>{ "Learn more" }</h3>
             <p>
                 { "Hover over a term with a dotted underline to see its definition, or read " }<a href="./glossary/">{ "the glossary" }</a>{ ". " }
-                { "Use Share to embed a lab in a post. " }
+                { "Use Share to embed a lab in a web page. " }
                 <a href="./api/">{ "The JavaScript API" }</a>{ " runs scenarios from your own code. " }
                 <a href="./reference/">{ "The reference" }</a>{ " lists every scenario key. " }
                 <a href="./validate/">{ "The validation page" }</a>{ " compares the simulator with published results. " }

@@ -308,7 +308,7 @@ fn use_usual(selection: &Selection, dispatch: &Dispatch) -> Shared<Vec<Usual>> {
                 if let Some(loaded) = policies::load_defaults(&name).await {
                     setter.set(Shared::new(loaded));
                 } else {
-                    let message = "Product defaults could not be downloaded. Check the connection and select the call again.";
+                    let message = "Product defaults could not be downloaded. Check your network connection and select the call again.";
                     dispatch.dispatch(Action::Problem(message.to_owned()));
                 }
             });

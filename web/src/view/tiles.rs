@@ -157,7 +157,7 @@ fn Tile(props: &TileProps) -> Html {
             <div class="tip" role="tooltip" {id}>
                 <b>{ &metric.name }</b>
                 <p>{ &metric.definition }</p>
-                <p>{ format!("Measured from {from:.0} s to {to:.0} s.") }</p>
+                <p>{ format!("Measurement window: {from:.0} s to {to:.0} s.") }</p>
             </div>
         </div>
     }

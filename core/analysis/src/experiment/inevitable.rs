@@ -224,7 +224,7 @@ impl Inquest {
             )
         } else if first.chance().share() >= LIKELY {
             format!(
-                "The failure does not depend on the seed: {} of runs fail even when reseeded at the start. The cause is the design and its faults.",
+                "The failure does not depend on the seed: {} of runs fail even when reseeded at the start. The cause is the design and its injected faults.",
                 share(first)
             )
         } else if last.chance().share() - first.chance().share() < RISE {
@@ -233,7 +233,7 @@ impl Inquest {
                 (f64::min(least, share), f64::max(most, share))
             });
             format!(
-                "No single moment determined the failure: {least:.0} to {most:.0} % of runs fail, whenever they are reseeded."
+                "No single moment determined the failure: {least:.0} to {most:.0} % of runs fail, regardless of when they are reseeded."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();

@@ -202,7 +202,7 @@ impl Effect {
                 .push(format!("\"{name}\" is inconclusive with the change"));
         } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
             self.doubts.push(format!(
-                "\"{name}\" fails on a seed on which it did not fail before"
+                "\"{name}\" fails with the change on a seed where it did not fail before"
             ));
         }
     }

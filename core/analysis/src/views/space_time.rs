@@ -238,12 +238,12 @@ impl Viewer {
         let sampled = ((traced as usize) < all).then(|| {
             let [traced, all] = [print(traced as usize), print(all)];
             format!(
-                "The trace is sampled: it covers {traced} of {all} requests. Causes and effects omit the other requests."
+                "The trace is sampled: it covers {traced} of {all} requests. The highlighted causes and effects omit untraced requests."
             )
         });
         let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see each one.";
         let messages = part("messages", found.0, most.0, rest);
-        let rest = "with priority for events other than request starts and completions.";
+        let rest = "omitting request starts and completions first.";
         let events = part("events", found.1, most.1, rest);
         messages.into_iter().chain(events).chain(sampled).collect()
     }

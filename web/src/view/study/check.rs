@@ -67,7 +67,7 @@ fn table(answers: &[Vec<Answers>]) -> Html {
     let both = answers.len() == 2;
     let runs = b.len();
     let says = if both {
-        "Means with 95 % confidence intervals. A and B run on the same seeds. A difference is grey if its interval includes zero, \
+        "Means with 95 % confidence intervals. A and B run on the same seeds. A difference is grey if its confidence interval includes zero, \
          which means that it is not statistically significant."
     } else {
         "Means with 95 % confidence intervals. To measure the effect of a change, pin a run as baseline A first."

@@ -40,8 +40,8 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
         <div ref={place}>
             { choice("Failed check", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
             <p class="hint">
-                { "Netsplit replays the run up to a branch point, then continues it with different seeds. The failure is \
-                   inevitable from the first point at which every continuation fails." }
+                { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure is \
+                   inevitable from the first branch point at which every continuation fails." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }

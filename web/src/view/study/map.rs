@@ -120,7 +120,7 @@ fn Field(props: &FieldProps) -> Html {
             if !missed.is_empty() {
                 <p class="tips">{ format!("Crossed-out cells fail an SLO: {missed}.") }</p>
             }
-            <p class="hint">{ format!("Each cell is the mean of {SEEDS} seeds. Select a cell to set both controls.") }</p>
+            <p class="hint">{ format!("Each cell is the mean of {SEEDS} seeds. Select a cell to set both controls to its values.") }</p>
         </>
     }
 }

@@ -27,7 +27,7 @@ pub(super) fn Search(props: &StudyCardProps) -> Html {
             <p class="hint">
                 { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, \
                    clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When a run fails a check that \
-                   passes now, the search shrinks that run to a minimal failing scenario." }
+                   passes in the current run, the search shrinks the failing run to a minimal failing scenario." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
@@ -58,7 +58,7 @@ pub(super) fn notes(heading: &str, lines: &[String]) -> Html {
 fn found(props: &StudyCardProps, finding: &Found) -> Html {
     let faults = &finding.faults;
     let takes = match faults.len() {
-        0 => "No added fault is needed.",
+        0 => "The failure occurs without any added fault.",
         1 => "One added fault triggers the failure:",
         _ => "These added faults trigger the failure:",
     };

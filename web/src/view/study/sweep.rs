@@ -181,7 +181,7 @@ fn refusals(swept: &state::Sweep, samples: &Samples) -> Html {
     let refused = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
     html! {
         { for refused.map(|(value, says)| html! {
-            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid at {value}. {says}") }</p>
+            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept control is {value}. {says}") }</p>
         }) }
     }
 }
@@ -270,7 +270,7 @@ fn Course(props: &CourseProps) -> Html {
             { for props.limits.iter().map(|limit| html! {
                 <p key={limit.want.clone()} class="tips">{ limit.says(values, &props.means) }</p>
             }) }
-            <p class="hint">{ format!("Each point is the mean of {} seeds, with its 95 % confidence interval. Select a point to set the control.", props.seeds) }</p>
+            <p class="hint">{ format!("Each point is the mean of {} seeds, with its 95 % confidence interval. Select a point to set the control to that value.", props.seeds) }</p>
         </>
     }
 }

@@ -72,7 +72,10 @@ impl Coverage {
         let mut lines = vec![
             format!("Runs of {duration} on different seeds. Random faults per run: {count}."),
             format!("Fault kinds: {}.", self.kinds.join(", ")),
-            format!("Targets: individual instances of {}.", listed(&self.nodes)),
+            format!(
+                "Fault targets: individual instances of {}.",
+                listed(&self.nodes)
+            ),
             format!(
                 "Temporary faults last {} to {}.",
                 time(self.lengths.0),
@@ -108,12 +111,12 @@ impl Coverage {
             Some("not tried, because all servers are in one zone"),
         );
         add(
-            "Permanent loss, at most one per run",
+            "Permanent loss of a replica, at most one per run",
             &self.permanent,
             Some("not tried, because no node has a second replica"),
         );
         add(
-            "Checked only in runs with time to recover",
+            "Checked only in runs with time to recover after the faults",
             &self.after_recovery,
             None,
         );

@@ -76,7 +76,7 @@ pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
         };
         let (name, to, all) = system.below(call).find_map(outlives)?;
         let problem = format!(
-            "the call times out after {}, but {name} may continue for {}: that work is wasted",
+            "the call times out after {}, but {name} may continue processing the request for {}: that work is wasted",
             readable(own),
             readable(all)
         );
@@ -132,7 +132,7 @@ pub(super) fn retry_unlimited(system: &System<'_>) -> Vec<Finding> {
             let problem = format!(
                 "the call has no retry budget: when every request fails, the load grows {attempts}-fold (retry storm)"
             );
-            let remedy = "Add a retry budget of 20 %";
+            let remedy = "Add a retry budget of 20 % of requests";
             let trouble = trouble("slow", &system.node(call.to).name);
             finding(call, problem, remedy, &[("retry.budget", json!({}))], trouble)
         })
@@ -144,7 +144,7 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
         let settings = call.settings;
         let careless = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
         (settings.retry.attempts > 1 && careless && system.writes(call)).then(|| {
-            let problem = "a write that is not idempotent is retried: if the first attempt took effect but its response came too late, it takes effect twice";
+            let problem = "a write that is not idempotent is retried: if the first attempt took effect but its response came too late, the write takes effect twice";
             let callee = &system.node(call.to).name;
             let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];
@@ -200,7 +200,7 @@ pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
                 "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {slots}) within {}, which also blocks unrelated requests",
                 readable(Span::from_secs(slots / calling))
             );
-            let remedy = format!("Add a bulkhead that limits the call to half of the threads ({permits:.0} per instance)");
+            let remedy = format!("Add a bulkhead that limits the call to half of the caller's threads ({permits:.0} per instance)");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];
             finding(call, problem, remedy, &fix, silence(callee))
         })

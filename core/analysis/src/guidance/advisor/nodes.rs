@@ -180,7 +180,7 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
         is_endless.then(|| {
             let change = |per_slot: u32| {
                 let places = slots.saturating_mul(per_slot).min(10_000_000);
-                let remedy = format!("Limit the queue to {places} per instance and shed the excess load");
+                let remedy = format!("Limit the queue to {places} requests per instance and shed the excess load");
                 Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(places))])
             };
             let Change { remedy, fix } = change(5);

@@ -235,7 +235,7 @@ impl EventDelays {
         let [slow, usual, part] =
             [self.slow, self.usual, largest.slow].map(|seconds| Unit::Seconds.print(seconds));
         format!(
-            "From publication to processing, the slowest 1 % of events take {slow} and typical events take {usual}. The slowest events spend most time in {} ({part}). {counts}",
+            "From publication to processing, the slowest 1 % of events take {slow} and typical events take {usual}. The slowest events spend the most time in this stage: {} ({part}). {counts}",
             largest.says
         )
     }

@@ -74,7 +74,8 @@ fn faults(
         match (check.outcome(run)?, check.outcome(other)) {
             (_, Some(Holds::Yes)) => Some("the check passes"),
             (Holds::No, Some(Holds::Undecided) | None) => Some("the check does not fail"),
-            _ => (check.gap(other) < 0.5 * check.gap(run)).then_some("the result is much closer"),
+            _ => (check.gap(other) < 0.5 * check.gap(run))
+                .then_some("the result is much closer to passing"),
         }
     };
     let Some(without_all) = helps(&origins) else {
@@ -83,7 +84,7 @@ fn faults(
     let singly = origins.iter().take(MAX_FAULTS).filter_map(|origin| {
         let result = helps(&[*origin])?;
         Some(format!(
-            "{}; without it {result}",
+            "{}; without this fault, {result}",
             fault(system, run, *origin)
         ))
     });
@@ -233,9 +234,9 @@ fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     causes.extend(symptoms.slowest.filter(|_| is_slow).map(|(node, time)| {
         let (name, time) = (&system.node(node).name, Unit::Seconds.print(time));
         if system.traits(node).sends {
-            format!("requests of {name} spend a mean of {time} on the network and between attempts")
+            format!("requests from {name} spend a mean of {time} on the network and waiting between attempts")
         } else {
-            format!("{name} is the slowest node, with a mean of {time} per request outside queues and other nodes")
+            format!("{name} is the slowest node, with a mean of {time} per request, excluding time in queues and in other nodes")
         }
     }));
     causes

@@ -59,7 +59,10 @@ impl fmt::Display for Found {
             self.tried
         )?;
         if self.is_exhausted {
-            write!(formatter, "; the search stopped at its simulation budget")?;
+            write!(
+                formatter,
+                "; the search stopped because it used up its simulation budget"
+            )?;
         }
         Ok(())
     }

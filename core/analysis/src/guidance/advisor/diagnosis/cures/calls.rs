@@ -269,7 +269,7 @@ pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f6
             ),
             ("nearest", "the nearest replica"),
         ] {
-            let remedy = format!("Send {name} to {words}");
+            let remedy = format!("Route the call {name} to {words}");
             cures.push(cure(
                 call,
                 "load-balancing",
