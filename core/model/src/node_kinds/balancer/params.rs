@@ -7,7 +7,7 @@ declare! {
     pub struct Balancer {
         /// Number of replicas.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
-        /// Availability zones, each written `region/zone`. Replicas are assigned to them in turn.
+        /// Availability zones, each written `region/zone`. Replicas are assigned to the zones round-robin.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
         /// Monthly price per replica.
         price: Money = Money(20.0), in 0.0..=1e6;

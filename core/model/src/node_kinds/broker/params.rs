@@ -23,13 +23,14 @@ declare! {
         concurrency: u32 = 64, in 1.0..=100_000.0;
         /// Maximum number of queued publish requests; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
         /// Monthly price per instance.
         price: Money = Money(200.0), in 0.0..=1e6;
-        /// Idempotent producer: the broker detects a retried publish request and stores the event once. This disables log cleanup.
+        /// Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling this option
+        /// disables log cleanup.
         idempotent: bool = false, @fixed;
         /// Replicates the log from a leader to followers. If omitted, the broker is a single instance.
         replicated: Option<Replicated> = None, @fixed;
@@ -41,19 +42,22 @@ declare! {
     pub struct Replicated {
         /// Replication factor, including the leader. A separate controller elects the leader.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
-        /// Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. One extra entry places
-        /// the controller. Otherwise the controller spans the replicas' zones and fails only with a majority of them.
+        /// Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the
+        /// controller in a specific zone, add one extra entry. Otherwise, the controller spans the replicas' zones and fails
+        /// only if a majority of those zones fail.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Producer acks: the replicas that must store an event before the broker acknowledges it.
         acknowledge: Copies = Copies::All;
-        /// Min in-sync replicas: with `acknowledge: all`, the broker rejects events while fewer replicas are in sync.
+        /// Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is
+        /// below this value.
         minimum: u32 = 2, in 1.0..=7.0;
-        /// Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that it
-        /// lacks are lost.
+        /// Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that
+        /// the new leader has not replicated are lost.
         unclean: bool = false;
-        /// Maximum replica lag: a follower that is behind for longer leaves the ISR. The leader checks twice per period.
+        /// Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas
+        /// (ISR). The leader checks the lag at intervals of half this time.
         lag: Span = Span::from_millis(30_000), in 0.01..=3600.0;
-        /// Interval of the controller's probes and of an idle leader's heartbeats.
+        /// Interval between the controller's health probes, and between the heartbeats that an idle leader sends.
         heartbeat: Span = Span::from_millis(500), in 0.001..=60.0;
         /// Failover timeout: the controller replaces a leader that has not responded for this long.
         timeout: Span = Span::from_millis(6_000), in 0.002..=3600.0;
@@ -65,33 +69,35 @@ choices! {
     pub enum Copies {
         /// acks=0: the broker acknowledges immediately. A leader crash loses events that are not yet on disk.
         None = "none",
-        /// acks=1: the event is on the leader's disk. The next leader may not have it.
+        /// acks=1: the broker acknowledges once the event is on the leader's disk. After a failover, the new leader may not
+        /// have the event.
         Leader = "leader",
-        /// acks=all: the event is on the disk of every in-sync replica.
+        /// acks=all: the broker acknowledges once the event is on the disk of every in-sync replica.
         All = "all",
     }
 }
 
 declare! {
-    /// A topic and its delivery settings. The timeout of the call to a subscriber is the visibility timeout. Without a timeout,
-    /// the broker detects a crashed consumer only when the connection breaks.
+    /// A topic and its delivery settings. The timeout on the broker's call to a subscriber acts as the visibility timeout.
+    /// Without a timeout, the broker detects a crashed consumer only when the connection breaks.
     pub struct Topic {
         /// The subscribing services. Each subscriber receives every event, independently of the others.
         to: Vec<String>, @fixed;
         /// Delivery order: a partitioned log or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
-        /// Partitions of a log, or the maximum number of in-flight messages per subscriber of a queue.
+        /// For a log, the number of partitions. For a queue, the maximum number of in-flight messages per subscriber.
         parallel: u32 = 8, in 1.0..=10_000.0, @fixed;
         /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
         acknowledge: Acknowledge = Acknowledge::After;
-        /// Maximum deliveries of an event before it moves to the dead-letter queue; unlimited if omitted.
+        /// Maximum number of delivery attempts before an event moves to the dead-letter queue; unlimited if omitted.
         deliveries: Option<u32> = None, in 1.0..=10_000.0;
         /// Redelivery delay for an unacknowledged event.
         pause: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Retention period. Older events are deleted even if they were not consumed; unlimited if omitted.
+        /// Retention period: events older than this are deleted, even if they were not consumed. If omitted, retention is
+        /// unlimited.
         retention: Option<Span> = None, in 0.001..=31_536_000.0, @fixed;
-        /// Consumer group: each partition is assigned to one instance of the subscriber, which needs `registers` with this broker
-        /// to send heartbeats. If omitted, any instance may receive any event.
+        /// Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to
+        /// this broker so that its instances send heartbeats. If omitted, any instance may receive any event.
         group: Option<Group> = None, @fixed;
     }
 }
@@ -131,7 +137,7 @@ choices! {
 choices! {
     /// Where the broker stores unconsumed events.
     pub enum Keeps {
-        /// On disk, before the producer is acknowledged. A crash loses no acknowledged event.
+        /// Events are written to disk before the broker acknowledges them. A crash loses no acknowledged event.
         Disk = "disk",
         /// In memory. Publishing is faster, but a crash loses all unconsumed events.
         Memory = "memory",
@@ -141,9 +147,10 @@ choices! {
 choices! {
     /// Delivery order: a partitioned log or an unordered queue.
     pub enum Delivery {
-        /// Partitioned log: events with the same key are delivered in order. A failing event blocks its partition.
+        /// Partitioned log: events with the same key are delivered in order. An event whose processing keeps failing blocks its
+        /// partition.
         Log = "log",
-        /// Queue: events are delivered concurrently, and later events overtake a failing event.
+        /// Queue: events are delivered concurrently, and later events overtake an event whose processing keeps failing.
         Queue = "queue",
     }
 }
@@ -151,8 +158,8 @@ choices! {
 choices! {
     /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
     pub enum Acknowledge {
-        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. It is duplicated only if the broker
-        /// crashes before the acknowledgement is durable.
+        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. A duplicate delivery occurs only
+        /// if the broker crashes before the acknowledgement is durable.
         Before = "before",
         /// At-least-once: the event is acknowledged after processing. A consumer crash loses nothing but can cause duplicates.
         After = "after",

@@ -18,15 +18,16 @@ declare! {
         delay: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
         /// Maximum number of entries. The least recently used (LRU) entry is evicted first.
         capacity: u32 = 10_000, in 1.0..=1_000_000.0;
-        /// Time to live (TTL) of an entry. Entries never expire if it is `null`.
+        /// Time to live (TTL) of an entry. If set to `null`, entries never expire.
         ttl: Option<Span> = Some(Span::from_millis(60_000)), in 0.000_1..=86400.0;
         /// TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times.
         jitter: Share = Share(0.0), in 0.0..=1.0;
         /// Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result.
         coalesce: bool = false;
-        /// How long coalesced requests wait before another request takes over the load.
+        /// How long coalesced requests wait for a missing value before another request takes over loading it.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Early refresh (the beta of XFetch): reloads a popular value before it expires. 0 is off, 1 is typical.
+        /// Early refresh: reloads a popular value before it expires. This is the beta parameter of the XFetch algorithm: 0
+        /// disables early refresh, and 1 is typical.
         eagerness: f64 = 0.0, in 0.0..=100.0;
         /// Service time per request.
         work: Distribution = Distribution::Constant(Span(200_000));
@@ -34,11 +35,11 @@ declare! {
         concurrency: u32 = 64, in 1.0..=100_000.0;
         /// Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Monthly price.
+        /// Monthly price in dollars.
         price: Money = Money(100.0), in 0.0..=1e6;
     }
 }

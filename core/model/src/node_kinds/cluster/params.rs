@@ -8,7 +8,7 @@ use crate::scenario::{Queueing, defaults};
 
 declare! {
     /// A cluster whose members monitor each other with a failure detector. The lowest-numbered member believed to be up is the
-    /// leader. It serves requests, and the other members redirect callers to it.
+    /// leader. The leader serves requests, and the other members redirect callers to it.
     pub struct Cluster {
         /// Number of members.
         replicas: u32 = 5, in 2.0..=100.0, @fixed;
@@ -19,7 +19,8 @@ declare! {
         /// Suspicion timeout: how long a member is suspected before it is declared failed. A message from the member clears the
         /// suspicion.
         grace: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Aligns the intervals of all members with their start. Otherwise each member starts at a random offset.
+        /// Synchronizes heartbeats and probes: each member's first interval begins when the member starts. Otherwise, each
+        /// member's timer has a random offset.
         together: bool = false, @fixed;
         /// Service time of a request.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -27,7 +28,7 @@ declare! {
         concurrency: u32 = 64, in 1.0..=100_000.0;
         /// Maximum queue length per instance; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Zones, as `region/zone`, assigned to the instances round-robin.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
@@ -62,7 +63,8 @@ declare! {
     /// The phi accrual failure detector. It suspects a member when the time since its last heartbeat is improbable given
     /// earlier intervals.
     pub struct Phi {
-        /// Suspicion threshold. Phi 1 corresponds to a probability of 1 in 10, phi 3 to 1 in 1,000, and phi 8 to 1 in 100 million.
+        /// Suspicion threshold. At phi 1, a member is suspected when a heartbeat delay this long has a probability of 1 in 10.
+        /// At phi 3 the probability is 1 in 1,000, and at phi 8 it is 1 in 100 million.
         phi: f64 = 8.0, in 0.1..=100.0;
         /// Number of heartbeat intervals in the sliding window.
         window: u32 = 100, in 2.0..=10_000.0;
@@ -74,7 +76,7 @@ declare! {
 declare! {
     /// Health check probes, as used by Kubernetes and load balancers.
     pub struct Probe {
-        /// Probe timeout; at most the interval.
+        /// Probe timeout. It must not exceed the probe interval.
         timeout: Span = Span::from_millis(500), in 0.001..=3600.0;
         /// Failure threshold: consecutive failed probes after which a member is suspected.
         failures: u32 = 3, in 1.0..=1000.0;
@@ -86,7 +88,8 @@ declare! {
 declare! {
     /// The SWIM membership protocol.
     pub struct Swim {
-        /// Timeout of a direct ping, after which indirect pings are requested; less than the interval.
+        /// Timeout of a direct ping, after which other members are asked to ping the target. The timeout must be shorter than
+        /// the probe interval.
         timeout: Span = Span::from_millis(300), in 0.001..=3600.0;
         /// Number of members asked to send an indirect ping.
         helpers: u32 = 3, in 0.0..=100.0;

@@ -21,12 +21,13 @@ declare! {
         transactions: BTreeMap<String, Vec<Statement>>, @fixed;
         /// Transaction isolation level.
         isolation: Isolation = Isolation::Serializable, @fixed;
-        /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. They are checked but not enforced.
+        /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. Violations are reported, but the
+        /// database does not prevent them.
         rules: Vec<Condition> = Vec::new(), @fixed;
         /// Invariants that every row must satisfy at the end of the run, for operations that span several transactions. Rows with
         /// an unfinished request are skipped.
         at_rest: Vec<Condition> = Vec::new(), @fixed;
-        /// Fencing tokens: aborts a transaction whose lock has since been granted to another holder.
+        /// Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder.
         fencing: bool = false;
         /// Service time of a statement.
         statement: Distribution = Distribution::Constant(Span(200_000));
@@ -36,13 +37,14 @@ declare! {
         concurrency: u32 = 100, in 1.0..=100_000.0;
         /// Maximum queue length; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
-        /// Connection limit and per-connection cost. If omitted, connections are unlimited and free.
+        /// The maximum number of connections, and the overhead that each connection adds. If omitted, connections are unlimited
+        /// and have no overhead.
         connections: Option<Accepts> = None;
         /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Monthly price.
+        /// Monthly price in dollars.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }

@@ -8,7 +8,8 @@ use crate::scenario::{Queueing, defaults};
 
 declare! {
     /// An event store: an append-only log from which the state of each entity is derived. Each key is an entity with a balance.
-    /// A write appends an event that adds 1 to 100; a compare-and-set appends only at the expected version.
+    /// A write appends an event that adds a random amount between 1 and 100 to the balance. A compare-and-set appends its event
+    /// only if the entity has the expected version.
     pub struct EventStore {
         /// Snapshot interval, in events. A snapshot holds the state of all entities. If omitted, no snapshots are written.
         snapshots: Option<u32> = None, in 1.0..=1e6;
@@ -30,11 +31,11 @@ declare! {
         concurrency: u32 = 32, in 1.0..=100_000.0;
         /// Maximum queue length; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Monthly price.
+        /// Monthly price in dollars.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }
@@ -42,10 +43,10 @@ declare! {
 choices! {
     /// Which snapshots the event store may load after a restart.
     pub enum Trusts {
-        /// Only a snapshot computed entirely by the current code version; otherwise the whole log is replayed. Changing `bug`
-        /// changes the version.
+        /// Loads a snapshot only if the current code version computed all of it. Otherwise, the event store replays the whole
+        /// log. Changing `bug` counts as a new code version.
         SameCode = "same-code",
-        /// The latest snapshot, regardless of the code version that wrote it.
+        /// Loads the latest snapshot, regardless of the code version that wrote it.
         Any = "any",
     }
 }
@@ -68,8 +69,8 @@ declare! {
         apply: Distribution = Distribution::Constant(Span(100_000));
         /// Where the projection stores its state.
         keeps: Keeps = Keeps::Disk;
-        /// Time at which the projection saves a checkpoint of its state and offset, at its next poll. A rebuild after a flush or
-        /// crash replays only later events. If omitted, a rebuild replays the whole log.
+        /// Checkpoint time: at the first poll after this time, the projection saves its state and log offset. A rebuild after a
+        /// flush or crash replays only the events after the checkpoint. If omitted, a rebuild replays the whole log.
         checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;
         /// Service time of a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -77,7 +78,7 @@ declare! {
         concurrency: u32 = 32, in 1.0..=100_000.0;
         /// Maximum queue length per instance; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Zones, as `region/zone`, assigned to the instances round-robin.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
@@ -89,7 +90,7 @@ declare! {
 choices! {
     /// Where the projection stores its state.
     pub enum Keeps {
-        /// On disk, together with its offset. After a restart, the projection resumes from that offset.
+        /// The state is stored on disk, together with the log offset. After a restart, the projection resumes from that offset.
         Disk = "disk",
         /// In memory. After a restart, the projection rebuilds from its checkpoint or the first event, and rejects reads until it
         /// has caught up.

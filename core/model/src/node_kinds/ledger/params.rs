@@ -10,15 +10,17 @@ declare! {
     /// An event consumer that reserves stock or funds for each order and releases them on failure. An order is a client request
     /// together with all events that it causes.
     pub struct Ledger {
-        /// States of an order. The first is the initial state.
+        /// The states that an order can be in. The first entry is the initial state.
         states: Vec<String> = Vec::new(), @fixed;
-        /// State transitions that events trigger.
+        /// The order's state transitions, each triggered by an event.
         transitions: Vec<Transition> = Vec::new(), @fixed;
-        /// Shorthand for `states` and `transitions`: the topic whose events make a reservation.
+        /// The topic whose events make the ledger reserve stock or funds. This is a shorthand for defining `states` and
+        /// `transitions`.
         takes: Option<String> = None, @fixed;
-        /// With `takes` and the rule `state`: a topic whose event must also arrive before the reservation is made.
+        /// A second topic whose event must also arrive before the reservation is made. Used with `takes` when `rule` is
+        /// `state`.
         confirms: Option<String> = None, @fixed;
-        /// With `takes`: the topics whose events release the reservation.
+        /// The topics whose events release the reservation. Used with `takes`.
         returns: Vec<String> = Vec::new(), @fixed;
         /// How late, early and duplicate events are handled.
         rule: Rule = Rule::Trust;
@@ -34,7 +36,7 @@ declare! {
         concurrency: u32 = 32, in 1.0..=100_000.0;
         /// Maximum number of queued events. The default is unbounded.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and drop policy.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
@@ -50,7 +52,7 @@ declare! {
         on: String, @fixed;
         /// Guard: the states in which the transition is allowed.
         from: Vec<String>, @fixed;
-        /// The next state, even if the reservation is rejected.
+        /// The state after the transition. The order enters this state even if its reservation is rejected.
         into: String, @fixed;
         /// Side effect of the transition.
         does: Effect = Effect::Nothing, @fixed;
@@ -62,7 +64,7 @@ choices! {
     pub enum Effect {
         /// No side effect.
         Nothing = "nothing",
-        /// Reserves one unit, or rejects the order.
+        /// Reserves one unit of stock or funds, unless the ledger rejects the order.
         Take = "take",
         /// Releases one reserved unit.
         Return = "return",
@@ -74,11 +76,12 @@ declare! {
     pub struct Tells {
         /// Broker that hosts the topics.
         to: String, @fixed;
-        /// Topic for reservations. By default they are not published.
+        /// Topic to which the ledger publishes an event for each reservation. If omitted, these events are not published.
         taken: Option<String> = None, @fixed;
-        /// Topic for rejections. By default they are not published.
+        /// Topic to which the ledger publishes an event for each rejected order. If omitted, these events are not published.
         refused: Option<String> = None, @fixed;
-        /// Topic for releases. By default they are not published.
+        /// Topic to which the ledger publishes an event for each released reservation. If omitted, these events are not
+        /// published.
         returned: Option<String> = None, @fixed;
         /// Polling and retry interval of the outbox relay.
         poll: Span = Span::from_millis(10), in 0.000_1..=3600.0;
@@ -88,16 +91,16 @@ declare! {
 choices! {
     /// How a ledger handles late, early and duplicate events.
     pub enum Rule {
-        /// Ignores guards: every event triggers the first transition for its topic.
+        /// Does not check the order's current state: every event triggers the first transition defined for its topic.
         Trust = "trust",
-        /// Ignores guards, but discards duplicate events.
+        /// Discards duplicate events, but does not check the order's current state.
         Deduplicate = "deduplicate",
-        /// Resequencer: buffers an event until the order's earlier events have arrived and its guard holds. Brokers assign the sequence
-        /// numbers.
+        /// Resequencer: buffers an event until the order's earlier events have arrived and the order's state allows the
+        /// transition. Brokers assign the sequence numbers.
         Sequence = "sequence",
-        /// Guarded state machine: discards an event whose guard does not hold.
+        /// Guarded state machine: discards an event if the order's current state does not allow its transition.
         State = "state",
-        /// Event sourcing: stores all events of an order and replays them in sequence whenever another arrives.
+        /// Event sourcing: stores all events of an order and replays them in sequence whenever a new event arrives.
         Replay = "replay",
     }
 }

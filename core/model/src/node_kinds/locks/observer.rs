@@ -34,7 +34,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "99th percentile of the time that a request waited at the lock service, for locks granted in the measured window.",
+        text: "99th percentile of the time that a request waited at the lock service, for locks granted in the measurement window.",
         applies: has_locks,
         measure: |facts| {
             let changes = changes(facts);
@@ -56,7 +56,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of the leases that ended in the measured window by expiring, because the holder crashed or was too slow.",
+        text: "Of the leases that ended in the measurement window, the percentage that expired instead of being released. A lease expires if its holder crashes or is too slow.",
         applies: has_locks,
         measure: |facts| {
             let ends = |wanted: &[LeaseChange]| {

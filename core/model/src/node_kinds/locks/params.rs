@@ -9,15 +9,16 @@ use crate::scenario::{Queueing, defaults};
 declare! {
     /// A distributed lock service with one lock per key. A handler acquires a lock with the `locked` step.
     pub struct Locks {
-        /// Lease duration, by the lock service's clock. An unreleased lock then expires, even if its holder is still running.
+        /// Lease duration, measured by the lock service's clock. A lock that is not released within this time expires, even if
+        /// its holder is still running.
         lease: Span = Span::from_millis(5_000), in 0.001..=3600.0;
         /// Processing time per request.
         work: Distribution = Distribution::Constant(Span(200_000));
-        /// Number of threads. A request that waits for a lock does not hold one.
+        /// Number of threads. A request does not occupy a thread while it waits for a lock.
         concurrency: u32 = 64, in 1.0..=100_000.0;
         /// Maximum number of queued requests. The default is unbounded.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and drop policy.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;

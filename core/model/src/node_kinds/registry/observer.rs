@@ -47,7 +47,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The mean time from an instance's crash until the registry removed it. An instance that is still registered counts until the end of the run, unless it restarted first.",
+        text: "The mean time from an instance's crash until the registry removed it. An instance that is never removed is measured up to the end of the run, unless it restarted first.",
         applies: has_registries,
         measure: |facts| mean_time(facts, |crash| crash.delisted),
         note: no_note,
@@ -59,7 +59,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The mean time from an instance's crash until the last attempt sent to it while it was down. Callers' cached endpoint lists make it longer than the time to deregister.",
+        text: "The mean time from an instance's crash until callers last sent it a request while it was down. This time exceeds the time to deregister because callers cache their endpoint lists.",
         applies: has_registries,
         measure: |facts| mean_time(facts, |crash| Some(crash.last_call)),
         note: no_note,
@@ -219,7 +219,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             id: format!("listed-{}", node.name),
             title: format!("Registrations in {}", node.label),
             definition:
-                "When each instance was down but still registered, or running but not registered."
+                "Shows when each instance was down but still registered, and when it was running but not registered."
                     .to_owned(),
             rows: processes
                 .map(|process| row(facts, &lists, process))

@@ -11,27 +11,28 @@ declare! {
     /// A saga orchestrator or two-phase commit (2PC) coordinator that transfers money between participants. Each write starts a
     /// transaction, and a retry joins the same transaction. A read returns the number of open transactions.
     pub struct Orchestrator {
-        /// Steps in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and `{"action": node}` moves no
-        /// money.
+        /// The steps of each transaction, in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and
+        /// `{"action": node}` moves no money.
         steps: Vec<SagaStep>, @fixed;
         /// Protocol that makes the steps atomic.
         protocol: Protocol = Protocol::Saga, @fixed;
         /// Runs all steps of a saga, and their compensations, in parallel instead of in sequence.
         at_once: bool = false, @fixed;
-        /// Replicas of a 2PC coordinator. They share a Raft log, so a new leader knows every decision.
+        /// Number of replicas of the 2PC coordinator. The replicas share a Raft log, so a new leader knows every decision.
         copies: u32 = 1, in 1.0..=7.0, @fixed;
-        /// Participants that share the accounts by modulo hashing (2PC only). A step that names a shard goes to the shard of its
-        /// account: the request's key for the first step, and a random account for the others.
+        /// Participants across which the accounts are sharded by modulo hashing (2PC only). A step that names any of these
+        /// shards is routed to the shard that owns the step's account. The request's key selects the account of the first step,
+        /// and later steps use random accounts.
         shards: Vec<String> = Vec::new(), @fixed;
         /// Amount of each debit or credit, in dollars.
         amount: u32 = 100, in 1.0..=1_000_000.0;
-        /// Attempts per step before the transaction is compensated or aborted.
+        /// Maximum number of attempts per step before the transaction is compensated or aborted.
         attempts: u32 = 5, in 1.0..=100.0;
-        /// Attempts per compensation before the saga is abandoned. The default is unlimited.
+        /// Maximum number of attempts per compensation before the saga is abandoned. The default is unlimited.
         compensations: Option<u32> = None, in 1.0..=1000.0;
-        /// Timeout of the first attempt. It doubles with each retry, plus up to 50 % jitter.
+        /// Timeout of the first attempt at a step. The timeout doubles with each retry, and up to 50 % jitter is added.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Maximum timeout of an attempt.
+        /// Upper limit on the timeout of an attempt, which doubles with each retry.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline.
         limit: Option<Span> = None, in 0.001..=86_400.0;
@@ -39,7 +40,7 @@ declare! {
         concurrency: u32 = 256, in 1.0..=100_000.0;
         /// Maximum number of queued requests. The default is unbounded.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and drop policy.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Processing time before a transaction starts.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -53,24 +54,24 @@ declare! {
 }
 
 declare! {
-    /// A service that keeps accounts and executes each command of an orchestrator or coordinator idempotently.
+    /// A service that stores account balances. It executes commands from a saga orchestrator or 2PC coordinator idempotently.
     pub struct Participant {
-        /// Number of accounts. A request uses its key modulo this number.
+        /// Number of accounts. A request's key modulo this number selects its account.
         accounts: u32 = 100, in 1.0..=100_000.0, @fixed;
         /// Initial balance of each account, in dollars. A debit that would overdraw the account is rejected.
         balance: u32 = 1_000_000, in 0.0..=1e9, @fixed;
-        /// Percentage of steps that are rejected regardless of the balance.
+        /// Percentage of steps that the participant rejects, regardless of the account balance.
         refuse: Share = Share(0.0), in 0.0..=1.0;
         /// Processing time per command, before the disk write.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Service that receives a write before the participant votes. If the call fails, the participant votes no. An abort does not
-        /// undo the call. Not supported for sagas.
+        /// A service to which the participant sends a write request before voting. If the call fails, the participant votes no.
+        /// An abort does not undo the call. Not supported for sagas.
         call: Option<String> = None, @fixed;
-        /// Store that holds the participant's log instead of its local disk. Votes and commits wait for the store, and recovery reads
-        /// from it. Failed calls are retried after the coordinator's timeout; without a call timeout, a call to a failed host waits
-        /// forever. Not supported for sagas.
+        /// A remote store that holds the participant's log, in place of the local disk. Votes and commits wait for the store,
+        /// and recovery reads from it. A failed call to the store is retried after the coordinator's timeout. If the call has
+        /// no timeout of its own and the store's host has failed, the call waits forever. Not supported for sagas.
         store: Option<String> = None, @fixed;
-        /// Time to flush the log to disk, unless `store` is set.
+        /// Time to flush the participant's log to its local disk. Ignored if `store` is set.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
@@ -86,9 +87,11 @@ choices! {
         Saga = "saga",
         /// Two-phase commit (2PC): all participants lock their accounts and vote, and then all commit or abort.
         TwoPhase = "two-phase",
-        /// Three-phase commit (3PC): a pre-commit phase lets the participants decide without a failed coordinator.
+        /// Three-phase commit (3PC): a pre-commit phase lets the participants reach a decision even if the coordinator has
+        /// failed.
         ThreePhase = "three-phase",
-        /// 2PC with cooperative termination: a participant in doubt also asks its peers for the decision.
+        /// 2PC with cooperative termination: a participant that has voted yes and is waiting for the decision (in doubt) also
+        /// asks the other participants for it.
         Cooperative = "cooperative",
     }
 }

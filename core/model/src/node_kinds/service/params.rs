@@ -17,9 +17,10 @@ declare! {
         concurrency: u32 = 16, in 1.0..=100_000.0;
         /// Queue capacity per replica: the maximum number of requests that wait for a thread. Unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
-        /// Connection limit per replica, and the cost of accepting a connection. If omitted, connections are unlimited and free.
+        /// The maximum number of connections per replica, and the overhead of accepting a connection. If omitted, connections
+        /// are unlimited and have no overhead.
         connections: Option<Accepts> = None;
         /// Contention: service time grows with the number of concurrent requests. Off if omitted.
         strain: Option<Strain> = None;
@@ -33,7 +34,7 @@ declare! {
         /// Heartbeats that each replica sends to a service registry (for callers with `discovery`) or to a broker (to join a consumer
         /// group). Off if omitted.
         registers: Option<Registers> = None, @fixed;
-        /// Availability zones, each written `region/zone`. Replicas are assigned to them in turn.
+        /// Availability zones, each written `region/zone`. Replicas are assigned to the zones round-robin.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
         /// Monthly price per replica.
         price: Money = Money(50.0), in 0.0..=1e6;
@@ -41,8 +42,9 @@ declare! {
 }
 
 declare! {
-    /// A Kubernetes-style startup probe. A new replica refuses requests until a probe finds that it has opened its initial connections.
-    /// A replica that fails too many probes is restarted: immediately the first time, then with exponential backoff (CrashLoopBackOff).
+    /// A Kubernetes-style startup probe. A new replica refuses requests until it passes a probe, which requires its initial
+    /// connections to be open. A replica that fails too many probes is restarted: immediately the first time, then with
+    /// exponential backoff (CrashLoopBackOff).
     pub struct Startup {
         /// Boot time, before the replica starts to open connections.
         takes: Distribution = Distribution::Constant(Span::from_millis(2_000));
@@ -62,9 +64,10 @@ declare! {
 declare! {
     /// Contention: service time grows with the number of concurrent requests in a replica.
     pub struct Strain {
-        /// Fraction of the service time that each additional concurrent request adds.
+        /// Linear slowdown: each additional concurrent request increases the service time by this fraction.
         linear: f64 = 0.02, in 0.0..=100.0;
-        /// Fraction of the service time that each additional request adds for every other concurrent request (coherence cost).
+        /// Quadratic slowdown (coherence cost): the service time increases by this fraction times the square of the number of
+        /// other concurrent requests.
         quadratic: f64 = 0.0, in 0.0..=100.0;
     }
 }
@@ -74,7 +77,7 @@ declare! {
     pub struct WarmUp {
         /// Duration of the warm-up.
         lasts: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Factor by which service time is longer at the start of the warm-up.
+        /// Slowdown factor: at the start of the warm-up, the service time is multiplied by this value.
         factor: f64 = 3.0, in 1.0..=1000.0;
     }
 }

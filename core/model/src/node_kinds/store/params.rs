@@ -16,9 +16,10 @@ declare! {
         concurrency: u32 = 32, in 1.0..=100_000.0;
         /// Queue limit: the number of requests that may wait for a thread in each process. Unbounded if unset.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// The queue discipline and load shedding policy.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
-        /// The connection limit of each process, and the cost of a connection. If unset, connections are unlimited and free.
+        /// The maximum number of connections per process, and the overhead that each connection adds. If unset, connections are
+        /// unlimited and have no overhead.
         connections: Option<Accepts> = None;
         /// The service time of a read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -26,8 +27,8 @@ declare! {
         write: Distribution = Distribution::Constant(Span::from_millis(1));
         /// The time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones and
-        /// fails only with a majority of them, unless an extra entry gives it a zone of its own.
+        /// Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones
+        /// and fails only if a majority of those zones fail. To put the monitor in a specific zone, add one extra entry.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
         /// The monthly price of one process.
         price: Money = Money(200.0), in 0.0..=1e6;

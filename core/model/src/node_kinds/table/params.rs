@@ -21,11 +21,11 @@ declare! {
         concurrency: u32 = 32, in 1.0..=100_000.0;
         /// Maximum queue length; unbounded if omitted.
         queue: Option<u32> = None, in 0.0..=10_000_000.0;
-        /// Queue discipline and load shedding.
+        /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
         queueing: Queueing = defaults();
         /// Zone of the host, as `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Monthly price.
+        /// Monthly price in dollars.
         price: Money = Money(200.0), in 0.0..=1e6;
     }
 }
@@ -37,7 +37,7 @@ declare! {
         publish: String, @fixed;
         /// The broker that hosts the topic.
         to: String, @fixed;
-        /// Polling interval of the relay, and its delay before a retry.
+        /// How often the relay polls the outbox. The relay also waits this long before retrying a failed publish.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
         /// Change data capture (CDC): the relay tails the database's write-ahead log. If omitted, the relay polls the outbox table.
         capture: Option<Capture> = None, @fixed;

@@ -21,7 +21,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The 99th percentile of the time from a request's first event until all its events, including downstream events, were processed. Unfinished chains count until the end of the run; chains with a lost or dead-lettered event are excluded.",
+        text: "End-to-end latency (p99): the time from a request's first event until all its events, including downstream events, were processed. Unfinished event chains are measured up to the end of the run. Chains with a lost or dead-lettered event are excluded.",
         applies: has_several,
         measure: |facts| {
             let [p99] = quantiles(&mut chains(facts), [0.99]);
@@ -48,7 +48,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Requests in the measurement window for which a broker stored a duplicate event, because a lost or late response caused a retry.",
+        text: "Duplicate publishes: requests in the measurement window for which a broker stored an event more than once, because a lost or late response caused a retry.",
         applies: |plan| plan.nodes_with::<Settings>().next().is_some(),
         measure: |facts| Some(published_twice(facts) as f64),
         note: no_note,

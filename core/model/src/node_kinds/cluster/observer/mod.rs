@@ -52,7 +52,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The mean time from a member's crash until the first other member declared it failed. An undetected crash counts until the end of the run, unless the member restarted first.",
+        text: "Detection time: the mean time from a member's crash until any other member declared it failed. An undetected crash is measured up to the end of the run, unless the member restarted first.",
         applies: has_clusters,
         measure: |facts| mean_time(facts, |crash| crash.noticed),
         note: unnoticed,
@@ -76,7 +76,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("failed", "declared failed")),
-        text: "The number of times in the measurement window that a running or paused member was declared failed. Overlapping declarations by several members count once.",
+        text: "False positives: the number of times in the measurement window that a running or paused member was declared failed. Overlapping declarations by several members count once.",
         applies: has_clusters,
         measure: |facts| Some(count(facts, |course| &course.alarms)),
         note: no_note,
@@ -100,7 +100,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The number of times in the measurement window that a member suspected a running member or declared it failed, counted per observer.",
+        text: "False suspicions: the number of times in the measurement window that a running member was suspected or declared failed. Each member that suspected it counts separately.",
         applies: has_clusters,
         measure: |facts| Some(count(facts, |course| &course.suspicions)),
         note: no_note,
@@ -241,7 +241,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         StateTimeline {
             id: format!("members-{}", node.name),
             title: format!("Members of {}", node.label),
-            definition: "When each member was down and whether the crash was detected, and when a running member was suspected or declared failed.".to_owned(),
+            definition: "Shows when each member was down and whether its crash was detected. Also shows when a running member was wrongly suspected or declared failed.".to_owned(),
             rows,
         }
     };

@@ -74,7 +74,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("aborts", "aborted")),
-        text: "The percentage of transactions in the measurement window that were aborted by a conflict, a deadlock or a stale fencing token. Callers may retry them.",
+        text: "The percentage of transactions in the measurement window that were aborted by a conflict, a deadlock or a stale fencing token. Callers may retry aborted transactions.",
         applies: has_databases,
         measure: |facts| {
             let all = facts.get::<Transactions>();
@@ -90,7 +90,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The percentage of committed transactions in the measurement window that are part of a dependency cycle, so that no serial order explains their reads and writes.",
+        text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. No serial execution of these transactions would produce the same reads and writes.",
         applies: has_databases,
         measure: |facts| {
             let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());

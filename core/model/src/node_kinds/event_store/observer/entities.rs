@@ -57,7 +57,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time that an event store took after a restart to load its snapshot and replay later events. It serves no requests during a replay. It has no value without a restart.",
+        text: "The longest time that an event store took after a restart to load its snapshot and replay later events. The event store serves no requests during a replay. The metric has no value if no event store restarted.",
         applies: has_event_stores,
         measure: |facts| {
             let took = replays(facts).map(|(_, took)| took).max();
@@ -72,7 +72,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("to_replay", "all")),
-        text: "The largest number of events that an event store replayed after a restart. It has no value without a restart.",
+        text: "The largest number of events that an event store replayed after a restart. The metric has no value if no event store restarted.",
         applies: has_event_stores,
         measure: |facts| {
             replays(facts)
@@ -108,7 +108,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The percentage of successful event store reads in the measurement window that returned while the entity's balance differed from the sum of its events.",
+        text: "The percentage of successful event store reads in the measurement window that completed while the entity's balance differed from the sum of its events.",
         applies: has_event_stores,
         measure: wrong_answers,
         note: no_note,

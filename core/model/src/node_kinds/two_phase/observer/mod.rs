@@ -43,7 +43,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of the transactions started in the measured window that involve more than one participant.",
+        text: "Percentage of the transactions started in the measurement window that involve more than one participant.",
         applies: has_shards,
         measure: cross_shard,
         note: no_note,
@@ -55,7 +55,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("in_doubt", "in doubt")),
-        text: "Longest time that a participant held a lock between voting yes and learning the decision. An unresolved transaction counts until the end of the run.",
+        text: "In-doubt time: the longest time that a participant held a lock between voting yes and learning the commit or abort decision. An unresolved transaction is measured up to the end of the run.",
         applies: has_transactions,
         measure: |facts| {
             let doubts = facts.get::<All>();
@@ -73,7 +73,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Number of transactions in which a participant waited longer than the coordinator's timeout for the decision.",
+        text: "Blocked transactions: the number of transactions in which a participant's wait for the commit or abort decision exceeded the coordinator's timeout.",
         applies: has_transactions,
         measure: |facts| Some(left_in_doubt(facts) as f64),
         note: no_note,
@@ -85,7 +85,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Sum of the times for which participants held a lock between voting yes and learning the decision.",
+        text: "Total in-doubt time: how long participants held locks between voting yes and learning the commit or abort decision, summed over all participants.",
         applies: has_transactions,
         measure: |facts| {
             let all = facts.get::<All>();
@@ -100,7 +100,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of the decided transactions that were aborted, among those started in the measured window.",
+        text: "Abort rate: of the transactions that started in the measurement window and reached a decision, the percentage that were aborted.",
         applies: has_transactions,
         measure: aborted,
         note: no_note,

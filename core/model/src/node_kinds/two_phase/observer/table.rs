@@ -46,7 +46,7 @@ impl NodeTable for Transactions {
         own.truncate(ROWS);
         StateTable {
             title: "Transactions".to_owned(),
-            help: "Each row is a transaction and each cell a participant: P prepared and locked, R pre-committed (3PC), C committed, A aborted, L lost. In-doubt transactions come first, oldest on top, followed by the most recent."
+            help: "Each row is a transaction, and each cell is a participant: P = prepared and locked, R = pre-committed (3PC), C = committed, A = aborted, L = lost by the participant's store. In-doubt transactions come first, oldest on top, followed by the most recent."
                 .to_owned(),
             rows: own.iter().map(|one| row(moment, one)).collect(),
         }
