@@ -10,8 +10,8 @@ declare! {
     pub struct Router {
         /// The stores that act as shards, in order.
         shards: Vec<String>, @fixed;
-        /// The number of active shards, counted from the start of `shards`. By default, all shards are active. If split points
-        /// are set, the default is one shard per key range.
+        /// The number of active shards, counted from the start of `shards`. By default, all shards are active. With range
+        /// partitioning and explicit split points, the default is one shard per key range.
         active: Option<u32> = None, in 1.0..=50.0;
         /// Partitioning strategy: how keys are assigned to shards.
         by: Division = Division::Ring;
