@@ -30,7 +30,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Cost of one million requests at this run's goodput.",
+        text: "Cost of serving one million successful requests at this run's goodput.",
         applies: always,
         measure: per_million,
         note: no_note,

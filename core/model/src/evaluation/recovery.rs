@@ -88,10 +88,10 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     let is_observed = faults.last_change + MIN_OBSERVED <= facts.window().1;
     match recovered_at(&after, faults.last_change, baseline) {
         _ if !is_observed => Recovery::Unknown(
-            "The measured window ends less than 2 s after the last fault. Raise `duration`.",
+            "The measurement window ends less than 2 s after the last fault. Raise `duration`.",
         ),
         Some(at) if at + MIN_OBSERVED > facts.window().1 => Recovery::Unknown(
-            "Availability recovered less than 2 s before the measured window ends. Raise `duration`.",
+            "Availability recovered less than 2 s before the measurement window ends. Raise `duration`.",
         ),
         Some(at) => Recovery::After(at - faults.last_change),
         None if faults.outlasts_run => Recovery::Unknown(

@@ -9,7 +9,8 @@ declare! {
     pub struct Accepts {
         /// Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused.
         most: u32 = 100, in 1.0..=1_000_000.0;
-        /// Processing time to open one connection. It occupies a thread.
+        /// Processing time to open one connection. Opening a connection occupies a server thread
+        /// for this time.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
     }
 }

@@ -15,10 +15,12 @@ declare! {
         timeout: Option<Span> = None, in 0.000_01..=3600.0;
         /// Deadline for the whole call, including retries. No deadline if omitted.
         deadline: Option<Span> = None, in 0.000_01..=3600.0;
-        /// Deadline propagation: requests carry the caller's remaining time, and the callee stops work when it expires. Downstream calls
-        /// must enable it too.
+        /// Deadline propagation: requests carry the caller's remaining time, and the callee stops
+        /// work when that time runs out. Deadline propagation must also be enabled on each
+        /// downstream call.
         propagate: bool = false;
-        /// Cancellation: the callee stops work when the caller abandons an attempt. Downstream calls must enable it too.
+        /// Cancellation: the callee stops work when the caller abandons an attempt. Cancellation
+        /// must also be enabled on each downstream call.
         cancel: bool = false;
         /// The retry policy.
         retry: Retry = Retry::none();
@@ -34,9 +36,11 @@ declare! {
         breaker: Option<Breaker> = None, @fixed;
         /// Outlier detection: stops using instances of the callee that keep failing. Off if omitted.
         eject: Option<Eject> = None, @fixed;
-        /// Service discovery: gets the callee's instances from a registry. If omitted, the caller knows all instances, up or down.
+        /// Service discovery: gets the callee's instances from a registry. If omitted, the caller
+        /// uses a static list of all instances, including those that are down.
         discovery: Option<Discovery> = None, @fixed;
-        /// The response to use when the call fails or the circuit breaker rejects it.
+        /// Fallback: the response that the caller uses when the call fails or the circuit breaker
+        /// rejects the call.
         fallback: Fallback = Fallback::None, @fixed;
         /// Load-balancing algorithm that picks an instance of the callee.
         balance: Balance = Balance::RoundRobin;
@@ -67,7 +71,8 @@ declare! {
         /// Retries only idempotent requests: reads, and writes to stores that deduplicate. Other writes are retried only if the failure
         /// proves that they had no effect.
         idempotent_only: bool = false;
-        /// Honours Retry-After: waits at least as long as a rate-limiting callee requests.
+        /// Honours Retry-After: if a rate-limiting callee asks for a delay, the caller waits at
+        /// least that long before retrying.
         retry_after: bool = true;
         /// Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted.
         budget: Option<Budget> = None;
@@ -79,11 +84,12 @@ declare! {
 }
 
 declare! {
-    /// Retry throttling: each failure costs a token and successes earn tokens back. Retries stop at half of the maximum or below.
+    /// Retry throttling: each failure costs a token and successes earn tokens back. The caller does
+    /// not retry while the token count is at or below half of the maximum.
     pub struct Tokens {
-        /// Initial and maximum number of tokens.
+        /// Maximum number of retry tokens. The caller starts with this many.
         most: u32 = 10, in 1.0..=1000.0;
-        /// Number of tokens that one success earns.
+        /// Number of retry tokens that each successful call earns back.
         ratio: f64 = 0.1, in 0.001..=1000.0;
     }
 }
@@ -93,7 +99,8 @@ declare! {
     pub struct Active {
         /// Maximum retries in flight, as a percentage of the calls in flight.
         share: Share = Share(0.2), in 0.0..=1.0;
-        /// Number of concurrent retries that is always allowed.
+        /// Number of concurrent retries that are always allowed, regardless of the percentage
+        /// limit.
         minimum: u32 = 3, in 0.0..=100_000.0;
     }
 }
@@ -101,20 +108,23 @@ declare! {
 declare! {
     /// Outlier detection: temporarily ejects instances of the callee that keep failing.
     pub struct Eject {
-        /// Number of consecutive failures that ejects an instance.
+        /// Number of consecutive failures after which an instance is ejected from load balancing.
         failures: u32 = 5, in 1.0..=1000.0;
-        /// Base ejection time. The second ejection lasts twice as long, and so on.
+        /// Base ejection time: how long an instance's first ejection lasts. Its second ejection
+        /// lasts twice as long, and so on.
         lasts: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Maximum ejection time.
         longest: Span = Span::from_millis(300_000), in 0.001..=86400.0;
-        /// Maximum percentage of instances ejected at once. One can always be ejected, unless it is the only instance.
+        /// Maximum percentage of instances ejected at once. Ejecting a single instance is always
+        /// allowed, unless the callee has no other instance.
         most: Share = Share(0.1), in 0.0..=1.0;
     }
 }
 
 declare! {
-    /// Service discovery: the caller polls a registry for the callee's instances. Without a response it keeps its last list, which
-    /// starts with all instances and survives a crash.
+    /// Service discovery: the caller polls a registry for the callee's instances. If the registry
+    /// does not respond, the caller keeps its last list of instances. That list initially contains
+    /// all instances, and survives a crash of the caller.
     pub struct Discovery {
         /// The registry that the callee registers with.
         registry: String, @fixed;
@@ -126,13 +136,16 @@ declare! {
 declare! {
     /// Hedged requests: sends a second attempt while the first is in flight, and uses the first response.
     pub struct Hedge {
-        /// Delay before the hedged attempt.
+        /// Hedge delay: how long the caller waits for a response before it sends a second attempt.
         after: Span = Span::from_millis(50), in 0.000_01..=3600.0;
-        /// Uses this latency percentile of the last 200 attempts as the delay. `after` applies until 20 attempts have finished.
+        /// Uses this latency percentile of the last 200 attempts as the hedge delay. Until 20
+        /// attempts have finished, the fixed delay `after` is used.
         quantile: Option<Share> = None, in 0.0..=1.0;
-        /// Maximum hedged attempts, as a percentage of the calls in the last ten seconds.
+        /// Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the
+        /// last ten seconds.
         budget: Share = Share(0.1), in 0.0..=1.0;
-        /// Tied requests: when one attempt starts executing, the other is removed from its queue or never sent.
+        /// Tied requests: when one attempt starts executing, the other attempt is removed from its
+        /// queue or is never sent.
         tied: bool = false;
     }
 }
@@ -140,7 +153,7 @@ declare! {
 declare! {
     /// The retry budget of one calling instance.
     pub struct Budget {
-        /// Maximum retries, as a percentage of recent calls.
+        /// Retry budget: the maximum number of retries, as a percentage of recent calls.
         ratio: Share = Share(0.2), in 0.0..=1.0;
         /// Retries per second that are allowed regardless of the call rate.
         minimum: u32 = 10, in 0.0..=100_000.0;
@@ -168,11 +181,12 @@ choices! {
         Unavailable = "unavailable",
         /// The caller's circuit breaker was open.
         BreakerOpen = "breaker open",
-        /// The caller's bulkhead had no free permit in time.
+        /// No permit in the caller's bulkhead became free in time.
         BulkheadFull = "bulkhead full",
-        /// The caller's connection pool had no free connection in time.
+        /// No connection in the caller's connection pool became free in time.
         NoConnection = "no connection",
-        /// A compare-and-set found that the value had changed (HTTP 409). It may succeed after a new read.
+        /// A compare-and-set found that the value had changed (HTTP 409). The write may succeed if
+        /// the caller reads the value again first.
         Conflict = "conflict",
         /// A rate limit was exceeded: HTTP 429, gRPC `RESOURCE_EXHAUSTED`.
         TooManyRequests = "too many requests",
@@ -198,7 +212,8 @@ choices! {
     pub enum Fallback {
         /// No fallback: the caller fails too.
         None = "none",
-        /// The caller continues with a static response. Such requests are counted separately.
+        /// The caller continues with a static response. Requests that use this fallback are counted
+        /// separately.
         Static = "static",
     }
 }
@@ -218,13 +233,14 @@ choices! {
     pub enum Jitter {
         /// No jitter.
         None = "none",
-        /// Full jitter: between zero and the backoff delay.
+        /// Full jitter: a random delay between zero and the backoff delay.
         Full = "full",
-        /// Equal jitter: between half of the backoff delay and all of it.
+        /// Equal jitter: a random delay between half the backoff delay and the full backoff delay.
         Equal = "equal",
-        /// Decorrelated jitter: between the base delay and three times the previous delay.
+        /// Decorrelated jitter: a random delay between the base delay and three times the previous
+        /// delay.
         Decorrelated = "decorrelated",
-        /// The backoff delay plus up to 50%.
+        /// Additive jitter: the backoff delay plus a random extra delay of up to 50%.
         Additive = "additive",
     }
 }
@@ -236,11 +252,14 @@ choices! {
         Random = "random",
         /// Picks the instances in turn.
         RoundRobin = "round-robin",
-        /// Power of two choices: of two random instances, picks the one with fewer of this caller's requests in flight.
+        /// Power of two choices: samples two instances at random and picks the one with fewer
+        /// in-flight requests from this caller.
         TwoChoices = "two-choices",
-        /// Picks the instance with the fewest of this caller's requests in flight.
+        /// Least outstanding requests: picks the instance with the fewest in-flight requests from
+        /// this caller.
         LeastOutstanding = "least-outstanding",
-        /// Prefers the caller's zone, then its region, then any instance. Ties are broken by round robin.
+        /// Prefers instances in the caller's zone, then instances in its region, then any instance.
+        /// Ties are broken by round robin.
         Nearest = "nearest",
     }
 }

@@ -26,9 +26,10 @@ pub struct Fault {
 }
 
 declare! {
-    /// The name, start time and switch of a fault.
+    /// The name and start time of a fault, and whether the fault is enabled.
     pub struct Occasion {
-        /// Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0.
+        /// Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An
+        /// unnamed fault is addressed by its zero-based index.
         name: Option<String> = None, @fixed;
         /// Start time of the fault.
         at: Span, in 0.0..=86400.0;
@@ -44,15 +45,18 @@ tagged! {
         Crash(Crash) = "crash",
         /// Stops instances and starts them again after their boot time.
         Restart(Restart) = "restart",
-        /// Rolling update: replaces instances in turn while enough of them keep serving.
+        /// Rolling update: replaces instances in turn while a minimum number of instances keep
+        /// serving.
         Rollout(Rollout) = "rollout",
         /// Removes all entries from a cache.
         Flush(Flush) = "flush",
         /// Random outages: each instance fails and recovers independently.
         Outages(Outages) = "outages",
-        /// Chaos testing: injects random faults, chosen by a separate seed.
+        /// Chaos testing: injects random faults, generated from a seed that is separate from the
+        /// run's seed.
         Chaos(Chaos) = "chaos",
-        /// Pauses processes, as a garbage collection does. They keep their state and respond late.
+        /// Pauses processes, as in a garbage collection (GC) pause. The processes keep their state
+        /// and respond late.
         Pause(Pause) = "pause",
         /// Multiplies the processing time of instances by a factor.
         Slow(Slow) = "slow",
@@ -84,12 +88,14 @@ choices! {
 declare! {
     /// Crashes processes or whole hosts. State that is not on disk is lost.
     pub struct Crash {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances to crash: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db
         /// when the fault starts.
         target: String;
-        /// Whether only the process fails (connections are refused) or its whole host (requests get no response).
+        /// Whether only the process fails or its whole host fails. After a process crash,
+        /// connections are refused. After a host failure, requests get no response.
         scope: Scope = Scope::Process;
     }
 }
@@ -105,8 +111,8 @@ declare! {
 }
 
 declare! {
-    /// Rolling update: replaces instances in turn while enough of them keep serving. Instances that are down when the update starts
-    /// count as already replaced.
+    /// Rolling update: replaces instances in turn while a minimum number of instances keep serving.
+    /// Instances that are down when the update starts count as already replaced.
     pub struct Rollout {
         /// The instances to replace.
         target: String;
@@ -128,7 +134,8 @@ declare! {
 declare! {
     /// Random outages: each instance fails and recovers independently. The availability of an instance is MTTF / (MTTF + MTTR).
     pub struct Outages {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All instances recover when it ends.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault. All instances recover when the fault ends.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances that fail: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db
         /// when the fault starts.
@@ -137,15 +144,18 @@ declare! {
         mttf: Span = Span::from_millis(99_000), in 0.000_1..=86400.0;
         /// Mean time to repair (MTTR) of an instance, exponentially distributed.
         mttr: Span = Span::from_millis(1_000), in 0.000_1..=86400.0;
-        /// Whether only the process fails (connections are refused) or its whole host (requests get no response).
+        /// Whether only the process fails or its whole host fails. After a process crash,
+        /// connections are refused. After a host failure, requests get no response.
         scope: Scope = Scope::Process;
     }
 }
 
 declare! {
-    /// Chaos testing: injects random faults, chosen by a separate seed. Each instance gets its own sequence of faults.
+    /// Chaos testing: injects random faults, generated from a seed that is separate from the run's
+    /// seed. Each instance gets its own sequence of faults.
     pub struct Chaos {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All injected faults end with it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault. When this duration is over, all injected faults end.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The targets: nodes, instances such as `db/2`, `zone:eu/a` or `region:eu`.
         targets: Vec<String>;
@@ -155,7 +165,8 @@ declare! {
         every: Span = Span::from_millis(10_000), in 0.01..=86400.0;
         /// Mean duration of one fault, exponentially distributed.
         each: Span = Span::from_millis(1_000), in 0.001..=86400.0;
-        /// Seed that chooses the faults. It is independent of the run's seed, so every run gets the same faults.
+        /// Random seed from which the faults are generated. This seed is independent of the run's
+        /// seed, so every run gets the same faults.
         seed: u32 = 1, in 0.0..=1_000_000.0;
     }
 }
@@ -181,9 +192,11 @@ choices! {
 }
 
 declare! {
-    /// Pauses processes, as a garbage collection does. They keep their state and respond late.
+    /// Pauses processes, as in a garbage collection (GC) pause. The processes keep their state and
+    /// respond late.
     pub struct Pause {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances to pause.
         target: String;
@@ -193,7 +206,8 @@ declare! {
 declare! {
     /// Multiplies the processing time of instances by a factor.
     pub struct Slow {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances to slow down.
         target: String;
@@ -205,13 +219,15 @@ declare! {
 declare! {
     /// Network partition: blocks messages between two groups of nodes.
     pub struct Cut {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica.
         from: Vec<String>;
         /// Targets on the other side. If omitted, all other nodes.
         to: Option<Vec<String>> = None;
-        /// Makes the partition asymmetric: only messages from `from` to `to` are blocked.
+        /// Makes the partition asymmetric: only messages sent from the `from` side to the `to` side
+        /// are blocked.
         one_way: bool = false;
     }
 }
@@ -219,7 +235,8 @@ declare! {
 declare! {
     /// Adds network latency to links.
     pub struct Latency {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// Targets on one side of the affected links. If omitted, any node.
         from: Option<Vec<String>> = None;
@@ -233,15 +250,18 @@ declare! {
 declare! {
     /// Raises the packet loss of links.
     pub struct Loss {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// Targets on one side of the affected links. If omitted, any node.
         from: Option<Vec<String>> = None;
         /// Targets on the other side. If omitted, all other nodes.
         to: Option<Vec<String>> = None;
-        /// Loses only messages from `from` to `to`.
+        /// Applies the packet loss in one direction only: to messages sent from the `from` side to
+        /// the `to` side.
         one_way: bool = false;
-        /// Packet loss rate during the fault. A link with a higher loss rate keeps its own.
+        /// Packet loss rate during the fault. A link that already has a higher loss rate keeps that
+        /// rate.
         share: Share = Share(0.1), in 0.0..=1.0;
     }
 }
@@ -249,7 +269,8 @@ declare! {
 declare! {
     /// Makes instances fail a percentage of requests with an error.
     pub struct Errors {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances that return errors.
         target: String;
@@ -261,15 +282,17 @@ declare! {
 declare! {
     /// Clock skew: gives the clocks of hosts an offset or a drift, which also affects timers.
     pub struct Clock {
-        /// Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it.
+        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
+        /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances whose clocks are skewed.
         target: String;
         /// Clock offset. The clock is ahead unless `behind` is true.
         offset: Span = Span::ZERO, in 0.0..=86400.0;
-        /// Sets the clock behind by the offset instead of ahead.
+        /// If true, the offset sets the clock back instead of forward.
         behind: bool = false;
-        /// Clock drift as a speed factor: 1 is correct, and 1.1 gains six minutes per hour.
+        /// Clock drift as a speed factor: at 1 the clock is accurate, and at 1.1 it gains six
+        /// minutes per hour.
         rate: f64 = 1.0, in 0.1..=10.0;
     }
 }

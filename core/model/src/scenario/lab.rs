@@ -10,10 +10,12 @@ use serde_json::Value;
 use super::{Scenario, StandardSlider};
 
 declare! {
-    /// A slider, switch or choice that edits one or more parameters. With `path` it edits that parameter; with `path` and `template`
-    /// it inserts the value into a string; with `options` it offers named groups of settings.
+    /// A slider, switch or choice that edits one or more parameters. A control with `path` edits
+    /// that parameter. If it also has a `template`, its value is first inserted into that string. A
+    /// control with `options` offers named groups of settings.
     pub struct Control {
-        /// Name of the control in links and in `--set`. Keep it stable once published.
+        /// Name of the control in links and in `--set`. Do not rename a control after the lab is
+        /// published.
         name: String, @fixed;
         /// The label that the page shows.
         label: String;
@@ -25,7 +27,8 @@ declare! {
         also: Vec<String> = Vec::new();
         /// A string to insert the value into, such as `exp({})`. `{*3}` inserts three times the value.
         template: Option<String> = None;
-        /// Lower end of the slider. A typed value may go down to the parameter's limit.
+        /// Lower end of the slider. Users can type in a lower value, down to the parameter's
+        /// minimum.
         from: Option<Value> = None;
         /// Upper end of the slider. A typed value may go up to the parameter's limit.
         to: Option<Value> = None;
@@ -33,7 +36,8 @@ declare! {
         step: Option<Value> = None;
         /// Name of another control whose value is the upper bound of this control.
         at_most: Option<String> = None;
-        /// Initial value of a control with a template. It also determines the unit.
+        /// Initial value of a control with a template. This value also determines the control's
+        /// unit.
         default: Option<Value> = None;
         /// The standard slider that this control replaces, so that the page shows one slider instead of two.
         replaces: Option<StandardSlider> = None;
@@ -49,7 +53,7 @@ declare! {
     pub struct Choice {
         /// Name of the option in links and on the page.
         name: String;
-        /// The values that the option sets, by path.
+        /// The parameter values that the option sets, keyed by parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
     }
 }
@@ -65,13 +69,14 @@ declare! {
 declare! {
     /// A statement about the lab that is tested over many seeds.
     pub struct Claim {
-        /// The statement in words.
+        /// The claim as a plain-language sentence.
         says: String;
-        /// Settings to apply first, by control name or path.
+        /// Settings to apply before the claim is tested, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// An SLO that must pass for at least `share` of the seeds.
+        /// An SLO that must pass for at least the percentage of seeds given by `share`.
         holds: Option<String> = None;
-        /// An SLO that must fail for the default seed and for at least `share` of the seeds.
+        /// An SLO that must fail for the default seed and for at least the percentage of seeds
+        /// given by `share`.
         violates: Option<String> = None;
         /// Number of seeds to test.
         seeds: u32 = 100, in 1.0..=10_000.0;
@@ -87,7 +92,8 @@ declare! {
         claim: String = String::new();
         /// The figure that is shown first, such as `consensus` or `queue:app`; `diagram` is the architecture diagram.
         figure: String = crate::figures::DIAGRAM.to_owned();
-        /// The instant that is shown first. The default is half a second after the first cue.
+        /// The simulated time at which the lab opens. The default is half a second after the first
+        /// cue.
         opens_at: Option<Span> = None, in 0.0..=86400.0;
         /// Ids of the metrics to show as tiles, the most important first. An embed shows the first three.
         tiles: Vec<String> = Vec::new();
@@ -95,7 +101,7 @@ declare! {
         embed_controls: Vec<String> = Vec::new();
         /// Search terms: synonyms, abbreviations and product names.
         keywords: Vec<String> = Vec::new();
-        /// Things to try, in order.
+        /// Suggested experiments, in the order shown.
         tries: Tries = Tries::default();
         /// A comparison table from the lab's source, shown beside measured values.
         table: Option<SourceTable> = None;
@@ -103,7 +109,7 @@ declare! {
         watch: String = String::new();
         /// Aspects of real systems that the lab does not model.
         not_modelled: Vec<String> = Vec::new();
-        /// The source that the lab is based on.
+        /// The source material that the lab is based on.
         source: String = String::new();
         /// Notable events, marked on the timeline.
         cues: Vec<Cue> = Vec::new();
@@ -149,7 +155,7 @@ declare! {
         name: String;
         /// The settings that select this design, by control name or path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// The source's statement for each column.
+        /// What the source says about this design, with one entry per column.
         says: Vec<String>;
         /// The measured value for each column, with the default seed.
         measured: Vec<String>;
@@ -173,15 +179,17 @@ declare! {
     pub struct Try {
         /// What to try and what to look at.
         says: String;
-        /// The answer to its question, revealed after trying.
+        /// The answer to the experiment's question, revealed after the user runs the experiment.
         answer: String = String::new();
-        /// The figure to switch to; the default keeps the current one.
+        /// The figure to switch to. If omitted, the current figure stays open.
         figure: Option<String> = None;
         /// Settings to apply, by control name or path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// The time to move the cursor to. Opening a verdict's evidence overrides it.
+        /// The simulated time to move the timeline cursor to. Opening a verdict's evidence
+        /// overrides this time.
         at: Option<Span> = None, in 0.0..=86400.0;
-        /// Parts of the page to open or highlight. Each listed metric must change, and each verdict must change or have evidence.
+        /// Parts of the page to open or highlight. The experiment must change each listed metric.
+        /// Each listed verdict must either change or have evidence.
         shows: Vec<Shown> = Vec::new();
     }
 }

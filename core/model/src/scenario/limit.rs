@@ -8,19 +8,23 @@ tagged! {
     pub enum Limit by "by" {
         /// Token bucket: admits requests at a steady rate and allows a burst after an idle period.
         TokenBucket(TokenBucket) = "token-bucket",
-        /// Leaky bucket: releases requests at even intervals and queues early ones.
+        /// Leaky bucket: releases requests at even intervals and queues requests that arrive early.
         LeakyBucket(LeakyBucket) = "leaky-bucket",
         /// Fixed window: admits a set number of requests per window, then resets the count.
         FixedWindow(Window) = "fixed-window",
-        /// Sliding log: admits a set number of requests in any window, counted exactly.
+        /// Sliding log: keeps an exact count of recent requests, and admits up to a set number in
+        /// any time window.
         SlidingLog(Window) = "sliding-log",
-        /// Sliding window counter: estimates the count from the current window and part of the previous one.
+        /// Sliding window counter: estimates the request count from the current window and part of
+        /// the previous window.
         SlidingWindow(Window) = "sliding-window",
-        /// Adaptive concurrency limit (AIMD): rises by one after a timely response and falls by 10% otherwise.
+        /// Adaptive concurrency limit (AIMD): the limit rises by one after a timely response, and
+        /// otherwise falls by 10%.
         Aimd(Adaptive) = "aimd",
         /// Adaptive concurrency limit that falls when latency rises above its usual level.
         Gradient(Adaptive) = "gradient",
-        /// Client-side adaptive throttling: rejects requests at random while the callee rejects many.
+        /// Client-side adaptive throttling: while the callee is rejecting many requests, the caller
+        /// randomly rejects some before sending them.
         Throttle(Throttle) = "throttle",
     }
 }
@@ -66,7 +70,7 @@ declare! {
         min: u32 = 1, in 1.0..=100_000.0;
         /// Maximum concurrency limit.
         max: u32 = 200, in 1.0..=100_000.0;
-        /// Latency threshold: a slower call counts as a failure.
+        /// Latency threshold: a call that takes longer than this counts as a failure.
         slow: Span = Span::from_millis(5_000), in 0.000_01..=3600.0;
     }
 }
@@ -74,7 +78,8 @@ declare! {
 declare! {
     /// Client-side adaptive throttling.
     pub struct Throttle {
-        /// Number of requests allowed per accepted request before throttling starts.
+        /// Throttling starts when the caller's request count exceeds this multiple of the number of
+        /// requests that the callee accepted.
         multiplier: f64 = 2.0, in 1.0..=100.0;
         /// Time window over which requests and responses are counted.
         window: Span = Span::from_millis(120_000), in 0.1..=3600.0;

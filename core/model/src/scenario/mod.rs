@@ -79,7 +79,7 @@ declare! {
         v: u32, in 1.0..=1.0, @fixed;
         /// Id of the lab, if the scenario is one.
         id: Option<String> = None, @fixed;
-        /// The family of labs that the gallery lists it under.
+        /// The lab family under which the gallery lists this scenario.
         family: String = "own".to_owned(), @fixed;
         /// Title of the scenario.
         title: String = "Untitled".to_owned();

@@ -17,7 +17,8 @@ declare! {
         regions: BTreeMap<String, Distribution> = BTreeMap::new();
         /// One-way latency between regions that `regions` does not list.
         wide: Distribution = Distribution::Constant(Span::from_millis(40));
-        /// Packet loss rate. A stream retransmits a lost message; a lost datagram never arrives.
+        /// Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram
+        /// (UDP-like) link, a lost message never arrives.
         loss: Share = Share(0.0), in 0.0..=1.0;
         /// Percentage of datagrams that are delivered twice.
         duplicate: Share = Share(0.0), in 0.0..=1.0;
@@ -27,9 +28,11 @@ declare! {
         reorder_by: Span = Span::from_millis(10), in 0.0..=3600.0;
         /// Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted.
         bandwidth: Option<Bytes> = None, in 1.0..=1e12;
-        /// Initial retransmission timeout of a stream. It doubles after each loss.
+        /// Initial retransmission timeout of a stream (TCP-like) link. The timeout doubles after
+        /// each loss.
         retransmit: Span = Span::from_millis(200), in 0.001..=60.0;
-        /// Overrides for the links between two nodes, keyed by `caller->callee`. They apply in both directions.
+        /// Overrides for the links between two nodes, keyed by `caller->callee`. Each override
+        /// applies in both directions.
         links: BTreeMap<String, Link> = BTreeMap::new();
     }
 }
@@ -39,7 +42,8 @@ declare! {
     pub struct Link {
         /// One-way latency. If omitted, the network's latency for the zones of the two nodes applies.
         latency: Option<Distribution> = None;
-        /// Extra one-way delay by message type, named as in the log (`write`, `vote`). It models processing or disk time at the sender.
+        /// Extra one-way delay for each message type. Use the type names from the event log, such
+        /// as `write` or `vote`. The delay models processing or disk time at the sender.
         kinds: BTreeMap<String, Distribution> = BTreeMap::new();
         /// Packet loss rate. If omitted, the network's rate applies.
         loss: Option<Share> = None, in 0.0..=1.0;

@@ -18,7 +18,7 @@ declare! {
     pub struct CoDel {
         /// Target queueing delay.
         target: Span = Span::from_millis(5), in 0.000_01..=60.0;
-        /// How long the delay may exceed the target before requests are rejected.
+        /// How long the queueing delay may exceed the target before requests are rejected.
         interval: Span = Span::from_millis(100), in 0.000_1..=600.0;
     }
 }
@@ -32,10 +32,12 @@ choices! {
         Lifo = "lifo",
         /// FIFO, switching to LIFO once the queue has been non-empty for 100 ms.
         AdaptiveLifo = "adaptive-lifo",
-        /// The request type with the highest priority goes first. A full queue drops a request of lower priority.
+        /// Priority queue: the request type with the highest priority is served first. When the
+        /// queue is full, a lower-priority request is dropped.
         Priority = "priority",
-        /// Weighted fair queueing, with each request type's priority (at least 1) as its weight. A full queue drops a request of the
-        /// type with the most waiting requests for its weight.
+        /// Weighted fair queueing, with each request type's priority (at least 1) as its weight.
+        /// When the queue is full, a request is dropped from the type with the longest backlog
+        /// relative to its weight.
         Shares = "shares",
     }
 }

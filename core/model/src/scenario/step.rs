@@ -46,7 +46,8 @@ declare! {
         publish: String, @fixed;
         /// The broker that hosts the topic.
         to: String, @fixed;
-        /// Waits for the broker's acknowledgement, and fails the handler without it.
+        /// Waits for the broker to acknowledge the event. If no acknowledgement arrives, the
+        /// handler fails.
         confirmed: bool = true;
         /// Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must
         /// come from the same broker.
@@ -61,10 +62,12 @@ declare! {
         fan_out: String, @fixed;
         /// Number of parallel calls.
         calls: u32 = 10, in 1.0..=1000.0;
-        /// Number of responses required to continue; all of them if omitted or larger than `calls`. A partial result counts as a
-        /// fallback.
+        /// Number of responses that the handler needs before it continues. If omitted or larger
+        /// than `calls`, all responses are needed. A partial result counts as a fallback.
         need: Option<u32> = None, in 0.0..=1000.0;
-        /// How long to wait for all responses before `need` of them suffice. If omitted, the handler continues as soon as it has enough.
+        /// How long the handler waits for all responses. After this time, the number of responses
+        /// given by `need` is enough. If omitted, the handler continues as soon as it has that
+        /// number.
         within: Option<Span> = None, in 0.000_01..=3600.0;
     }
 }
@@ -80,11 +83,13 @@ declare! {
 }
 
 declare! {
-    /// Runs steps while holding the lock for the request's key. Transactions among them carry the lock's fencing token.
+    /// Runs steps while holding the lock for the request's key. Transactions in these steps carry
+    /// the lock's fencing token.
     pub struct Locked {
         /// The lock service.
         locked: String, @fixed;
-        /// The steps to run. The lock is released afterwards, even if they fail, but not after a crash or an expired deadline.
+        /// The steps to run. The lock is released afterwards, even if a step fails. The lock is not
+        /// released after a crash or an expired deadline.
         r#do: Steps, @fixed;
     }
 }
@@ -104,11 +109,11 @@ declare! {
 choices! {
     /// What a write does to the cached value.
     pub enum OnWrite {
-        /// The writer invalidates the entry and waits for the cache.
+        /// The writer invalidates the cache entry and waits for the cache to respond.
         Invalidate = "invalidate",
         /// The writer invalidates the entry asynchronously; the message may be late or lost.
         Event = "event",
-        /// The writer stores the new value in the cache and waits for the cache.
+        /// The writer stores the new value in the cache and waits for the cache to respond.
         Update = "update",
         /// The entry stays in the cache until it expires.
         Nothing = "nothing",
@@ -116,7 +121,7 @@ choices! {
 }
 
 declare! {
-    /// Runs steps, with fallback steps for a failure.
+    /// Runs a list of steps, and runs fallback steps if one of them fails.
     pub struct TryElse {
         /// The steps to try.
         r#try: Steps, @fixed;

@@ -17,7 +17,8 @@ tagged! {
         Single(Single) = "single",
         /// A replicated log with Raft consensus.
         Raft(Raft) = "raft",
-        /// Leaderless replication: a write needs W replicas and a read needs R.
+        /// Leaderless replication: a write must be acknowledged by W replicas, and a read needs
+        /// responses from R replicas.
         Quorum(Quorum) = "quorum",
         /// One leader accepts all writes and replicates its log to followers.
         LeaderFollower(LeaderFollower) = "leader-follower",

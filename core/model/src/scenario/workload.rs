@@ -52,8 +52,9 @@ declare! {
         requests: Option<u32> = None, in 1.0..=1e9, @fixed;
         /// A sequence of operations that each user repeats. If empty, operations are drawn from `mix`.
         journey: Vec<Deed> = Vec::new(), @fixed;
-        /// Read-your-writes tokens: each read carries the user's last acknowledged write, and a projection waits until it has applied
-        /// that write. Other nodes ignore the token.
+        /// Read-your-writes tokens: each read carries a token for the user's last acknowledged
+        /// write, and a projection waits until it has applied that write. Other nodes ignore the
+        /// token.
         tokens: bool = false;
         /// The read/write mix and the key distribution.
         mix: Mix = defaults();
@@ -111,7 +112,8 @@ declare! {
         reads: Share = Share(0.8), in 0.0..=1.0;
         /// Number of distinct keys.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// The first key of this client's key range, for all request types. Use it to give clients separate ranges.
+        /// The first key of this client's key range, for all request types. Set different first
+        /// keys to give clients separate key ranges.
         first: u32 = 0, in 0.0..=1_000_000.0;
         /// Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;

@@ -6,11 +6,12 @@ use netsplit_base::time::Span;
 declare! {
     /// A circuit breaker stops calls to a failing dependency, and probes it periodically until it recovers.
     pub struct Breaker {
-        /// Enables the circuit breaker. While it is disabled, every call passes.
+        /// Enables the circuit breaker. A disabled circuit breaker lets every call through.
         enabled: bool = true;
         /// Failure threshold: the number of consecutive failures that opens the breaker. Ignored if `rate` is set.
         failures: u32 = 5, in 1.0..=1000.0;
-        /// Opens the breaker on the failure rate in a sliding window, instead of on consecutive failures.
+        /// Opens the breaker when the failure rate in a sliding window reaches a threshold, instead
+        /// of counting consecutive failures.
         rate: Option<FailureRate> = None;
         /// Slow call threshold: a call that takes longer counts as a failure, even if it succeeds. Off if omitted.
         slow: Option<Span> = None, in 0.000_01..=3600.0;
@@ -32,11 +33,13 @@ declare! {
 declare! {
     /// The failure rate that opens a circuit breaker.
     pub struct FailureRate {
-        /// Percentage of failed calls that opens the breaker.
+        /// Failure rate threshold: the percentage of failed calls at which the breaker opens.
         failures: Share = Share(0.5), in 0.001..=1.0;
-        /// Percentage of slow calls that also opens the breaker. If set, slow successful calls do not count as failures.
+        /// Slow call rate threshold: the percentage of slow calls at which the breaker also opens.
+        /// If set, slow successful calls do not count as failures.
         slow: Option<Share> = None, in 0.001..=1.0;
-        /// Minimum number of calls in the window before the rates are evaluated.
+        /// Minimum number of calls in the window before the breaker evaluates the failure rate and
+        /// the slow call rate.
         minimum: u32 = 20, in 1.0..=100_000.0;
         /// Duration of the sliding window.
         window: Span = Span::from_millis(10_000), in 0.001..=3600.0;

@@ -31,7 +31,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Attempts to open a connection that reached a ready replica in the measured window.",
+        text: "Number of connection attempts in the measurement window. Only attempts that reached a ready replica are counted.",
         applies: has_pools,
         measure: |facts| {
             let opened = count(facts, ConnectionChange::Opened);
@@ -46,7 +46,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Connection attempts in the measured window that were refused because the server had reached its connection limit.",
+        text: "Connection attempts in the measurement window that were refused because the server had reached its connection limit.",
         applies: has_pools,
         measure: |facts| Some(count(facts, ConnectionChange::Refused)),
         note: no_note,

@@ -8,9 +8,11 @@ declare! {
     pub struct Connections {
         /// Maximum pool size.
         size: u32 = 10, in 1.0..=10_000.0;
-        /// Connections that a replica opens at startup. With a startup probe, the replica is not ready until they are open.
+        /// Number of connections that a replica opens at startup. A replica with a startup probe is
+        /// not ready until these connections are open.
         initial: u32 = 0, in 0.0..=10_000.0;
-        /// Minimum pool size: connections that stay open even when idle. They are already open when the run begins.
+        /// Minimum pool size: the number of connections that stay open even when idle. These
+        /// connections are already open when the run begins.
         least: u32 = 0, in 0.0..=10_000.0;
         /// Idle timeout: connections above the minimum are closed after being unused for this long.
         idle: Span = Span::from_millis(600_000), in 0.001..=86400.0;

@@ -21,7 +21,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("lag", "longest")),
-        text: "The p99 delay between the leader applying a log entry in the measured window and a follower applying it. Entries that are still unapplied count until the end of the run; entries written while a follower was down are excluded.",
+        text: "Replication lag: the p99 delay from the leader applying a log entry until a follower applies it, for entries in the measurement window. An entry that a follower never applies counts as delayed until the end of the run. Entries written while a follower was down are excluded.",
         applies: is_there,
         measure: |facts| {
             let (from, to) = facts.window();

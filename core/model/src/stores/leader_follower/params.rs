@@ -9,30 +9,33 @@ declare! {
     pub struct LeaderFollower {
         /// The number of replicas, including the leader.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Replication mode: which replicas must store a write on disk before it is acknowledged. This decides which writes a failover
-        /// can lose.
+        /// Replication mode: which replicas must store a write on disk before it is acknowledged.
+        /// The replication mode determines which writes a failover can lose.
         acknowledge: Acknowledge = Acknowledge::Async;
         /// Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the
         /// leader fails.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Which replicas may serve reads. A replica that may not serve a read redirects it to the leader.
+        /// Which replicas may serve reads. Other replicas redirect reads to the leader.
         reads: Reads = Reads::Leader;
-        /// With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects to
-        /// the leader.
+        /// With `own-writes` or `causal` reads, how long a follower waits to catch up with the
+        /// user's session before it redirects the read to the leader.
         wait: Span = Span::ZERO, in 0.0..=60.0;
-        /// Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each
-        /// heartbeat, so a shorter bound sends most reads to the leader.
+        /// Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads.
+        /// Followers check their lag at each heartbeat, so a bound shorter than the heartbeat
+        /// interval sends most reads to the leader.
         bound: Span = Span::from_millis(500), in 0.001..=3600.0;
-        /// With `bounded` reads, how many acknowledged writes a follower may lack and still serve reads; unlimited if unset. Further
-        /// writes block until the follower catches up or has been unresponsive for `bound`.
+        /// With `bounded` reads, how many acknowledged writes a follower may be missing and still
+        /// serve reads. Unlimited if omitted. Once a follower reaches this limit, further writes
+        /// block until the follower catches up or has been unresponsive for `bound`.
         versions: Option<u32> = None, in 0.0..=1_000_000.0, @fixed;
         /// The interval at which the failover monitor probes the replicas.
         heartbeat: Span = Span::from_millis(200), in 0.001..=60.0;
         /// Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest
         /// log.
         timeout: Span = Span::from_millis(2_000), in 0.002..=3600.0;
-        /// Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader
-        /// keeps accepting writes beside its successor (split brain).
+        /// Leader lease: a leader steps down if it has not heard from the monitor for `timeout`.
+        /// Without a lease, a partitioned leader keeps accepting writes while the new leader also
+        /// accepts them (split brain).
         fencing: bool = false;
     }
 }
@@ -40,11 +43,13 @@ declare! {
 choices! {
     /// Which replicas must store a write on disk before it is acknowledged.
     pub enum Acknowledge {
-        /// Asynchronous: only the leader.
+        /// Asynchronous replication: only the leader must store the write.
         Async = "async",
-        /// Semi-synchronous: the leader and one follower, unless the monitor can reach no follower.
+        /// Semi-synchronous replication: the leader and one follower must store the write. If the
+        /// failover monitor cannot reach any follower, the leader alone is enough.
         SemiSync = "semi-sync",
-        /// Synchronous: the leader and every follower that the monitor can reach.
+        /// Synchronous replication: the write must be stored by the leader and by every follower
+        /// that the failover monitor can reach.
         Sync = "sync",
     }
 }
@@ -59,10 +64,11 @@ choices! {
         /// Read-your-writes: any replica that has applied all of the user's writes. The client tracks the log position of its last
         /// write.
         OwnWrites = "own-writes",
-        /// Causal consistency: any replica that has applied every write that the user has made or seen. A failover that loses
-        /// acknowledged writes can still violate it.
+        /// Causal consistency: any replica that has applied every write that the user has made or
+        /// seen. A failover that loses acknowledged writes can still violate causal consistency.
         Causal = "causal",
-        /// Bounded staleness: any replica whose lag is within `bound`.
+        /// Bounded staleness: any replica whose replication lag is within the staleness bound
+        /// (`bound`).
         Bounded = "bounded",
     }
 }

@@ -13,22 +13,26 @@ declare! {
         data: Data = Data::Register, @fixed;
         /// Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write.
         conflicts: Conflicts = Conflicts::LastWriteWins, @fixed;
-        /// Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without them, clock skew can make a
-        /// newer write lose to an older write.
+        /// Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen.
+        /// Without hybrid logical clocks, clock skew can make a newer write lose to an older write.
         hybrid_clock: bool = false, @fixed;
-        /// Causal delivery: a replica exposes a write only after all writes that the originating replica had already exposed.
+        /// Causal delivery: a replica makes a write visible only after its dependencies are
+        /// visible. The dependencies are all writes that were already visible at the originating
+        /// replica.
         causal: bool = false, @fixed;
-        /// Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user
-        /// has seen. Implies hybrid logical clocks.
+        /// Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits
+        /// for the latest version that its user has seen. Also enables hybrid logical clocks.
         sessions: bool = false, @fixed;
-        /// Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait
-        /// for those versions. This gives all four session guarantees.
+        /// Causal dependencies: each write records the versions that its user has read or written,
+        /// and their dependencies. Users who read the write then wait for those versions. Tracking
+        /// dependencies provides all four session guarantees.
         dependencies: bool = false, @fixed;
         /// With `sessions`, how long a read waits for a missing version before it fails.
         wait: Span = Span::from_millis(1_000), in 0.0..=60.0;
         /// Replication lag: how long a replica holds a write before sending it to the other replicas.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Anti-entropy interval: how often a replica tells the others which writes it has and fetches missing writes.
+        /// Anti-entropy interval: how often replicas compare which writes they have and fetch the
+        /// writes that they are missing.
         exchange: Span = Span::from_millis(1_000), in 0.001..=3600.0;
     }
 }
@@ -45,7 +49,8 @@ choices! {
         Union = "union",
         /// Application merge: takes the larger of two counters, or the union of two sets.
         Merge = "merge",
-        /// A CRDT that keeps the updates of both counters or sets. An addition wins over a concurrent removal.
+        /// Merges counters or sets as a CRDT, which keeps the updates from both replicas. An
+        /// addition wins over a concurrent removal.
         Crdt = "crdt",
     }
 }
@@ -57,7 +62,8 @@ choices! {
         Register = "register",
         /// A counter, which each write increments by one.
         Counter = "counter",
-        /// A set of up to eight items, such as a shopping cart. A write adds an item, or removes it if it is present.
+        /// A set of up to eight items, such as a shopping cart. A write adds an item, or removes
+        /// the item if it is already in the set.
         Set = "set",
     }
 }

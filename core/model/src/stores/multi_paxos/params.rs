@@ -8,10 +8,12 @@ declare! {
     pub struct MultiPaxos {
         /// Number of replicas.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Write quorum: replicas, including the leader, that must store a write before it is acknowledged. The default is a majority.
+        /// Write quorum: the number of replicas, including the leader, that must store a write
+        /// before it is acknowledged. The default is a majority.
         commit_quorum: Option<u32> = None, in 1.0..=9.0, @fixed;
-        /// Promises needed to become leader. The two quorums must add up to more than the number of replicas. The default is the
-        /// smallest such size.
+        /// Election quorum: the number of promises that a candidate needs to become leader. The
+        /// election quorum plus the write quorum must exceed the number of replicas. The default is
+        /// the smallest election quorum that meets this condition.
         election_quorum: Option<u32> = None, in 1.0..=9.0, @fixed;
         /// Minimum time without a message from the leader before a follower starts an election.
         election_timeout: Span = Span::from_millis(150), in 0.001..=60.0, @fixed;

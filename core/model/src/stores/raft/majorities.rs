@@ -172,7 +172,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         StateTimeline {
         id: format!("members-{}", group.name),
         title: format!("Members of {}", group.label),
-        definition: "The configuration that each replica uses, committed or not. During joint consensus, a decision needs a majority of both member lists. A leader also tracks learners, which receive the log but do not vote."
+        definition: "The membership configuration that each replica uses, whether or not that configuration is committed. During joint consensus, a decision needs a majority of both member lists. A leader also tracks learners, which receive the log but do not vote."
             .to_owned(),
         rows: rows(facts, group),
     }

@@ -20,7 +20,7 @@ pub(in crate::stores) const RAFT: Observer = Observer {
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Time during which two disjoint sets of replicas each formed a majority of their own configuration. Both sets could elect a leader and commit writes.",
+        text: "Time during which two disjoint sets of replicas each formed a majority under the membership configuration that they were using. Both sets could elect a leader and commit writes.",
         applies: majorities::is_there,
         measure: majorities::split_time,
         note: no_note,

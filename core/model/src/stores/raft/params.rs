@@ -14,9 +14,10 @@ declare! {
         election_spread: Span = Span::from_millis(150), in 0.0..=60.0, @fixed;
         /// Interval between the leader's heartbeats.
         heartbeat: Span = Span::from_millis(50), in 0.000_1..=60.0, @fixed;
-        /// A replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader.
+        /// Pre-vote: a replica increases its term only if a majority would vote for it, so a
+        /// partitioned replica cannot depose the leader.
         pre_vote: bool = false, @fixed;
-        /// The leader steps down if it does not hear from a majority.
+        /// Check quorum: the leader steps down if it does not hear from a majority of the replicas.
         check_quorum: bool = false, @fixed;
         /// Read mode: which replicas serve reads, and with which guarantee.
         reads: Reads = Reads::ReadIndex, @fixed;
@@ -28,10 +29,11 @@ declare! {
         members: Vec<Number> = Vec::new();
         /// Reconfiguration method for membership changes.
         transition: Change = Change::Joint, @fixed;
-        /// New members join as non-voting learners until they have almost caught up.
+        /// New members join as non-voting learners until they have almost caught up with the
+        /// leader's log.
         learners: bool = true, @fixed;
-        /// Log compaction: the number of entries between snapshots, or the number of keys if that is larger. The default is no
-        /// snapshots.
+        /// Log compaction: the number of entries between snapshots. If the store has more keys than
+        /// this, the number of keys is used instead. If omitted, no snapshots are taken.
         snapshot_after: Option<u32> = None, in 10.0..=1_000_000.0, @fixed;
     }
 }
@@ -67,7 +69,8 @@ choices! {
         Joint = "joint",
         /// Single-server changes: one replica joins or leaves at a time.
         OneByOne = "one-by-one",
-        /// A direct switch, which is unsafe because the old and new majorities may not overlap.
+        /// Switches directly from the old members to the new members. This method is unsafe because
+        /// the old and new majorities may not overlap.
         Direct = "direct",
     }
 }

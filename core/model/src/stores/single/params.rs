@@ -18,7 +18,8 @@ choices! {
     pub enum Durability {
         /// After fsync, so a crash loses no acknowledged write.
         Fsync = "fsync",
-        /// As soon as it is in memory. This is faster, but a crash loses writes that have not reached the disk.
+        /// As soon as the write is in memory. Acknowledgement is faster, but a crash loses writes
+        /// that have not reached the disk.
         Memory = "memory",
     }
 }
@@ -26,11 +27,13 @@ choices! {
 declare! {
     /// Idempotency keys: all attempts of a write share one key, which the store checks just before it commits.
     pub struct Idempotency {
-        /// Stores each key on disk, atomically with its write. Otherwise keys are held in memory and lost in a crash.
+        /// Stores each idempotency key on disk, atomically with its write. If disabled, the keys
+        /// are held in memory and lost in a crash.
         durable: bool = true, @fixed;
-        /// Retention: how long a key is kept after its response.
+        /// Retention: how long the store keeps an idempotency key after responding to the write.
         lasts: Span = Span::from_millis(86_400_000), in 0.001..=31_536_000.0, @fixed;
-        /// Stores the first response with the key and replays it to retries. Otherwise a retry fails with a conflict.
+        /// Stores the first response with the idempotency key and returns that response to retries.
+        /// If disabled, a retry fails with a conflict error.
         answers: bool = true, @fixed;
         /// How to handle a retry that arrives while another attempt with the same key is committing.
         overlap: Overlap = Overlap::Wait, @fixed;
@@ -44,7 +47,8 @@ choices! {
         Wait = "wait",
         /// Rejects the retry, so that the client tries again later.
         Refuse = "refuse",
-        /// Executes the retry too, because a key is recorded only with its response.
+        /// Executes the retry too, because the idempotency key is not recorded until the first
+        /// attempt has a response.
         Ignore = "ignore",
     }
 }

@@ -33,7 +33,7 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         }
     }
     let found = overdue.map(|(process, own)| missing(facts, process, own));
-    let says = "Every write of the measured window reached every replica, and replicas with the same writes had the same values.";
+    let says = "Every write of the measurement window reached every replica, and replicas with the same writes had the same values.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     Judgement::checked(count, "stored writes", says.to_owned(), found)
         .unless_unfinished(replicating, "replication of writes")

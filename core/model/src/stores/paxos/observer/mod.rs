@@ -40,7 +40,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Mean number of ballots until a value was chosen, over the log slots started in the measured window. Without contention it is 1. An undecided slot counts its ballots so far.",
+        text: "Mean number of ballots until a value was chosen, over the log slots started in the measurement window. Without competing proposers, each slot needs 1 ballot. For an undecided slot, the ballots started so far are counted.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);
@@ -56,7 +56,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of the log slots started in the measured window in which a second proposer started a ballot before a value was chosen.",
+        text: "Percentage of log slots for which a second proposer started a ballot before a value was chosen. Only slots started in the measurement window are counted.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);
@@ -72,7 +72,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Longest time from a log slot's first ballot until its value was chosen. An undecided slot counts until the end of the run.",
+        text: "Longest time from a log slot's first ballot until its value was chosen. An undecided slot is timed up to the end of the run.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);

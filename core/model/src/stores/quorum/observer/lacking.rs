@@ -179,7 +179,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             ),
         }
     });
-    let says = "At the end of the run, every replica has every write of the measured window, or a newer version of its key.";
+    let says = "At the end of the run, every replica has every write of the measurement window, or a newer version of its key.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     let keys = copies.0.iter().flat_map(|store| store.keys.values());
     let written = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));

@@ -69,7 +69,7 @@ impl NodeTable for Store {
         let rows = std::iter::once(keys(&copies)).chain(rows);
         StateTable {
             title: "Replica values".to_owned(),
-            help: "Each row is a replica, each column a recently written key, and each cell the value on disk. Equal versions share a colour, and stale values are marked. A spare holds only hints for unreachable replicas."
+            help: "Each row is a replica, each column a recently written key, and each cell the value on disk. Equal versions share a colour, and stale values are marked. A spare node holds only hints: writes intended for unreachable replicas."
                 .to_owned(),
             rows: rows.chain(self.spares(&copies, moment)).collect(),
         }
