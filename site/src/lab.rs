@@ -69,7 +69,6 @@ impl Lab {
             family: preset.family.to_owned(),
             title: scenario.title.clone(),
             claim: scenario.story.claim.clone(),
-            keywords: scenario.story.keywords.clone(),
             controls: controls(&document, &document)
                 .into_iter()
                 .map(|control| control.label)

@@ -98,7 +98,12 @@ fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
     save(&index, page::first(&template, &labs[0], site)?)?;
     let bundle = folder.join("labs.json");
     let folder = folder.join("labs");
-    let listed: Vec<_> = labs.iter().map(|lab| &lab.listed).collect();
+    let entry = |lab: &Lab| {
+        let mut entry = serde_json::json!(lab.listed);
+        entry["keywords"] = serde_json::json!(lab.scenario.story.keywords);
+        entry
+    };
+    let listed: Vec<_> = labs.iter().map(entry).collect();
     save(&folder.join("index.json"), json(&listed)?)?;
     save(&folder.join("index.html"), gallery::page(&labs))?;
     save(&folder.join("search.json"), json(&gallery::index(&labs))?)?;

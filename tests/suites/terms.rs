@@ -228,16 +228,16 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
 fn search_finds_labs_by_the_terms_of_engineers() {
     let listed = |preset: &presets::Preset| {
         let scenario = preset.document().scenario().expect("a lab");
-        Listed {
+        let listed = Listed {
             id: preset.id.to_owned(),
             family: scenario.family.clone(),
             title: scenario.title.clone(),
             claim: scenario.story.claim.clone(),
-            keywords: scenario.story.keywords.clone(),
             ..Listed::default()
-        }
+        };
+        (listed, scenario.story.keywords.clone())
     };
-    let all: Vec<_> = presets::all().iter().map(listed).collect();
+    let (all, keywords): (Vec<_>, Vec<_>) = presets::all().iter().map(listed).unzip();
     let searches: Vec<_> = SEARCHES
         .split("; ")
         .filter_map(|one| one.split_once('='))
@@ -245,7 +245,7 @@ fn search_finds_labs_by_the_terms_of_engineers() {
     assert!(searches.len() >= 50);
     let mut missed = Vec::new();
     for (term, labs) in searches {
-        let found = presets::search(&all, term).0;
+        let found = presets::search_with_keywords(&all, &keywords, term).0;
         let first: Vec<_> = found.iter().take(3).map(|lab| lab.id.as_str()).collect();
         if !labs.split(' ').any(|lab| first.contains(&lab)) {
             missed.push(format!("{term}: {first:?}"));

@@ -173,9 +173,30 @@ fn unreachable(id: &str, cause: &str) -> String {
 /// # Errors
 /// A sentence, if they could not be fetched.
 pub async fn list(home: &str) -> Result<Vec<Listed>, String> {
+    Ok(index(home).await?.labs)
+}
+
+/// The labs of a site, and the search terms of each.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Index {
+    pub(crate) labs: Vec<Listed>,
+    pub(crate) keywords: Vec<Vec<String>>,
+}
+
+pub(crate) async fn index(home: &str) -> Result<Index, String> {
+    #[derive(serde::Deserialize)]
+    struct Entry {
+        #[serde(default)]
+        keywords: Vec<String>,
+    }
     let text = read(&format!("{home}labs/index.json")).await?;
     let text = text.ok_or("labs/index.json was not found on the server")?;
-    serde_json::from_str(&text).map_err(|cause| format!("labs/index.json is invalid: {cause}"))
+    let invalid = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
+    let entries: Vec<Entry> = serde_json::from_str(&text).map_err(invalid)?;
+    Ok(Index {
+        labs: serde_json::from_str(&text).map_err(invalid)?,
+        keywords: entries.into_iter().map(|entry| entry.keywords).collect(),
+    })
 }
 
 /// True for what a file of a lab may be called.

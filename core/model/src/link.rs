@@ -204,7 +204,7 @@ impl Link {
                 .map(|_| "a time such as 12.43s"),
             "e" => return self.read_engine(value),
             "x" => return self.add_interventions(value),
-            _ if VIEW_NAMES.contains(&name) => {
+            _ if view::is_view_name(name) => {
                 self.read_view(name, value);
                 None
             }

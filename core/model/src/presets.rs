@@ -8,7 +8,7 @@ mod search;
 
 pub use paths::{LEARNING_PATHS, LearningPath};
 pub use revisions::{Revision, revisions};
-pub use search::{QUESTIONS, search};
+pub use search::{QUESTIONS, search, search_with_keywords};
 
 use netsplit_base::params::{Issue, Issues, capital};
 use serde::{Deserialize, Serialize};
@@ -41,9 +41,6 @@ pub struct Listed {
     pub controls: Vec<String>,
     /// Names of what it measures.
     pub metrics: Vec<String>,
-    /// Search terms: synonyms, abbreviations and product names.
-    #[serde(default)]
-    pub keywords: Vec<String>,
 }
 
 /// The title of a family of labs.

@@ -12,7 +12,11 @@ impl State {
         if self.editing.is_some() {
             return DIAGRAM;
         }
-        let chosen = self.chosen_figure.as_deref();
+        let is_offered = |id: &&str| {
+            let mut names = self.figures.iter();
+            *id == DIAGRAM || self.figure_run == 0 || names.any(|name| name.matches(id))
+        };
+        let chosen = self.chosen_figure.as_deref().filter(is_offered);
         chosen.unwrap_or_else(|| self.default_figure())
     }
 
@@ -37,8 +41,10 @@ impl State {
 
     /// True if the wanted figure at the cursor has arrived with its run.
     pub fn has_current_figure(&self) -> bool {
+        let id = self.wanted_figure();
+        let wanted = self.figures.iter().find(|name| name.matches(id));
         let is_current = |figure: &Shared<Figure>| {
-            figure.name.matches(self.wanted_figure()) && (figure.at - self.cursor).abs() < 1e-9
+            wanted == Some(&figure.name) && (figure.at - self.cursor).abs() < 1e-9
         };
         self.figure_run == self.shown && self.figure.as_ref().is_some_and(is_current)
     }

@@ -2,7 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_core::presets::{
-    LEARNING_PATHS, LearningPath, Listed, QUESTIONS, family_title, search,
+    LEARNING_PATHS, LearningPath, Listed, QUESTIONS, family_title, search_with_keywords,
 };
 use yew::prelude::*;
 
@@ -25,7 +25,7 @@ pub struct GalleryProps {
 enum List {
     Coming,
     Failed(String),
-    Here(Vec<Listed>),
+    Here(labs::Index),
 }
 
 /// The gallery of labs.
@@ -68,7 +68,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
                         <button type="button" onclick={again}>{ "Try again" }</button>
                     </div>
                 },
-                List::Here(all) => families(all, &wanted, props),
+                List::Here(index) => families(index, &wanted, props),
             } }
             <p class="hint elsewhere">
                 <a href="./labs/">{ "Browse all labs" }</a>
@@ -89,7 +89,7 @@ fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
     let told = list.setter();
     use_effect_with(*attempt, move |_| {
         spawn_local(async move {
-            let found = labs::list(&address::base()).await;
+            let found = labs::index(&address::base()).await;
             told.set(found.map_or_else(List::Failed, List::Here));
         });
     });
@@ -104,10 +104,11 @@ fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
 }
 
 /// The labs that have the words that are wanted, the best first; all of them, by family, while none are.
-fn families(all: &[Listed], wanted: &str, props: &GalleryProps) -> Html {
+fn families(index: &labs::Index, wanted: &str, props: &GalleryProps) -> Html {
     if !wanted.trim().is_empty() {
-        return sought(all, wanted, props);
+        return sought(index, wanted, props);
     }
+    let all = index.labs.as_slice();
     let mut families: Vec<&str> = all.iter().map(|lab| lab.family.as_str()).collect();
     families.dedup();
     let family = |name: &str| {
@@ -152,8 +153,8 @@ fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> H
     html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol></div> }
 }
 
-fn sought(all: &[Listed], wanted: &str, props: &GalleryProps) -> Html {
-    let (found, is_near) = search(all, wanted);
+fn sought(index: &labs::Index, wanted: &str, props: &GalleryProps) -> Html {
+    let (found, is_near) = search_with_keywords(&index.labs, &index.keywords, wanted);
     if found.is_empty() {
         return html! { <p class="nothing">{ "No lab matches your search." }</p> };
     }

@@ -12,10 +12,15 @@ use crate::scenario::{StandardSlider, Tab, apply};
 pub const LONGEST_NAME: usize = 40;
 
 /// Names that say how to show a lab rather than what it is. No lab has a control of such a name.
-pub const VIEW_NAMES: [&str; 18] = [
+pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
-    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step", "figure",
+    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
 ];
+
+/// True for the name of a view setting. [`VIEW_NAMES`] keeps its released length, so it lacks `figure`.
+pub(super) fn is_view_name(name: &str) -> bool {
+    name == "figure" || VIEW_NAMES.contains(&name)
+}
 
 /// The first release reserved only this many of [`VIEW_NAMES`]. Stored scenarios may have controls with the other names.
 const RESERVED_VIEW_NAMES: usize = 9;

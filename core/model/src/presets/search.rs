@@ -54,13 +54,22 @@ const SLIP: u32 = 3;
 
 /// Labs that have most of the words that are wanted, the best first; and whether they have them only spelled otherwise.
 pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
+    search_with_keywords(all, &[], wanted)
+}
+
+/// The same as [`search`], with the `story.keywords` of each lab in the order of `all`.
+pub fn search_with_keywords<'a>(
+    all: &'a [Listed],
+    keywords: &[Vec<String>],
+    wanted: &str,
+) -> (Vec<&'a Listed>, bool) {
     let (lowercase, phrase) = (wanted.to_lowercase(), phrase(wanted));
     let wanted = words(&lowercase);
-    let found = best(all, &wanted, &phrase, meant);
+    let found = best(all, keywords, &wanted, &phrase, meant);
     if !found.is_empty() {
         return (found, false);
     }
-    let found = best(all, &wanted, &phrase, nearly);
+    let found = best(all, keywords, &wanted, &phrase, nearly);
     let is_near = !found.is_empty();
     (found, is_near)
 }
@@ -80,16 +89,18 @@ fn pieces(text: &str) -> impl Iterator<Item = &str> {
 /// Labs in which the greatest number of words is found, by how well they are.
 fn best<'a>(
     all: &'a [Listed],
+    keywords: &[Vec<String>],
     wanted: &[&str],
     phrase: &str,
     worth: fn(&str, &str) -> u32,
 ) -> Vec<&'a Listed> {
-    let scored = all.iter().map(|lab| {
-        let worths = wanted.iter().map(|word| in_lab(lab, word, worth));
+    let scored = all.iter().enumerate().map(|(index, lab)| {
+        let keywords = keywords.get(index).map_or(&[][..], Vec::as_slice);
+        let worths = wanted.iter().map(|word| in_lab(lab, keywords, word, worth));
         let found: Vec<u32> = worths.filter(|worth| *worth > 0).collect();
         (
             found.len(),
-            found.iter().sum::<u32>() + of_phrase(lab, phrase),
+            found.iter().sum::<u32>() + of_phrase(lab, keywords, phrase),
             lab,
         )
     });
@@ -108,8 +119,8 @@ fn phrase(text: &str) -> String {
 }
 
 /// Worth of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
-fn of_phrase(lab: &Listed, wanted: &str) -> u32 {
-    let keywords: Vec<_> = lab.keywords.iter().map(|keyword| phrase(keyword)).collect();
+fn of_phrase(lab: &Listed, keywords: &[String], wanted: &str) -> u32 {
+    let keywords: Vec<_> = keywords.iter().map(|keyword| phrase(keyword)).collect();
     let title = phrase(&lab.title);
     let matches = [
         (2000, phrase(&lab.id) == wanted),
@@ -126,9 +137,9 @@ fn of_phrase(lab: &Listed, wanted: &str) -> u32 {
 }
 
 /// Worth of a word in a lab: its title says more about it than what it measures.
-fn in_lab(lab: &Listed, wanted: &str, worth: fn(&str, &str) -> u32) -> u32 {
+fn in_lab(lab: &Listed, keywords: &[String], wanted: &str, worth: fn(&str, &str) -> u32) -> u32 {
     let [keywords, controls, metrics] =
-        [&lab.keywords, &lab.controls, &lab.metrics].map(|words| words.join(" "));
+        [keywords, &lab.controls[..], &lab.metrics[..]].map(|words| words.join(" "));
     let name = format!("{} {}", lab.title, lab.id.replace('-', " "));
     let fields = [
         (12, &name),
@@ -207,7 +218,6 @@ mod tests {
                 title: scenario.title.clone(),
                 claim: scenario.story.claim.clone(),
                 controls: controls.map(|control| control.label.clone()).collect(),
-                keywords: scenario.story.keywords.clone(),
                 metrics: vec!["Latency p99".to_owned()],
             }
         };
@@ -217,6 +227,11 @@ mod tests {
     #[test]
     fn people_find_a_lab_by_their_own_words() {
         let all = listed();
+        let keywords = |preset: &presets::Preset| {
+            let scenario = preset.document().scenario().expect("a preset");
+            scenario.story.keywords.clone()
+        };
+        let keywords: Vec<_> = presets::all().iter().map(keywords).collect();
         for (words, lab) in [
             ("hedging", "hedged-requests"),
             ("cap theorem", "cap"),
@@ -227,7 +242,7 @@ mod tests {
             ("circuit braeker", "circuit-breaker"),
             ("cache expires", "cache-stampede"),
         ] {
-            let (found, _) = search(&all, words);
+            let (found, _) = search_with_keywords(&all, &keywords, words);
             let first: Vec<_> = found.iter().take(5).map(|lab| lab.id.as_str()).collect();
             assert!(first.contains(&lab), "{words}: {first:?}");
         }

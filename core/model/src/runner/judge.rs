@@ -53,7 +53,7 @@ fn truncation(budget: Budget, plan: &Plan, recording: &Recording) -> String {
         Budget::Time => "simulating the rest would take too long".to_owned(),
     };
     format!(
-        "The run was truncated at {:.3} s because {why}. Results cover only the time up to then.",
+        "The run was truncated at {:.3} s because {why}. Results cover only the time before the truncation.",
         recording.end.as_secs()
     )
 }

@@ -103,12 +103,11 @@ pub struct Flow {
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
     let nodes = (0..).zip(&plan.shape.topology.nodes);
-    let subjects = nodes.filter_map(|(index, node): (u32, _)| {
-        index::is_router(plan, index).then(|| Subject {
-            name: node.name.clone(),
-            title: format!("Shards: {}", node.label),
-            index,
-        })
+    let routers = nodes.filter(|(index, _): &(u32, _)| index::is_router(plan, *index));
+    let subjects = routers.map(|(index, node)| Subject {
+        name: node.name.clone(),
+        title: format!("Shards: {}", node.label),
+        index,
     });
     subjects.collect()
 }
