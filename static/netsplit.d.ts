@@ -497,7 +497,7 @@ export type Scenario = {
     balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest";
     /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
     breaker?: {
-      /** Enables the circuit breaker. While it is disabled, every call passes. Default: `true`. */
+      /** Enables the circuit breaker. A disabled circuit breaker lets every call through. Default: `true`. */
       enabled?: boolean;
       /** Number of failed probes that reopens the breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
@@ -511,15 +511,15 @@ export type Scenario = {
       open?: string;
       /** Maximum number of probes in flight while the breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
-      /** Opens the breaker on the failure rate in a sliding window, instead of on consecutive failures. */
+      /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
       rate?: {
         /** Uses a count-based window of this many recent calls, instead of a time-based window. Range: 1 to 100000. */
         calls?: number | null;
-        /** Percentage of failed calls that opens the breaker. Range: 0.1% to 100%. Default: `"50%"`. */
+        /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
         failures?: string;
-        /** Minimum number of calls in the window before the rates are evaluated. Range: 1 to 100000. Default: `20`. */
+        /** Minimum number of calls in the window before the breaker evaluates the failure rate and the slow call rate. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
-        /** Percentage of slow calls that also opens the breaker. If set, slow successful calls do not count as failures. Range: 0.1% to 100%. */
+        /** Slow call rate threshold: the percentage of slow calls at which the breaker also opens. If set, slow successful calls do not count as failures. Range: 0.1% to 100%. */
         slow?: string | null;
         /** Duration of the sliding window. Range: 1ms to 3600s. Default: `"10s"`. */
         window?: string;
@@ -533,20 +533,20 @@ export type Scenario = {
     bulkhead?: {
       /** Maximum number of attempts in flight. Range: 1 to 100000. Default: `10`. */
       permits?: number;
-      /** Maximum number of attempts that wait for a permit. With 0, a full bulkhead rejects immediately. Range: 0 to 1000000. Default: `0`. */
+      /** Maximum number of attempts that wait for a permit. If set to 0, a full bulkhead rejects attempts immediately. Range: 0 to 1000000. Default: `0`. */
       queue?: number;
       /** Maximum time that an attempt waits for a permit. Range: 10us to 3600s. Default: `"1s"`. */
       wait?: string;
     } | null;
-    /** Cancellation: the callee stops work when the caller abandons an attempt. Downstream calls must enable it too. Default: `false`. */
+    /** Cancellation: the callee stops work when the caller abandons an attempt. Cancellation must also be enabled on each downstream call. Default: `false`. */
     cancel?: boolean;
     /** Connection pool: every attempt needs a connection. If omitted, connections are free and unlimited. */
     connections?: {
       /** Idle timeout: connections above the minimum are closed after being unused for this long. Range: 1ms to 86400s. Default: `"600s"`. */
       idle?: string;
-      /** Connections that a replica opens at startup. With a startup probe, the replica is not ready until they are open. Range: 0 to 10000. Default: `0`. */
+      /** Number of connections that a replica opens at startup. A replica with a startup probe is not ready until these connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
-      /** Minimum pool size: connections that stay open even when idle. They are already open when the run begins. Range: 0 to 10000. Default: `0`. */
+      /** Minimum pool size: the number of connections that stay open even when idle. These connections are already open when the run begins. Range: 0 to 10000. Default: `0`. */
       least?: number;
       /** Delay before reconnecting after a refused connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
@@ -557,7 +557,7 @@ export type Scenario = {
     } | null;
     /** Deadline for the whole call, including retries. No deadline if omitted. Range: 10us to 3600s. */
     deadline?: string | null;
-    /** Service discovery: gets the callee's instances from a registry. If omitted, the caller knows all instances, up or down. */
+    /** Service discovery: gets the callee's instances from a registry. If omitted, the caller uses a static list of all instances, including those that are down. */
     discovery?: {
       /** Interval at which the caller refreshes its list of instances. Range: 1ms to 86400s. Default: `"10s"`. */
       refresh?: string;
@@ -566,26 +566,26 @@ export type Scenario = {
     } | null;
     /** Outlier detection: stops using instances of the callee that keep failing. Off if omitted. */
     eject?: {
-      /** Number of consecutive failures that ejects an instance. Range: 1 to 1000. Default: `5`. */
+      /** Number of consecutive failures after which an instance is ejected from load balancing. Range: 1 to 1000. Default: `5`. */
       failures?: number;
-      /** Base ejection time. The second ejection lasts twice as long, and so on. Range: 1ms to 3600s. Default: `"30s"`. */
+      /** Base ejection time: how long an instance's first ejection lasts. Its second ejection lasts twice as long, and so on. Range: 1ms to 3600s. Default: `"30s"`. */
       lasts?: string;
       /** Maximum ejection time. Range: 1ms to 86400s. Default: `"300s"`. */
       longest?: string;
-      /** Maximum percentage of instances ejected at once. One can always be ejected, unless it is the only instance. Range: 0% to 100%. Default: `"10%"`. */
+      /** Maximum percentage of instances ejected at once. Ejecting a single instance is always allowed, unless the callee has no other instance. Range: 0% to 100%. Default: `"10%"`. */
       most?: string;
     } | null;
-    /** The response to use when the call fails or the circuit breaker rejects it. Default: `"none"`. */
+    /** Fallback: the response that the caller uses when the call fails or the circuit breaker rejects the call. Default: `"none"`. */
     fallback?: "none" | "static";
     /** Hedged requests: sends a second attempt while the first is still in flight. Off if omitted. */
     hedge?: {
-      /** Delay before the hedged attempt. Range: 10us to 3600s. Default: `"50ms"`. */
+      /** Hedge delay: how long the caller waits for a response before it sends a second attempt. Range: 10us to 3600s. Default: `"50ms"`. */
       after?: string;
-      /** Maximum hedged attempts, as a percentage of the calls in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
+      /** Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
       budget?: string;
-      /** Uses this latency percentile of the last 200 attempts as the delay. `after` applies until 20 attempts have finished. Range: 0% to 100%. */
+      /** Uses this latency percentile of the last 200 attempts as the hedge delay. Until 20 attempts have finished, the fixed delay `after` is used. Range: 0% to 100%. */
       quantile?: string | null;
-      /** Tied requests: when one attempt starts executing, the other is removed from its queue or never sent. Default: `false`. */
+      /** Tied requests: when one attempt starts executing, the other attempt is removed from its queue or is never sent. Default: `false`. */
       tied?: boolean;
     } | null;
     /** A rate limit or adaptive concurrency limit at the caller. Off if omitted. */
@@ -629,7 +629,7 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "gradient";
@@ -639,16 +639,16 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "throttle";
-      /** Number of requests allowed per accepted request before throttling starts. Range: 1 to 100. Default: `2.0`. */
+      /** Throttling starts when the caller's request count exceeds this multiple of the number of requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     } | null;
-    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when it expires. Downstream calls must enable it too. Default: `false`. */
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. Deadline propagation must also be enabled on each downstream call. Default: `false`. */
     propagate?: boolean;
     /** Size of a request on the wire. Range: 0B to 1GB. Default: `"1KB"`. */
     request_size?: string;
@@ -658,7 +658,7 @@ export type Scenario = {
     retry?: {
       /** Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted. */
       active?: {
-        /** Number of concurrent retries that is always allowed. Range: 0 to 100000. Default: `3`. */
+        /** Number of concurrent retries that are always allowed, regardless of the percentage limit. Range: 0 to 100000. Default: `3`. */
         minimum?: number;
         /** Maximum retries in flight, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
         share?: string;
@@ -673,7 +673,7 @@ export type Scenario = {
       budget?: {
         /** Retries per second that are allowed regardless of the call rate. Range: 0 to 100000. Default: `10`. */
         minimum?: number;
-        /** Maximum retries, as a percentage of recent calls. Range: 0% to 100%. Default: `"20%"`. */
+        /** Retry budget: the maximum number of retries, as a percentage of recent calls. Range: 0% to 100%. Default: `"20%"`. */
         ratio?: string;
         /** Time window over which calls and retries are counted. Range: 10ms to 3600s. Default: `"10s"`. */
         window?: string;
@@ -688,13 +688,13 @@ export type Scenario = {
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
       /** The failures to retry. The default is all transient failures. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
-      /** Honours Retry-After: waits at least as long as a rate-limiting callee requests. Default: `true`. */
+      /** Honours Retry-After: if a rate-limiting callee asks for a delay, the caller waits at least that long before retrying. Default: `true`. */
       retry_after?: boolean;
       /** Retry throttling with tokens, as in gRPC. Off if omitted. */
       tokens?: {
-        /** Initial and maximum number of tokens. Range: 1 to 1000. Default: `10`. */
+        /** Maximum number of retry tokens. The caller starts with this many. Range: 1 to 1000. Default: `10`. */
         most?: number;
-        /** Number of tokens that one success earns. Range: 0.001 to 1000. Default: `0.1`. */
+        /** Number of retry tokens that each successful call earns back. Range: 0.001 to 1000. Default: `0.1`. */
         ratio?: number;
       } | null;
     };
@@ -703,17 +703,17 @@ export type Scenario = {
   }>;
   /** Statements about the lab that are tested over many seeds. */
   claims?: {
-    /** An SLO that must pass for at least `share` of the seeds. */
+    /** An SLO that must pass for at least the percentage of seeds given by `share`. */
     holds?: string | null;
-    /** The statement in words. */
+    /** The claim as a plain-language sentence. */
     says: string;
     /** Number of seeds to test. Range: 1 to 10000. Default: `100`. */
     seeds?: number;
-    /** Settings to apply first, by control name or path. */
+    /** Settings to apply before the claim is tested, keyed by control name or parameter path. */
     set?: Record<string, unknown>;
     /** Percentage of seeds for which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     share?: string;
-    /** An SLO that must fail for the default seed and for at least `share` of the seeds. */
+    /** An SLO that must fail for the default seed and for at least the percentage of seeds given by `share`. */
     violates?: string | null;
   }[];
   /** The sliders, switches and choices that the page shows first. */
@@ -722,9 +722,9 @@ export type Scenario = {
     also?: string[];
     /** Name of another control whose value is the upper bound of this control. */
     at_most?: string | null;
-    /** Initial value of a control with a template. It also determines the unit. */
+    /** Initial value of a control with a template. This value also determines the control's unit. */
     default?: unknown;
-    /** Lower end of the slider. A typed value may go down to the parameter's limit. */
+    /** Lower end of the slider. Users can type in a lower value, down to the parameter's minimum. */
     from?: unknown;
     /** One sentence that explains the control's effect. Default: `""`. */
     help?: string;
@@ -732,13 +732,13 @@ export type Scenario = {
     label: string;
     /** Labels to show instead of values, keyed by value. They override the default labels, such as `unbounded` for `none`. */
     labels?: Record<string, string>;
-    /** Name of the control in links and in `--set`. Keep it stable once published. */
+    /** Name of the control in links and in `--set`. Do not rename a control after the lab is published. */
     name: string;
     /** The options to choose from. The first is the default. */
     options?: {
       /** Name of the option in links and on the page. */
       name: string;
-      /** The values that the option sets, by path. */
+      /** The parameter values that the option sets, keyed by parameter path. */
       set?: Record<string, unknown>;
     }[];
     /** Path of the parameter to edit. */
@@ -756,7 +756,7 @@ export type Scenario = {
   cool_down?: string;
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string;
-  /** The family of labs that the gallery lists it under. Default: `"own"`. */
+  /** The lab family under which the gallery lists this scenario. Default: `"own"`. */
   family?: string;
   /** The faults to inject. */
   faults?: ({
@@ -765,11 +765,11 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "crash";
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
-    /** Whether only the process fails (connections are refused) or its whole host (requests get no response). Default: `"process"`. */
+    /** Whether only the process fails or its whole host fails. After a process crash, connections are refused. After a host failure, requests get no response. Default: `"process"`. */
     scope?: "process" | "host";
     /** The instances to crash: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db when the fault starts. */
     target: string;
@@ -781,7 +781,7 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "restart";
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** The instances to restart. */
     target: string;
@@ -793,7 +793,7 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "rollout";
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** Minimum number of instances that must keep serving during the update. Range: 0 to 1000. Default: `1`. */
     serve?: number;
@@ -805,7 +805,7 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "flush";
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** The cache to flush. */
     target: string;
@@ -815,15 +815,15 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "outages";
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All instances recover when it ends. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. All instances recover when the fault ends. Range: 0s to 86400s. */
     lasts?: string | null;
     /** Mean time to failure (MTTF) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"99s"`. */
     mttf?: string;
     /** Mean time to repair (MTTR) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"1s"`. */
     mttr?: string;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
-    /** Whether only the process fails (connections are refused) or its whole host (requests get no response). Default: `"process"`. */
+    /** Whether only the process fails or its whole host fails. After a process crash, connections are refused. After a host failure, requests get no response. Default: `"process"`. */
     scope?: "process" | "host";
     /** The instances that fail: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db when the fault starts. */
     target: string;
@@ -839,11 +839,11 @@ export type Scenario = {
     fault: "chaos";
     /** The types of fault to choose from. */
     kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut")[];
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. All injected faults end with it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. When this duration is over, all injected faults end. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
-    /** Seed that chooses the faults. It is independent of the run's seed, so every run gets the same faults. Range: 0 to 1000000. Default: `1`. */
+    /** Random seed from which the faults are generated. This seed is independent of the run's seed, so every run gets the same faults. Range: 0 to 1000000. Default: `1`. */
     seed?: number;
     /** The targets: nodes, instances such as `db/2`, `zone:eu/a` or `region:eu`. */
     targets: string[];
@@ -853,9 +853,9 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "pause";
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** The instances to pause. */
     target: string;
@@ -867,9 +867,9 @@ export type Scenario = {
     /** Multiplier for the processing time of work that starts during the fault. Range: 0.01 to 10000. Default: `10.0`. */
     factor?: number;
     fault: "slow";
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** The instances to slow down. */
     target: string;
@@ -881,11 +881,11 @@ export type Scenario = {
     fault: "cut";
     /** Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica. */
     from: string[];
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
-    /** Makes the partition asymmetric: only messages from `from` to `to` are blocked. Default: `false`. */
+    /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
     /** Targets on the other side. If omitted, all other nodes. */
     to?: string[] | null;
@@ -899,9 +899,9 @@ export type Scenario = {
     fault: "latency";
     /** Targets on one side of the affected links. If omitted, any node. */
     from?: string[] | null;
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** Targets on the other side. If omitted, all other nodes. */
     to?: string[] | null;
@@ -913,13 +913,13 @@ export type Scenario = {
     fault: "loss";
     /** Targets on one side of the affected links. If omitted, any node. */
     from?: string[] | null;
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
-    /** Loses only messages from `from` to `to`. Default: `false`. */
+    /** Applies the packet loss in one direction only: to messages sent from the `from` side to the `to` side. Default: `false`. */
     one_way?: boolean;
-    /** Packet loss rate during the fault. A link with a higher loss rate keeps its own. Range: 0% to 100%. Default: `"10%"`. */
+    /** Packet loss rate during the fault. A link that already has a higher loss rate keeps that rate. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
     /** Targets on the other side. If omitted, all other nodes. */
     to?: string[] | null;
@@ -929,9 +929,9 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "errors";
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
@@ -940,18 +940,18 @@ export type Scenario = {
   } | {
     /** Start time of the fault. Range: 0s to 86400s. */
     at: string;
-    /** Sets the clock behind by the offset instead of ahead. Default: `false`. */
+    /** If true, the offset sets the clock back instead of forward. Default: `false`. */
     behind?: boolean;
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "clock";
-    /** Duration of the fault. If omitted, it lasts until the end of the run; 0s disables it. Range: 0s to 86400s. */
+    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** Clock offset. The clock is ahead unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
     offset?: string;
-    /** Clock drift as a speed factor: 1 is correct, and 1.1 gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
+    /** Clock drift as a speed factor: at 1 the clock is accurate, and at 1.1 it gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
     rate?: number;
     /** The instances whose clocks are skewed. */
     target: string;
@@ -961,7 +961,7 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "set";
-    /** Name of the fault in paths, such as `outage` in `faults.outage.lasts`. Without a name, paths use its index, from 0. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
     /** Path of the parameter, such as `nodes.app.concurrency`. */
     path: string;
@@ -973,9 +973,9 @@ export type Scenario = {
     errors?: string;
     /** One-way latency added to every message on every link. Range: 0s to 60s. Default: `"0s"`. */
     latency?: string;
-    /** Multiplier for every open-loop request rate and closed-loop user count. Range: 0.01 to 1000. Default: `1.0`. */
+    /** Load multiplier: scales the request rate of every open-loop workload and the number of users of every closed-loop workload. Range: 0.01 to 1000. Default: `1.0`. */
     load?: number;
-    /** Probability that a message is lost, on every link. Stream links retransmit it after a delay. Range: 0% to 100%. Default: `"0%"`. */
+    /** Probability that a message is lost, on every link. Stream (TCP-like) links retransmit a lost message after a delay. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
   };
   /** Id of the lab, if the scenario is one. */
@@ -988,11 +988,11 @@ export type Scenario = {
     duplicate?: string;
     /** One-way latency between hosts in the same zone. Default: `"500us"`. */
     latency?: string;
-    /** Overrides for the links between two nodes, keyed by `caller->callee`. They apply in both directions. */
+    /** Overrides for the links between two nodes, keyed by `caller->callee`. Each override applies in both directions. */
     links?: Record<string, {
       /** Bandwidth in one direction, in bytes per second. If omitted, the network's bandwidth applies. Range: 1B to 1000GB. */
       bandwidth?: string | null;
-      /** Extra one-way delay by message type, named as in the log (`write`, `vote`). It models processing or disk time at the sender. */
+      /** Extra one-way delay for each message type. Use the type names from the event log, such as `write` or `vote`. The delay models processing or disk time at the sender. */
       kinds?: Record<string, string>;
       /** One-way latency. If omitted, the network's latency for the zones of the two nodes applies. */
       latency?: string | null;
@@ -1001,7 +1001,7 @@ export type Scenario = {
       /** Whether messages use a stream (like TCP) or datagrams (like UDP). Default: `"stream"`. */
       transport?: "stream" | "datagram";
     }>;
-    /** Packet loss rate. A stream retransmits a lost message; a lost datagram never arrives. Range: 0% to 100%. Default: `"0%"`. */
+    /** Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram (UDP-like) link, a lost message never arrives. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
     /** One-way latency between pairs of regions, keyed like `eu~us`. */
     regions?: Record<string, string>;
@@ -1009,7 +1009,7 @@ export type Scenario = {
     reorder?: string;
     /** Extra delay of a reordered datagram. Range: 0s to 3600s. Default: `"10ms"`. */
     reorder_by?: string;
-    /** Initial retransmission timeout of a stream. It doubles after each loss. Range: 1ms to 60s. Default: `"200ms"`. */
+    /** Initial retransmission timeout of a stream (TCP-like) link. The timeout doubles after each loss. Range: 1ms to 60s. Default: `"200ms"`. */
     retransmit?: string;
     /** One-way latency between regions that `regions` does not list. Default: `"40ms"`. */
     wide?: string;
@@ -1045,16 +1045,16 @@ export type Scenario = {
     price?: string;
     /** Number of replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
-    /** Availability zones, each written `region/zone`. Replicas are assigned to them in turn. */
+    /** Availability zones, each written `region/zone`. Replicas are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Threads per replica: the maximum number of requests in service at once. A request keeps its thread while it waits for a call. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
-    /** Connection limit per replica, and the cost of accepting a connection. If omitted, connections are unlimited and free. */
+    /** The maximum number of connections per replica, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. It occupies a thread. Default: `"5ms"`. */
+      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** The steps that handle a request. The handler is chosen by request type, then by operation (`read`, `write`), then `any`. An event uses the handler named after its topic, or else the handler for writes. */
@@ -1089,12 +1089,12 @@ export type Scenario = {
       calls?: number;
       /** The node to call. */
       fan_out: string;
-      /** Number of responses required to continue; all of them if omitted or larger than `calls`. A partial result counts as a fallback. Range: 0 to 1000. */
+      /** Number of responses that the handler needs before it continues. If omitted or larger than `calls`, all responses are needed. A partial result counts as a fallback. Range: 0 to 1000. */
       need?: number | null;
-      /** How long to wait for all responses before `need` of them suffice. If omitted, the handler continues as soon as it has enough. Range: 10us to 3600s. */
+      /** How long the handler waits for all responses. After this time, the number of responses given by `need` is enough. If omitted, the handler continues as soon as it has that number. Range: 10us to 3600s. */
       within?: string | null;
     } | {
-      /** The steps to run. The lock is released afterwards, even if they fail, but not after a crash or an expired deadline. */
+      /** The steps to run. The lock is released afterwards, even if a step fails. The lock is not released after a crash or an expired deadline. */
       do: Step[];
       /** The lock service. */
       locked: string;
@@ -1104,7 +1104,7 @@ export type Scenario = {
       /** Name of the transaction, as the database declares it. */
       transaction: string;
     } | {
-      /** Waits for the broker's acknowledgement, and fails the handler without it. Default: `true`. */
+      /** Waits for the broker to acknowledge the event. If no acknowledgement arrives, the handler fails. Default: `true`. */
       confirmed?: boolean;
       /** The topic to publish to. */
       publish: string;
@@ -1127,11 +1127,11 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per replica: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1165,28 +1165,28 @@ export type Scenario = {
     } | null;
     /** Contention: service time grows with the number of concurrent requests. Off if omitted. */
     strain?: {
-      /** Fraction of the service time that each additional concurrent request adds. Range: 0 to 100. Default: `0.02`. */
+      /** Linear slowdown: each additional concurrent request increases the service time by this fraction. Range: 0 to 100. Default: `0.02`. */
       linear?: number;
-      /** Fraction of the service time that each additional request adds for every other concurrent request (coherence cost). Range: 0 to 100. Default: `0.0`. */
+      /** Quadratic slowdown (coherence cost): the service time increases by this fraction times the square of the number of other concurrent requests. Range: 0 to 100. Default: `0.0`. */
       quadratic?: number;
     } | null;
     /** Warm-up: a newly started replica is slower for a while. Off if omitted. */
     warm_up?: {
-      /** Factor by which service time is longer at the start of the warm-up. Range: 1 to 1000. Default: `3.0`. */
+      /** Slowdown factor: at the start of the warm-up, the service time is multiplied by this value. Range: 1 to 1000. Default: `3.0`. */
       factor?: number;
       /** Duration of the warm-up. Range: 1ms to 3600s. Default: `"10s"`. */
       lasts?: string;
     } | null;
-    /** Availability zones, each written `region/zone`. Replicas are assigned to them in turn. */
+    /** Availability zones, each written `region/zone`. Replicas are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Threads: the number of requests that each process serves at once. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** The connection limit of each process, and the cost of a connection. If unset, connections are unlimited and free. */
+    /** The maximum number of connections per process, and the overhead that each connection adds. If unset, connections are unlimited and have no overhead. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. It occupies a thread. Default: `"5ms"`. */
+      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** The time that the disk takes to make writes durable. Default: `"1ms"`. */
@@ -1205,11 +1205,11 @@ export type Scenario = {
     price?: string;
     /** Queue limit: the number of requests that may wait for a thread in each process. Unbounded if unset. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The queue discipline and load shedding policy. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1225,11 +1225,11 @@ export type Scenario = {
       durability?: "fsync" | "memory";
       /** Idempotency keys, which deduplicate retried writes. If unset, every attempt is executed. */
       idempotency?: {
-        /** Stores the first response with the key and replays it to retries. Otherwise a retry fails with a conflict. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If disabled, a retry fails with a conflict error. Default: `true`. */
         answers?: boolean;
-        /** Stores each key on disk, atomically with its write. Otherwise keys are held in memory and lost in a crash. Default: `true`. */
+        /** Stores each idempotency key on disk, atomically with its write. If disabled, the keys are held in memory and lost in a crash. Default: `true`. */
         durable?: boolean;
-        /** Retention: how long a key is kept after its response. Range: 1ms to 31536000s. Default: `"86400s"`. */
+        /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
         lasts?: string;
         /** How to handle a retry that arrives while another attempt with the same key is committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
@@ -1238,7 +1238,7 @@ export type Scenario = {
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
-      /** The leader steps down if it does not hear from a majority. Default: `false`. */
+      /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
       check_quorum?: boolean;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -1248,94 +1248,94 @@ export type Scenario = {
       heartbeat?: string;
       /** Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
-      /** New members join as non-voting learners until they have almost caught up. Default: `true`. */
+      /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
       learners?: boolean;
       /** Voting members, by replica number. The default is all replicas. Changing the list during a run starts a membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
       mode: "raft";
-      /** A replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader. Default: `false`. */
+      /** Pre-vote: a replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader. Default: `false`. */
       pre_vote?: boolean;
       /** Read mode: which replicas serve reads, and with which guarantee. Default: `"read-index"`. */
       reads?: "leader-local" | "read-index" | "any" | "causal";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Log compaction: the number of entries between snapshots, or the number of keys if that is larger. The default is no snapshots. Range: 10 to 1000000. */
+      /** Log compaction: the number of entries between snapshots. If the store has more keys than this, the number of keys is used instead. If omitted, no snapshots are taken. Range: 10 to 1000000. */
       snapshot_after?: number | null;
       /** Reconfiguration method for membership changes. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. If unset, anti-entropy is off. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
-      /** Dedicated coordinators, which store no data. With 0, the replicas coordinate requests. They take the entries of `zones` after the replicas. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated coordinators, which store no data. If set to 0, the replicas coordinate requests. The entries of `zones` are assigned to the replicas first, then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait for those versions. This gives all four session guarantees. Default: `false`. */
+      /** Causal dependencies: each write records the versions that its user has read or written, and their dependencies. Users who read the write then wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff: the interval at which a spare tries to deliver its hints to their replica. If unset, hints are never delivered. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff: the interval at which a spare node tries to deliver its hints (writes held for an unreachable replica) to that replica. If unset, hints are never delivered. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
-      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards W and R. Requests never wait for another region, but reads can miss its recent writes. Default: `false`. */
+      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards W and R. Requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       mode: "quorum";
       /** Replica timeout: how long a coordinator waits for a replica before it uses a spare instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
-      /** Read quorum (R): replicas that must respond to a read. At most N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
+      /** Read quorum (R): the number of replicas that must respond to a read. At most N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
-      /** A write first reads the current version from R replicas, so that clock skew cannot reorder writes. This takes an extra round trip. Default: `false`. */
+      /** A write first reads the current version from R replicas, so that clock skew cannot reorder writes. The read takes an extra round trip. Default: `false`. */
       read_before_write?: boolean;
       /** Read repair: after a read, sends the newest version to replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Session guarantees (read-your-writes and monotonic reads), even if W + R does not exceed N: a read waits for a replica that has the latest version that its user has seen. Default: `false`. */
+      /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. The guarantees hold even if W + R does not exceed N. Default: `false`. */
       sessions?: boolean;
-      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0, quorums are strict. Spares take the entries of `zones` after the replicas. Range: 0 to 9. Default: `0`. */
+      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. If set to 0, quorums are strict. The entries of `zones` are assigned to the replicas first, then to the spares. Range: 0 to 9. Default: `0`. */
       spares?: number;
       /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
       timeout?: string;
-      /** Write quorum (W): replicas that must store a write on disk before it is acknowledged. At most N. Range: 1 to 9. Default: `2`. */
+      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. At most N. Range: 1 to 9. Default: `2`. */
       write?: number;
-      /** Blocking write-back: a read responds only once W replicas store the value that it returns, which can take an extra round trip. Default: `false`. */
+      /** Blocking write-back: a read returns a value only after W replicas have stored that value. The write-back can take an extra round trip. Default: `false`. */
       write_back?: boolean;
     } | {
-      /** Replication mode: which replicas must store a write on disk before it is acknowledged. This decides which writes a failover can lose. Default: `"async"`. */
+      /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each heartbeat, so a shorter bound sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each heartbeat, so a bound shorter than the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
       bound?: string;
-      /** Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader keeps accepting writes beside its successor (split brain). Default: `false`. */
+      /** Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader keeps accepting writes while the new leader also accepts them (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the leader fails. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "leader-follower";
-      /** Which replicas may serve reads. A replica that may not serve a read redirects it to the leader. Default: `"leader"`. */
+      /** Which replicas may serve reads. Other replicas redirect reads to the leader. Default: `"leader"`. */
       reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** With `bounded` reads, how many acknowledged writes a follower may lack and still serve reads; unlimited if unset. Further writes block until the follower catches up or has been unresponsive for `bound`. Range: 0 to 1000000. */
+      /** With `bounded` reads, how many acknowledged writes a follower may be missing and still serve reads. Unlimited if omitted. Once a follower reaches this limit, further writes block until the follower catches up or has been unresponsive for `bound`. Range: 0 to 1000000. */
       versions?: number | null;
-      /** With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects to the leader. Range: 0s to 60s. Default: `"0s"`. */
+      /** With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects the read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
-      /** Causal delivery: a replica exposes a write only after all writes that the originating replica had already exposed. Default: `false`. */
+      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. The dependencies are all writes that were already visible at the originating replica. Default: `false`. */
       causal?: boolean;
       /** Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write. Default: `"last-write-wins"`. */
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       /** The data type of each key. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal dependencies: each write carries the versions that its user has read or written, transitively, and its readers wait for those versions. This gives all four session guarantees. Default: `false`. */
+      /** Causal dependencies: each write records the versions that its user has read or written, and their dependencies. Users who read the write then wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
       dependencies?: boolean;
-      /** Anti-entropy interval: how often a replica tells the others which writes it has and fetches missing writes. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
-      /** Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without them, clock skew can make a newer write lose to an older write. Default: `false`. */
+      /** Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "multi-leader";
       /** The number of replicas. Each accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user has seen. Implies hybrid logical clocks. Default: `false`. */
+      /** Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user has seen. Also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
       /** With `sessions`, how long a read waits for a missing version before it fails. Range: 0s to 60s. Default: `"1s"`. */
       wait?: string;
@@ -1345,7 +1345,7 @@ export type Scenario = {
       /** Maximum number of requests per log slot. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       mode: "paxos";
-      /** Number of dedicated, non-voting proposers. With 0, the acceptors propose. Proposers continue the replicas' zone assignment. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated, non-voting proposers. If set to 0, the acceptors also act as proposers. Zones are assigned to the replicas first, then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
       /** Number of acceptors, which vote on values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
@@ -1354,9 +1354,9 @@ export type Scenario = {
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
-      /** Write quorum: replicas, including the leader, that must store a write before it is acknowledged. The default is a majority. Range: 1 to 9. */
+      /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The default is a majority. Range: 1 to 9. */
       commit_quorum?: number | null;
-      /** Promises needed to become leader. The two quorums must add up to more than the number of replicas. The default is the smallest such size. Range: 1 to 9. */
+      /** Election quorum: the number of promises that a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. The default is the smallest election quorum that meets this condition. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -1372,37 +1372,37 @@ export type Scenario = {
     };
     /** The service time of a write, excluding fsync. Default: `"1ms"`. */
     write?: string;
-    /** Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones and fails only with a majority of them, unless an extra entry gives it a zone of its own. */
+    /** Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones and fails only if a majority of those zones fail. To put the monitor in a specific zone, add one extra entry. */
     zones?: string[];
   } | {
-    /** The number of active shards, counted from the start of `shards`. The default is one per key range, or else all of them. Range: 1 to 50. */
+    /** The number of active shards, counted from the start of `shards`. By default, all shards are active. With range partitioning and explicit split points, the default is one shard per key range. Range: 1 to 50. */
     active?: number | null;
     /** Migration bandwidth in bytes per second. Keys are transferred one at a time. Unlimited if unset. Range: 1KB to 1000GB. */
     bandwidth?: string | null;
-    /** Split points for range partitioning: the first key of every active shard except the first shard. If empty, the ranges are equal. */
+    /** Split points for range partitioning: the key at which each active shard's range starts, from the second shard on. If empty, all ranges have the same size. */
     borders?: number[];
     /** Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset. Range: 1 to 100. */
     bound?: number | null;
     /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
     by?: "modulo" | "ring" | "range" | "region";
-    /** The offset from the first key of a cross-shard transaction to its second key, wrapping around. The default is half of `keys`. Range: 1 to 99999. */
+    /** The offset from the first key of a cross-shard transaction to its second key, modulo the number of keys. The default is half of `keys`. Range: 1 to 99999. */
     distance?: number | null;
     /** Scatter-gather: request types, such as searches, that query every shard that owns keys. */
     everywhere?: string[];
     /** The time that the router's disk takes to log a migration or a commit. Default: `"1ms"`. */
     fsync?: string;
-    /** The size of one key's data. With `bandwidth`, it determines how long a key's requests wait during its migration. Range: 1B to 10GB. Default: `"1MB"`. */
+    /** The size of one key's data. This size and `bandwidth` determine how long requests wait while their key is being migrated. Range: 1B to 10GB. Default: `"1MB"`. */
     key_size?: string;
     /** The number of keys, numbered from 0. A request for any other key fails as not found. Range: 1 to 100000. Default: `1000`. */
     keys?: number;
     kind: "router";
     /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Range scans: request types that read adjacent keys. They query one shard with range partitioning, and every shard otherwise. */
+    /** Range scans: request types that read adjacent keys. With range partitioning, a scan queries one shard. With any other strategy, it queries every shard. */
     neighbours?: string[];
-    /** Migration rate: keys that start to migrate per second. `bandwidth` can limit it further. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Migration rate: the number of key migrations started per second. `bandwidth` can lower this rate further. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
     pace?: string;
-    /** Cross-shard transactions: request types that read or write two keys atomically. The router locks both keys until the shards respond, so give its calls timeouts. Shards must support compare-and-set and have no other callers. */
+    /** Cross-shard transactions: request types that read or write two keys atomically. The router locks both keys until the shards respond, so set a timeout on the router's calls to the shards. Shards must support compare-and-set and have no other callers. */
     pairs?: string[];
     /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
@@ -1428,14 +1428,14 @@ export type Scenario = {
     concurrency?: number;
     /** Flush delay: how long a write-behind cache holds a write before it sends it to the store. Range: 100us to 3600s. Default: `"1s"`. */
     delay?: string;
-    /** Early refresh (the beta of XFetch): reloads a popular value before it expires. 0 is off, 1 is typical. Range: 0 to 100. Default: `0.0`. */
+    /** Early refresh: reloads a popular value before it expires. This is the beta parameter of the XFetch algorithm: 0 disables early refresh, and 1 is typical. Range: 0 to 100. Default: `0.0`. */
     eagerness?: number;
     /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. Default: `"0%"`. */
     jitter?: string;
     kind: "cache";
     /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** How long coalesced requests wait before another request takes over the load. Range: 100us to 3600s. Default: `"1s"`. */
+    /** How long coalesced requests wait for a missing value before another request takes over loading it. Range: 100us to 3600s. Default: `"1s"`. */
     lease?: string;
     /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
@@ -1444,15 +1444,15 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price. Range: $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1462,7 +1462,7 @@ export type Scenario = {
     };
     /** The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load missing values with the `cached` step. */
     store?: string | null;
-    /** Time to live (TTL) of an entry. Entries never expire if it is `null`. Range: 100us to 86400s. Default: `"60s"`. */
+    /** Time to live (TTL) of an entry. If set to `null`, entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
     ttl?: string | null;
     /** Service time per request. Default: `"200us"`. */
     work?: string;
@@ -1475,7 +1475,7 @@ export type Scenario = {
     concurrency?: number;
     /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
     fsync?: string;
-    /** Idempotent producer: the broker detects a retried publish request and stores the event once. This disables log cleanup. Default: `false`. */
+    /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling this option disables log cleanup. Default: `false`. */
     idempotent?: boolean;
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
     keeps?: "disk" | "memory";
@@ -1493,11 +1493,11 @@ export type Scenario = {
     price?: string;
     /** Maximum number of queued publish requests; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1509,30 +1509,30 @@ export type Scenario = {
     replicated?: {
       /** Producer acks: the replicas that must store an event before the broker acknowledges it. Default: `"all"`. */
       acknowledge?: "none" | "leader" | "all";
-      /** Interval of the controller's probes and of an idle leader's heartbeats. Range: 1ms to 60s. Default: `"500ms"`. */
+      /** Interval between the controller's health probes, and between the heartbeats that an idle leader sends. Range: 1ms to 60s. Default: `"500ms"`. */
       heartbeat?: string;
-      /** Maximum replica lag: a follower that is behind for longer leaves the ISR. The leader checks twice per period. Range: 10ms to 3600s. Default: `"30s"`. */
+      /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks the lag at intervals of half this time. Range: 10ms to 3600s. Default: `"30s"`. */
       lag?: string;
-      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while fewer replicas are in sync. Range: 1 to 7. Default: `2`. */
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
       minimum?: number;
       /** Replication factor, including the leader. A separate controller elects the leader. Range: 2 to 7. Default: `3`. */
       replicas?: number;
       /** Failover timeout: the controller replaces a leader that has not responded for this long. Range: 2ms to 3600s. Default: `"6s"`. */
       timeout?: string;
-      /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that it lacks are lost. Default: `false`. */
+      /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that the new leader has not replicated are lost. Default: `false`. */
       unclean?: boolean;
-      /** Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. One extra entry places the controller. Otherwise the controller spans the replicas' zones and fails only with a majority of them. */
+      /** Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the controller in a specific zone, add one extra entry. Otherwise, the controller spans the replicas' zones and fails only if a majority of those zones fail. */
       zones?: string[];
     } | null;
     /** The topics, by name. Topic names are unique across brokers. */
     topics: Record<string, {
       /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
       acknowledge?: "before" | "after";
-      /** Maximum deliveries of an event before it moves to the dead-letter queue; unlimited if omitted. Range: 1 to 10000. */
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue; unlimited if omitted. Range: 1 to 10000. */
       deliveries?: number | null;
       /** Delivery order: a partitioned log or an unordered queue. Default: `"log"`. */
       delivery?: "log" | "queue";
-      /** Consumer group: each partition is assigned to one instance of the subscriber, which needs `registers` with this broker to send heartbeats. If omitted, any instance may receive any event. */
+      /** Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to this broker so that its instances send heartbeats. If omitted, any instance may receive any event. */
       group?: {
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
         rebalance?: "all" | "moved";
@@ -1541,11 +1541,11 @@ export type Scenario = {
         /** Session timeout: the time after a consumer's last heartbeat until its partitions are reassigned. Range: 1ms to 86400s. Default: `"10s"`. */
         session?: string;
       } | null;
-      /** Partitions of a log, or the maximum number of in-flight messages per subscriber of a queue. Range: 1 to 10000. Default: `8`. */
+      /** For a log, the number of partitions. For a queue, the maximum number of in-flight messages per subscriber. Range: 1 to 10000. Default: `8`. */
       parallel?: number;
       /** Redelivery delay for an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Retention period. Older events are deleted even if they were not consumed; unlimited if omitted. Range: 1ms to 31536000s. */
+      /** Retention period: events older than this are deleted, even if they were not consumed. If omitted, retention is unlimited. Range: 1ms to 31536000s. */
       retention?: string | null;
       /** The subscribing services. Each subscriber receives every event, independently of the others. */
       to: string[];
@@ -1569,7 +1569,7 @@ export type Scenario = {
         /** Checkpoint interval, in events. After a crash, the events since the last checkpoint are published again. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
-      /** Polling interval of the relay, and its delay before a retry. Range: 100us to 3600s. Default: `"100ms"`. */
+      /** How often the relay polls the outbox. The relay also waits this long before retrying a failed publish. Range: 100us to 3600s. Default: `"100ms"`. */
       poll?: string;
       /** The topic to publish to. */
       publish: string;
@@ -1583,15 +1583,15 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price. Range: $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1608,7 +1608,7 @@ export type Scenario = {
   } | {
     /** Number of threads. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** With `takes` and the rule `state`: a topic whose event must also arrive before the reservation is made. */
+    /** A second topic whose event must also arrive before the reservation is made. Used with `takes` when `rule` is `state`. */
     confirms?: string | null;
     /** Time to flush changes to disk. Changes that arrive during a flush share the next one (group commit). Default: `"1ms"`. */
     fsync?: string;
@@ -1626,11 +1626,11 @@ export type Scenario = {
     price?: string;
     /** Maximum number of queued events. The default is unbounded. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and drop policy. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1640,34 +1640,34 @@ export type Scenario = {
     };
     /** Percentage of orders that are rejected, for example as out of stock. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** With `takes`: the topics whose events release the reservation. */
+    /** The topics whose events release the reservation. Used with `takes`. */
     returns?: string[];
     /** How late, early and duplicate events are handled. Default: `"trust"`. */
     rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
-    /** States of an order. The first is the initial state. */
+    /** The states that an order can be in. The first entry is the initial state. */
     states?: string[];
-    /** Shorthand for `states` and `transitions`: the topic whose events make a reservation. */
+    /** The topic whose events make the ledger reserve stock or funds. This is a shorthand for defining `states` and `transitions`. */
     takes?: string | null;
     /** Events that the ledger publishes about its changes. The default is none. */
     tells?: {
       /** Polling and retry interval of the outbox relay. Range: 100us to 3600s. Default: `"10ms"`. */
       poll?: string;
-      /** Topic for rejections. By default they are not published. */
+      /** Topic to which the ledger publishes an event for each rejected order. If omitted, these events are not published. */
       refused?: string | null;
-      /** Topic for releases. By default they are not published. */
+      /** Topic to which the ledger publishes an event for each released reservation. If omitted, these events are not published. */
       returned?: string | null;
-      /** Topic for reservations. By default they are not published. */
+      /** Topic to which the ledger publishes an event for each reservation. If omitted, these events are not published. */
       taken?: string | null;
       /** Broker that hosts the topics. */
       to: string;
     } | null;
-    /** State transitions that events trigger. */
+    /** The order's state transitions, each triggered by an event. */
     transitions?: {
       /** Side effect of the transition. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";
       /** Guard: the states in which the transition is allowed. */
       from: string[];
-      /** The next state, even if the reservation is rejected. */
+      /** The state after the transition. The order enters this state even if its reservation is rejected. */
       into: string;
       /** Topic of the event. */
       on: string;
@@ -1682,7 +1682,7 @@ export type Scenario = {
     kind: "limiter";
     /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** The rate limiting algorithm: a bucket or a window. */
+    /** The rate limiting algorithm, which is either bucket-based or window-based. */
     limit?: {
       /** Bucket size: the largest burst after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
@@ -1723,7 +1723,7 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "gradient";
@@ -1733,11 +1733,11 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a slower call counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "throttle";
-      /** Number of requests allowed per accepted request before throttling starts. Range: 1 to 100. Default: `2.0`. */
+      /** Throttling starts when the caller's request count exceeds this multiple of the number of requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
@@ -1751,15 +1751,15 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price. Range: $0 to $1000000. Default: `"$50"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
     /** Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1776,13 +1776,13 @@ export type Scenario = {
     amount?: number;
     /** Runs all steps of a saga, and their compensations, in parallel instead of in sequence. Default: `false`. */
     at_once?: boolean;
-    /** Attempts per step before the transaction is compensated or aborted. Range: 1 to 100. Default: `5`. */
+    /** Maximum number of attempts per step before the transaction is compensated or aborted. Range: 1 to 100. Default: `5`. */
     attempts?: number;
-    /** Attempts per compensation before the saga is abandoned. The default is unlimited. Range: 1 to 1000. */
+    /** Maximum number of attempts per compensation before the saga is abandoned. The default is unlimited. Range: 1 to 1000. */
     compensations?: number | null;
     /** Number of threads. A request holds its thread until its transaction ends. Range: 1 to 100000. Default: `256`. */
     concurrency?: number;
-    /** Replicas of a 2PC coordinator. They share a Raft log, so a new leader knows every decision. Range: 1 to 7. Default: `1`. */
+    /** Number of replicas of the 2PC coordinator. The replicas share a Raft log, so a new leader knows every decision. Range: 1 to 7. Default: `1`. */
     copies?: number;
     /** Time to flush the transaction log to disk. Default: `"1ms"`. */
     fsync?: string;
@@ -1791,7 +1791,7 @@ export type Scenario = {
     label?: string | null;
     /** Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline. Range: 1ms to 86400s. */
     limit?: string | null;
-    /** Maximum timeout of an attempt. Range: 1ms to 3600s. Default: `"30s"`. */
+    /** Upper limit on the timeout of an attempt, which doubles with each retry. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
     /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
@@ -1806,11 +1806,11 @@ export type Scenario = {
     protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
     /** Maximum number of queued requests. The default is unbounded. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and drop policy. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1818,9 +1818,9 @@ export type Scenario = {
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Participants that share the accounts by modulo hashing (2PC only). A step that names a shard goes to the shard of its account: the request's key for the first step, and a random account for the others. */
+    /** Participants across which the accounts are sharded by modulo hashing (2PC only). A step that names any of these shards is routed to the shard that owns the step's account. The request's key selects the account of the first step, and later steps use random accounts. */
     shards?: string[];
-    /** Steps in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and `{"action": node}` moves no money. */
+    /** The steps of each transaction, in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and `{"action": node}` moves no money. */
     steps: ({
       debit: string;
     } | {
@@ -1828,20 +1828,20 @@ export type Scenario = {
     } | {
       action: string;
     })[];
-    /** Timeout of the first attempt. It doubles with each retry, plus up to 50 % jitter. Range: 1ms to 3600s. Default: `"1s"`. */
+    /** Timeout of the first attempt at a step. The timeout doubles with each retry, and up to 50 % jitter is added. Range: 1ms to 3600s. Default: `"1s"`. */
     timeout?: string;
     /** Processing time before a transaction starts. Default: `"1ms"`. */
     work?: string;
     /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Number of accounts. A request uses its key modulo this number. Range: 1 to 100000. Default: `100`. */
+    /** Number of accounts. A request's key modulo this number selects its account. Range: 1 to 100000. Default: `100`. */
     accounts?: number;
     /** Initial balance of each account, in dollars. A debit that would overdraw the account is rejected. Range: 0 to 1000000000. Default: `1000000`. */
     balance?: number;
-    /** Service that receives a write before the participant votes. If the call fails, the participant votes no. An abort does not undo the call. Not supported for sagas. */
+    /** A service to which the participant sends a write request before voting. If the call fails, the participant votes no. An abort does not undo the call. Not supported for sagas. */
     call?: string | null;
-    /** Time to flush the log to disk, unless `store` is set. Default: `"1ms"`. */
+    /** Time to flush the participant's log to its local disk. Ignored if `store` is set. Default: `"1ms"`. */
     fsync?: string;
     kind: "participant";
     /** The label in the architecture diagram. Defaults to the node's name. */
@@ -1855,9 +1855,9 @@ export type Scenario = {
     } | null;
     /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Percentage of steps that are rejected regardless of the balance. Range: 0% to 100%. Default: `"0%"`. */
+    /** Percentage of steps that the participant rejects, regardless of the account balance. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** Store that holds the participant's log instead of its local disk. Votes and commits wait for the store, and recovery reads from it. Failed calls are retried after the coordinator's timeout; without a call timeout, a call to a failed host waits forever. Not supported for sagas. */
+    /** A remote store that holds the participant's log, in place of the local disk. Votes and commits wait for the store, and recovery reads from it. A failed call to the store is retried after the coordinator's timeout. If the call has no timeout of its own and the store's host has failed, the call waits forever. Not supported for sagas. */
     store?: string | null;
     /** Processing time per command, before the disk write. Default: `"1ms"`. */
     work?: string;
@@ -1868,14 +1868,14 @@ export type Scenario = {
     at_rest?: string[];
     /** Threads: the maximum number of concurrent transactions, including those waiting for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
-    /** Connection limit and per-connection cost. If omitted, connections are unlimited and free. */
+    /** The maximum number of connections, and the overhead that each connection adds. If omitted, connections are unlimited and have no overhead. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. It occupies a thread. Default: `"5ms"`. */
+      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Fencing tokens: aborts a transaction whose lock has since been granted to another holder. Default: `false`. */
+    /** Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder. Default: `false`. */
     fencing?: boolean;
     /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
     fsync?: string;
@@ -1891,15 +1891,15 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price. Range: $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1909,7 +1909,7 @@ export type Scenario = {
     };
     /** Number of rows. A request's key modulo this number selects its row. Range: 1 to 100000. Default: `1`. */
     rows?: number;
-    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. They are checked but not enforced. */
+    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. Violations are reported, but the database does not prevent them. */
     rules?: string[];
     /** Service time of a statement. Default: `"200us"`. */
     statement?: string;
@@ -1929,12 +1929,12 @@ export type Scenario = {
     /** Zone of the host, as `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Number of threads. A request that waits for a lock does not hold one. Range: 1 to 100000. Default: `64`. */
+    /** Number of threads. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
     kind: "locks";
     /** The label in the architecture diagram. Defaults to the node's name. */
     label?: string | null;
-    /** Lease duration, by the lock service's clock. An unreleased lock then expires, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
+    /** Lease duration, measured by the lock service's clock. A lock that is not released within this time expires, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
     lease?: string;
     /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
@@ -1947,11 +1947,11 @@ export type Scenario = {
     price?: string;
     /** Maximum number of queued requests. The default is unbounded. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and drop policy. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -1980,15 +1980,15 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price. Range: $0 to $1000000. Default: `"$200"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -2015,7 +2015,7 @@ export type Scenario = {
     apply?: string;
     /** Maximum number of events fetched per poll. Range: 1 to 100000. Default: `100`. */
     batch?: number;
-    /** Time at which the projection saves a checkpoint of its state and offset, at its next poll. A rebuild after a flush or crash replays only later events. If omitted, a rebuild replays the whole log. Range: 0s to 86400s. */
+    /** Checkpoint time: at the first poll after this time, the projection saves its state and log offset. A rebuild after a flush or crash replays only the events after the checkpoint. If omitted, a rebuild replays the whole log. Range: 0s to 86400s. */
     checkpoint?: string | null;
     /** Threads: the maximum number of concurrent requests per instance. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
@@ -2039,11 +2039,11 @@ export type Scenario = {
     price?: string;
     /** Maximum queue length per instance; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -2071,7 +2071,7 @@ export type Scenario = {
       by: "phi";
       /** Minimum standard deviation assumed for heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
-      /** Suspicion threshold. Phi 1 corresponds to a probability of 1 in 10, phi 3 to 1 in 1,000, and phi 8 to 1 in 100 million. Range: 0.1 to 100. Default: `8.0`. */
+      /** Suspicion threshold. At phi 1, a member is suspected when a heartbeat delay this long has a probability of 1 in 10. At phi 3 the probability is 1 in 1,000, and at phi 8 it is 1 in 100 million. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
       /** Number of heartbeat intervals in the sliding window. Range: 2 to 10000. Default: `100`. */
       window?: number;
@@ -2081,7 +2081,7 @@ export type Scenario = {
       failures?: number;
       /** Success threshold: consecutive successful probes that clear the suspicion. Range: 1 to 1000. Default: `1`. */
       successes?: number;
-      /** Probe timeout; at most the interval. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Probe timeout. It must not exceed the probe interval. Range: 1ms to 3600s. Default: `"500ms"`. */
       timeout?: string;
     } | {
       by: "swim";
@@ -2089,7 +2089,7 @@ export type Scenario = {
       helpers?: number;
       /** Pings members round-robin, reshuffling the order for each round. Otherwise each target is chosen at random. Default: `true`. */
       in_turn?: boolean;
-      /** Timeout of a direct ping, after which indirect pings are requested; less than the interval. Range: 1ms to 3600s. Default: `"300ms"`. */
+      /** Timeout of a direct ping, after which other members are asked to ping the target. The timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
       timeout?: string;
     };
     /** Suspicion timeout: how long a member is suspected before it is declared failed. A message from the member clears the suspicion. Range: 0s to 3600s. Default: `"0s"`. */
@@ -2110,11 +2110,11 @@ export type Scenario = {
     price?: string;
     /** Maximum queue length per instance; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -2124,7 +2124,7 @@ export type Scenario = {
     };
     /** Number of members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
-    /** Aligns the intervals of all members with their start. Otherwise each member starts at a random offset. Default: `false`. */
+    /** Synchronizes heartbeats and probes: each member's first interval begins when the member starts. Otherwise, each member's timer has a random offset. Default: `false`. */
     together?: boolean;
     /** Service time of a request. Default: `"1ms"`. */
     work?: string;
@@ -2143,15 +2143,15 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price. Range: $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Maximum queue length; unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** Queue discipline and load shedding. */
+    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
     queueing?: {
       /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
       codel?: {
-        /** How long the delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
         /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
@@ -2207,9 +2207,9 @@ export type Scenario = {
     keywords?: string[];
     /** Aspects of real systems that the lab does not model. */
     not_modelled?: string[];
-    /** The instant that is shown first. The default is half a second after the first cue. Range: 0s to 86400s. */
+    /** The simulated time at which the lab opens. The default is half a second after the first cue. Range: 0s to 86400s. */
     opens_at?: string | null;
-    /** The source that the lab is based on. Default: `""`. */
+    /** The source material that the lab is based on. Default: `""`. */
     source?: string;
     /** A comparison table from the lab's source, shown beside measured values. */
     table?: {
@@ -2226,7 +2226,7 @@ export type Scenario = {
         measured: string[];
         /** The design's name in the source. */
         name: string;
-        /** The source's statement for each column. */
+        /** What the source says about this design, with one entry per column. */
         says: string[];
         /** The settings that select this design, by control name or path. */
         set?: Record<string, unknown>;
@@ -2234,19 +2234,19 @@ export type Scenario = {
     } | null;
     /** Ids of the metrics to show as tiles, the most important first. An embed shows the first three. */
     tiles?: string[];
-    /** Things to try, in order. */
+    /** Suggested experiments, in the order shown. */
     tries?: (string | {
-      /** The answer to its question, revealed after trying. Default: `""`. */
+      /** The answer to the experiment's question, revealed after the user runs the experiment. Default: `""`. */
       answer?: string;
-      /** The time to move the cursor to. Opening a verdict's evidence overrides it. Range: 0s to 86400s. */
+      /** The simulated time to move the timeline cursor to. Opening a verdict's evidence overrides this time. Range: 0s to 86400s. */
       at?: string | null;
-      /** The figure to switch to; the default keeps the current one. */
+      /** The figure to switch to. If omitted, the current figure stays open. */
       figure?: string | null;
       /** What to try and what to look at. */
       says: string;
       /** Settings to apply, by control name or path. */
       set?: Record<string, unknown>;
-      /** Parts of the page to open or highlight. Each listed metric must change, and each verdict must change or have evidence. */
+      /** Parts of the page to open or highlight. The experiment must change each listed metric. Each listed verdict must either change or have evidence. */
       shows?: ({
         metric: string;
       } | {
@@ -2273,7 +2273,7 @@ export type Scenario = {
     loop: "open";
     /** The read/write mix and the key distribution. */
     mix?: {
-      /** The first key of this client's key range, for all request types. Use it to give clients separate ranges. Range: 0 to 1000000. Default: `0`. */
+      /** The first key of this client's key range, for all request types. Set different first keys to give clients separate key ranges. Range: 0 to 1000000. Default: `0`. */
       first?: number;
       /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
@@ -2314,7 +2314,7 @@ export type Scenario = {
     loop: "closed";
     /** The read/write mix and the key distribution. */
     mix?: {
-      /** The first key of this client's key range, for all request types. Use it to give clients separate ranges. Range: 0 to 1000000. Default: `0`. */
+      /** The first key of this client's key range, for all request types. Set different first keys to give clients separate key ranges. Range: 0 to 1000000. Default: `0`. */
       first?: number;
       /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
@@ -2331,7 +2331,7 @@ export type Scenario = {
     think?: string;
     /** The node that receives the requests. */
     to: string;
-    /** Read-your-writes tokens: each read carries the user's last acknowledged write, and a projection waits until it has applied that write. Other nodes ignore the token. Default: `false`. */
+    /** Read-your-writes tokens: each read carries a token for the user's last acknowledged write, and a projection waits until it has applied that write. Other nodes ignore the token. Default: `false`. */
     tokens?: boolean;
     /** Number of concurrent users. Range: 1 to 100000. Default: `10`. */
     users?: number;
@@ -2370,12 +2370,12 @@ export type Step = {
   calls?: number;
   /** The node to call. */
   fan_out: string;
-  /** Number of responses required to continue; all of them if omitted or larger than `calls`. A partial result counts as a fallback. Range: 0 to 1000. */
+  /** Number of responses that the handler needs before it continues. If omitted or larger than `calls`, all responses are needed. A partial result counts as a fallback. Range: 0 to 1000. */
   need?: number | null;
-  /** How long to wait for all responses before `need` of them suffice. If omitted, the handler continues as soon as it has enough. Range: 10us to 3600s. */
+  /** How long the handler waits for all responses. After this time, the number of responses given by `need` is enough. If omitted, the handler continues as soon as it has that number. Range: 10us to 3600s. */
   within?: string | null;
 } | {
-  /** The steps to run. The lock is released afterwards, even if they fail, but not after a crash or an expired deadline. */
+  /** The steps to run. The lock is released afterwards, even if a step fails. The lock is not released after a crash or an expired deadline. */
   do: Step[];
   /** The lock service. */
   locked: string;
@@ -2385,7 +2385,7 @@ export type Step = {
   /** Name of the transaction, as the database declares it. */
   transaction: string;
 } | {
-  /** Waits for the broker's acknowledgement, and fails the handler without it. Default: `true`. */
+  /** Waits for the broker to acknowledge the event. If no acknowledgement arrives, the handler fails. Default: `true`. */
   confirmed?: boolean;
   /** The topic to publish to. */
   publish: string;

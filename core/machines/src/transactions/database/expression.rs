@@ -360,6 +360,7 @@ mod tests {
             "expected +, -, * or one of >=, <=, >, <, ==, !=, found the end"
         );
         let twice = Expression::condition("a < b < 3").unwrap_err();
-        assert!(twice.starts_with("found \"<\" at character 7"), "{twice}");
+        let says = "expected +, -, * or the end, found \"<\" at character 7";
+        assert_eq!(twice, says);
     }
 }
