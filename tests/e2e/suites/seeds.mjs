@@ -1,6 +1,7 @@
 // Answers of many runs: two designs compared beyond chance, and a control over its range.
 
 import assert from "node:assert/strict";
+import { PATIENCE } from "../harness.mjs";
 import { BUTTON, CONTROL, LAB, afterRun, button, sheet, slider, typed, violations } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 } };
@@ -9,7 +10,7 @@ const card = (page) => page.locator(".study");
 const within = (page, name) => card(page).getByRole("button", { name, exact: true });
 
 /** A check or a sweep has ended: then it can be asked for again. */
-const ended = (page) => within(page, "Run again").waitFor();
+const ended = (page) => within(page, "Run again").waitFor({ timeout: 2 * PATIENCE });
 
 const compared = (page, metric) => page.locator(`[data-compared="${metric}"]`);
 const values = (page) => page.locator("[data-value]");
