@@ -51,7 +51,7 @@ export const tests = {
     await button(page, "Show the slowest requests").click();
     await shown("The slowest requests");
     await tab(page, "Charts").click();
-    await button(page, /why were requests slow at the cursor\?$/).click();
+    await button(page, /why were requests slow at the selected time\?$/).click();
     await shown(/^The slowest requests at [\d.]+ s$/);
     await tab(page, "Log").click();
     await button(page, /^Latency breakdown of request \d+$/).click();
