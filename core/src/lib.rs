@@ -49,7 +49,9 @@ pub use netsplit_checker::history;
 #[doc(inline)]
 pub use netsplit_engine::{ENGINE, simulation, vocabulary};
 #[doc(inline)]
-pub use netsplit_interop::{config_export, config_import, latency_import, products, run_export};
+pub use netsplit_interop::{
+    config_export, config_import, input, latency_import, products, run_export,
+};
 #[doc(inline)]
 pub use netsplit_machines::{
     consensus, detection, events, replication, resilience, traffic, transactions,

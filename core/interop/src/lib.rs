@@ -26,6 +26,7 @@
 
 pub mod config_export;
 pub mod config_import;
+pub mod input;
 pub mod latency_import;
 pub mod products;
 pub mod run_export;

@@ -10,7 +10,6 @@ mod polly;
 mod resilience4j;
 #[cfg(test)]
 mod tests;
-mod yaml;
 
 use std::collections::BTreeMap;
 
@@ -19,6 +18,7 @@ use netsplit_model::scenario::Call;
 use serde_json::{Map, Value};
 
 use crate::config_export::Format;
+use crate::input::{Refusal, yaml};
 use fields::{Fields, Found, Notes};
 
 /// Policies of a configuration.
@@ -43,15 +43,42 @@ struct Reader {
     others: &'static [&'static str],
 }
 
+/// The choices that settle an ambiguous configuration.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+#[non_exhaustive]
+pub struct ImportOptions {
+    /// The product. Without it, the format is detected.
+    pub format: Option<Format>,
+    /// The Envoy or Istio route, resilience4j instance or Polly pipeline.
+    pub route: Option<String>,
+    /// The gRPC method.
+    pub method: Option<String>,
+    /// The active Spring profiles, separated by commas.
+    pub profile: Option<String>,
+}
+
 /// Reads the configuration of a product.
 ///
 /// # Errors
 /// A sentence, if the text cannot be read or has no policies.
 pub fn import(text: &str, format: Format) -> Result<Import, String> {
+    let options = ImportOptions {
+        format: Some(format),
+        ..ImportOptions::default()
+    };
+    import_with(text, &options).map_err(|refusal| refusal.to_string())
+}
+
+/// Reads a configuration with the given choices.
+///
+/// # Errors
+/// If the text cannot be read, has no policies, or is ambiguous.
+pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusal> {
     if text.len() > LONGEST {
         let found = text.len();
-        return Err(format!("expected at most {LONGEST} bytes, found {found}"));
+        return Err(format!("expected at most {LONGEST} bytes, found {found}").into());
     }
+    let format = options.format.unwrap_or(Format::Envoy);
     let (reader, documents) = match format {
         Format::Envoy => (&envoy::READER, yaml::read(text)?),
         Format::Istio => (&istio::READER, yaml::read(text)?),
@@ -76,7 +103,8 @@ pub fn import(text: &str, format: Format) -> Result<Import, String> {
         return Err(format!(
             "expected {} configuration, found no policies in the text starting with \"{start}\"",
             format.name()
-        ));
+        )
+        .into());
     }
     Ok(Import {
         policies,

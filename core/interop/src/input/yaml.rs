@@ -17,7 +17,7 @@ enum Open {
 ///
 /// # Errors
 /// A sentence, if it is no YAML.
-pub(super) fn read(text: &str) -> Result<Vec<Value>, String> {
+pub(crate) fn read(text: &str) -> Result<Vec<Value>, String> {
     let mut parser = Parser::new_from_str(text);
     let (mut open, mut documents) = (Vec::new(), Vec::new());
     loop {
