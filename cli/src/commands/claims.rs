@@ -1,6 +1,6 @@
 //! `claims`: tests the claims of labs over many seeds.
 
-use netsplit_core::experiment::{ClaimGroup, ClaimResult, claim_results};
+use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
@@ -75,7 +75,17 @@ fn test(lab: &str, document: &Document, seeds: Option<u32>) -> Result<Vec<ClaimR
     let run = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| group.run(*seed));
     let runs: Vec<_> = tasks.par_iter().flat_map_iter(run).collect();
     drop(progress);
-    Ok(claim_results(&document.scenario()?.claims, &runs))
+    let results = claim_results(&document.scenario()?.claims, &runs);
+    for (claim, result) in results.iter().enumerate().filter(|(_, one)| !one.holds) {
+        let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == Holds::No;
+        let Some(run) = runs.iter().find(is_failure) else {
+            continue;
+        };
+        for reason in groups.iter().flat_map(|group| group.shortfalls(run)) {
+            output::note(&format!("{} On seed {}, {reason}.", result.says, run.seed));
+        }
+    }
+    Ok(results)
 }
 
 fn tested(lab: &str, result: ClaimResult) -> Tested {

@@ -10,11 +10,11 @@ use netsplit_base::summary::Holds;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Catalogue, Goal, Plan};
 use netsplit_engine::recording::Level;
-use netsplit_model::evaluation;
 use netsplit_model::runner::objective_of;
 use netsplit_model::scenario::{Claim, Document, changed};
 use serde_json::{Value, json};
 
+use super::improvement::{Improvement, Results};
 use super::{catalogue, plan, record};
 
 /// Seed on which a violation must show, because a reader sees it first.
@@ -54,8 +54,16 @@ struct Member {
     claim: usize,
     /// It is tested on the seeds from 1 to this one.
     seeds: u32,
-    want: String,
-    goal: Goal,
+    statement: Statement,
+}
+
+/// The statement of a claim.
+#[derive(Clone, Debug)]
+enum Statement {
+    /// An objective, as written and as parsed.
+    Objective(String, Goal),
+    /// A comparison with a baseline.
+    Improvement(Improvement),
 }
 
 /// The answer of one run about one claim.
@@ -78,12 +86,15 @@ impl ClaimGroup {
         let catalogue = catalogue();
         let mut groups: Vec<Self> = Vec::new();
         let scenario = document.scenario()?;
-        let document = wanting(document, &scenario.claims);
+        let lab = wanting(document, &scenario.claims);
         for (index, claim) in scenario.claims.iter().enumerate() {
             let at_claim = |issues| placed(index, issues);
-            let document = changed(&document, &claim.set).map_err(at_claim)?;
-            let member =
-                Member::new(index, claim, seeds(claim).max(1), &catalogue).map_err(at_claim)?;
+            let document = changed(&lab, &claim.set).map_err(at_claim)?;
+            let member = Member {
+                claim: index,
+                seeds: seeds(claim).max(1),
+                statement: Statement::of(&lab, claim, &catalogue).map_err(at_claim)?,
+            };
             let same = groups.iter_mut().find(|group| group.document == document);
             match same {
                 Some(group) => group.members.push(member),
@@ -106,35 +117,46 @@ impl ClaimGroup {
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
         let recording = record(&self.plan, seed, Level::Totals);
         let facts = Facts::new(&self.plan, &recording);
-        let (metrics, verdicts) = (evaluation::measure(&facts), evaluation::check(&facts));
+        let results = Results::of(&facts);
+        let judge = |member: &Member| match &member.statement {
+            Statement::Objective(want, goal) => {
+                objective_of(&facts, want, goal, &results.metrics, &results.verdicts).holds
+            }
+            Statement::Improvement(improvement) => improvement.judge(&results, seed),
+        };
         let members = self.members.iter().filter(|member| seed <= member.seeds);
         members
-            .map(|member| {
-                let Member { want, goal, .. } = member;
-                ClaimRun {
-                    claim: member.claim,
-                    seed,
-                    holds: objective_of(&facts, want, goal, &metrics, &verdicts).holds,
-                }
+            .map(|member| ClaimRun {
+                claim: member.claim,
+                seed,
+                holds: judge(member),
             })
             .collect()
     }
+
+    /// The reasons why an `improves` claim failed in a run. Empty for other claims, and for those of other groups.
+    pub fn shortfalls(&self, run: &ClaimRun) -> Vec<String> {
+        let member = self.members.iter().find(|member| member.claim == run.claim);
+        let Some(Statement::Improvement(improvement)) = member.map(|member| &member.statement)
+        else {
+            return Vec::new();
+        };
+        let recording = record(&self.plan, run.seed, Level::Totals);
+        improvement.shortfalls(&Results::of(&Facts::new(&self.plan, &recording)), run.seed)
+    }
 }
 
-impl Member {
-    fn new(index: usize, claim: &Claim, seeds: u32, catalogue: &Catalogue) -> Result<Self, Issues> {
-        let Some(want) = claim.holds.as_ref().or(claim.violates.as_ref()) else {
-            return Err(Issue::whole(
-                "expected a claim with either `holds` or `violates`, found both or neither",
-            )
-            .into());
-        };
-        Ok(Self {
-            claim: index,
-            seeds,
-            want: want.clone(),
-            goal: Goal::parse(want, catalogue).map_err(Issue::whole)?,
-        })
+impl Statement {
+    fn of(lab: &Document, claim: &Claim, catalogue: &Catalogue) -> Result<Self, Issues> {
+        if let Some(want) = claim.holds.as_ref().or(claim.violates.as_ref()) {
+            let goal = Goal::parse(want, catalogue).map_err(Issue::whole)?;
+            return Ok(Self::Objective(want.clone(), goal));
+        }
+        if claim.improves.is_empty() {
+            let problem = "expected one of `holds`, `violates` and `improves`, found none";
+            return Err(Issue::whole(problem).into());
+        }
+        Improvement::new(lab, claim).map(Self::Improvement)
     }
 }
 
@@ -147,6 +169,9 @@ fn wanting(document: &Document, claims: &[Claim]) -> Document {
     let about = claims
         .iter()
         .filter_map(|claim| claim.holds.as_ref().or(claim.violates.as_ref()));
+    let verdicts = catalogue().verdicts;
+    let improved = claims.iter().flat_map(|claim| &claim.improves);
+    let about = about.chain(improved.filter(|id| verdicts.contains(&id.as_str())));
     for want in about.map(|want| json!({ "want": want })) {
         if !objectives.contains(&want) {
             objectives.push(want);
@@ -183,10 +208,10 @@ impl ClaimResult {
     }
 
     fn of(claim: &Claim, runs: &[&ClaimRun]) -> Self {
-        let wanted = if claim.holds.is_some() {
-            Holds::Yes
-        } else {
+        let wanted = if claim.violates.is_some() {
             Holds::No
+        } else {
+            Holds::Yes
         };
         let count = |holds: Holds| runs.iter().filter(|run| run.holds == holds).count() as u32;
         let share = f64::from(count(wanted)) / (runs.len().max(1)) as f64;
@@ -223,10 +248,13 @@ fn placed(index: usize, mut issues: Issues) -> Issues {
 pub fn validate_claims(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
     for (index, claim) in document.scenario()?.claims.iter().enumerate() {
-        let planned = changed(document, &claim.set).and_then(|changed| plan(&changed));
         let path = Path::root().child("claims").child(&index.to_string());
-        for issue in planned.err().into_iter().flat_map(|problems| problems.0) {
-            issues.add(&path.child("set"), issue.to_string());
+        let baseline = (!claim.than.is_empty()).then_some(("than", &claim.than));
+        for (key, settings) in [("set", &claim.set)].into_iter().chain(baseline) {
+            let planned = changed(document, settings).and_then(|changed| plan(&changed));
+            for issue in planned.err().into_iter().flat_map(|problems| problems.0) {
+                issues.add(&path.child(key), issue.to_string());
+            }
         }
     }
     issues.or(())

@@ -2,6 +2,7 @@
 
 mod chance;
 mod claims;
+mod improvement;
 mod inconclusive;
 pub mod inevitable;
 mod leftovers;

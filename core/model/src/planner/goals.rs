@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{Catalogue, Goal, Notice, check_type};
 
-use crate::scenario::Scenario;
+use crate::scenario::{Claim, Scenario};
 
 /// Reads the objectives of a scenario, and takes note of those that are settled before the run.
 ///
@@ -30,17 +30,7 @@ pub(crate) fn resolve(
     }
     for (index, claim) in scenario.claims.iter().enumerate() {
         let path = Path::root().child("claims").child(&index.to_string());
-        if claim.holds.is_some() == claim.violates.is_some() {
-            let found = if claim.holds.is_some() {
-                "both"
-            } else {
-                "neither"
-            };
-            issues.add(
-                &path,
-                format!("expected either `holds` or `violates`, found {found}"),
-            );
-        }
+        check_form(claim, catalogue, &path, &mut issues);
         for want in claim.holds.iter().chain(&claim.violates) {
             if let Err(problem) = of_scenario(want, scenario, catalogue) {
                 issues.add(&path, problem);
@@ -48,6 +38,40 @@ pub(crate) fn resolve(
         }
     }
     issues.or(goals)
+}
+
+/// Checks that a claim makes exactly one kind of statement, and that a comparison names known results.
+fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Issues) {
+    let compares = !claim.improves.is_empty();
+    let stated = [claim.holds.is_some(), claim.violates.is_some(), compares];
+    let found = match stated.into_iter().filter(|is_stated| *is_stated).count() {
+        0 => Some("none"),
+        1 => None,
+        _ => Some("several"),
+    };
+    if let Some(found) = found {
+        let problem = format!("expected one of `holds`, `violates` and `improves`, found {found}");
+        issues.add(path, problem);
+    }
+    if !compares && (!claim.price.is_empty() || !claim.than.is_empty()) {
+        issues.add(
+            path,
+            "expected `improves` beside `price` or `than`, found none",
+        );
+    }
+    for (key, ids) in [("improves", &claim.improves), ("price", &claim.price)] {
+        for id in ids.iter().filter(|id| catalogue.unit_of(id).is_none()) {
+            if key == "price" {
+                issues.add(
+                    &path.child(key),
+                    format!("expected a metric id, found {id}"),
+                );
+            } else if !catalogue.verdicts.contains(&id.as_str()) {
+                let problem = format!("expected a metric or verdict id, found {id}");
+                issues.add(&path.child(key), problem);
+            }
+        }
+    }
 }
 
 /// Reads an objective, whose type of requests must be there if it names one.

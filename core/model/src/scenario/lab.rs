@@ -78,6 +78,13 @@ declare! {
         /// An SLO that must fail for the default seed and for at least the percentage of seeds
         /// given by `share`.
         violates: Option<String> = None;
+        /// Ids of the metrics or verdicts that `set` makes better, compared with `than` on the same seed. The claim also
+        /// fails if a headline metric that is not in `price` gets clearly worse.
+        improves: Vec<String> = Vec::new();
+        /// Ids of the metrics that the improvement may make worse.
+        price: Vec<String> = Vec::new();
+        /// Settings of the baseline for `improves`. The default is the unchanged scenario.
+        than: BTreeMap<String, Value> = BTreeMap::new();
         /// Number of seeds to test.
         seeds: u32 = 100, in 1.0..=10_000.0;
         /// Percentage of seeds for which the claim must be true.

@@ -1,0 +1,196 @@
+//! Claims that a change improves a design: a paired comparison with a baseline, which also looks for an unstated price.
+
+use std::sync::Arc;
+
+use netsplit_base::params::Issues;
+use netsplit_base::summary::{Better, Holds, Metric, Verdict};
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Level;
+use netsplit_model::evaluation;
+use netsplit_model::scenario::{Claim, Document, changed};
+
+use super::{plan, record};
+
+/// Headline metrics of every scenario. The story's tiles are added to them.
+const HEADLINE: [&str; 3] = ["availability", "goodput", "p99"];
+
+/// Relative change from which a metric is clearly worse.
+const TOLERANCE: f64 = 0.1;
+
+/// The same for availability, where a tenth would hide an outage.
+const AVAILABILITY_TOLERANCE: f64 = 0.01;
+
+/// The metrics and verdicts of one run.
+pub(super) struct Results {
+    pub(super) metrics: Vec<Metric>,
+    pub(super) verdicts: Vec<Verdict>,
+    is_truncated: bool,
+}
+
+impl Results {
+    pub(super) fn of(facts: &Facts<'_>) -> Self {
+        Self {
+            metrics: evaluation::measure(facts),
+            verdicts: evaluation::check(facts),
+            is_truncated: facts.recording.truncated.is_some(),
+        }
+    }
+
+    fn metric(&self, id: &str) -> Option<&Metric> {
+        self.metrics.iter().find(|metric| metric.id == id)
+    }
+
+    fn value(&self, id: &str) -> Option<f64> {
+        self.metric(id)?.value
+    }
+
+    fn verdict(&self, id: &str) -> Option<Holds> {
+        let verdict = self.verdicts.iter().find(|verdict| verdict.id == id);
+        verdict.map(|verdict| verdict.holds)
+    }
+}
+
+/// The `improves` statement of a claim.
+#[derive(Clone, Debug)]
+pub(super) struct Improvement {
+    baseline: Arc<Plan>,
+    improves: Vec<String>,
+    /// Headline metrics that must not get clearly worse.
+    guarded: Vec<String>,
+}
+
+impl Improvement {
+    pub(super) fn new(lab: &Document, claim: &Claim) -> Result<Self, Issues> {
+        let mut guarded = lab.scenario()?.story.tiles.clone();
+        guarded.extend(HEADLINE.map(str::to_owned));
+        guarded.sort();
+        guarded.dedup();
+        guarded.retain(|id| !claim.price.contains(id) && !claim.improves.contains(id));
+        Ok(Self {
+            baseline: Arc::new(plan(&changed(lab, &claim.than)?)?),
+            improves: claim.improves.clone(),
+            guarded,
+        })
+    }
+
+    /// Compares a run of the changed design with the baseline's run on the same seed.
+    pub(super) fn judge(&self, after: &Results, seed: u32) -> Holds {
+        let before = self.run_baseline(seed);
+        if before.is_truncated || after.is_truncated {
+            Holds::Undecided
+        } else if self.compare(&before, after).is_empty() {
+            Holds::Yes
+        } else {
+            Holds::No
+        }
+    }
+
+    /// The reasons why the statement is false on a seed.
+    pub(super) fn shortfalls(&self, after: &Results, seed: u32) -> Vec<String> {
+        self.compare(&self.run_baseline(seed), after)
+    }
+
+    fn run_baseline(&self, seed: u32) -> Results {
+        let recording = record(&self.baseline, seed, Level::Totals);
+        Results::of(&Facts::new(&self.baseline, &recording))
+    }
+
+    fn compare(&self, before: &Results, after: &Results) -> Vec<String> {
+        let improves = self.improves.iter();
+        let unimproved = improves.filter(|id| !is_better(id, before, after));
+        let guarded = self.guarded.iter();
+        let worse = guarded.filter(|id| is_clearly_worse(id, before, after));
+        let describe = |id: &str, problem: &str| match (before.value(id), after.value(id)) {
+            (Some(from), Some(to)) => format!("{id} {problem}: {from:.4} before, {to:.4} after"),
+            _ => format!("{id} {problem}"),
+        };
+        let unimproved = unimproved.map(|id| describe(id, "does not improve"));
+        let worse = worse.map(|id| describe(id, "gets worse and is not in `price`"));
+        unimproved.chain(worse).collect()
+    }
+}
+
+/// The baseline's value of a metric, and the gain over it, which is negative if the metric got worse.
+fn gain(id: &str, before: &Results, after: &Results) -> Option<(f64, f64)> {
+    let (from, to) = (before.value(id)?, after.value(id)?);
+    match after.metric(id)?.better {
+        Better::Higher => Some((from, to - from)),
+        Better::Lower => Some((from, from - to)),
+        Better::Neither => None,
+    }
+}
+
+fn is_better(id: &str, before: &Results, after: &Results) -> bool {
+    let is_fixed = before.verdict(id) == Some(Holds::No) && after.verdict(id) == Some(Holds::Yes);
+    is_fixed || gain(id, before, after).is_some_and(|(_, gain)| gain > 0.0)
+}
+
+fn is_clearly_worse(id: &str, before: &Results, after: &Results) -> bool {
+    let tolerance = if id == "availability" {
+        AVAILABILITY_TOLERANCE
+    } else {
+        TOLERANCE
+    };
+    gain(id, before, after).is_some_and(|(from, gain)| -gain > tolerance * from.abs())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::experiment::ClaimGroup;
+
+    /// A service that answers in 10 ms and fails half of its requests.
+    fn groups(claim: &Value) -> Result<Vec<ClaimGroup>, Issues> {
+        let scenario = json!({
+            "v": 1,
+            "duration": "10s",
+            "nodes": {
+                "users": { "kind": "client" },
+                "app": { "kind": "service", "concurrency": 100, "handlers": { "any": [{ "work": "10ms" }] } }
+            },
+            "global": { "errors": "50%" },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "50/s" } },
+            "claims": [claim]
+        });
+        let document = Document::from_value(scenario)?;
+        plan(&document)?;
+        ClaimGroup::all(&document, |_| 1)
+    }
+
+    fn outcome(claim: &Value) -> Holds {
+        groups(claim).unwrap()[0].run(1)[0].holds
+    }
+
+    #[test]
+    fn an_improvement_must_name_its_price() {
+        let retries = json!({ "calls.users->app.retry": { "attempts": 3 } });
+        let mut claim = json!({ "says": "a", "set": retries, "improves": ["availability"] });
+        assert_eq!(outcome(&claim), Holds::No);
+        let group = &groups(&claim).unwrap()[0];
+        let reasons = group.shortfalls(&group.run(1)[0]);
+        assert!(reasons[0].starts_with("p99 gets worse"), "{reasons:?}");
+        claim["price"] = json!(["p99"]);
+        assert_eq!(outcome(&claim), Holds::Yes);
+    }
+
+    #[test]
+    fn the_baseline_decides_what_is_an_improvement() {
+        let mut claim = json!({ "says": "a", "improves": ["availability"] });
+        assert_eq!(outcome(&claim), Holds::No);
+        claim["than"] = json!({ "global.errors": "90%" });
+        assert_eq!(outcome(&claim), Holds::Yes);
+    }
+
+    #[test]
+    fn a_malformed_comparison_is_refused() {
+        let refusal = |claim| groups(&claim).unwrap_err().to_string();
+        assert!(refusal(json!({ "says": "a", "improves": ["p98"] })).contains("found p98"));
+        let both = json!({ "says": "a", "improves": ["p99"], "holds": "conservation" });
+        assert!(refusal(both).contains("found several"));
+        let unused = json!({ "says": "a", "holds": "conservation", "price": ["p99"] });
+        assert!(refusal(unused).contains("expected `improves`"));
+    }
+}
