@@ -1,6 +1,9 @@
 //! Mistakes in the policies of calls.
 
 use netsplit_base::time::Span;
+use netsplit_engine::driver::Reach;
+use netsplit_engine::plan::{Op, Program};
+use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::resilience::{Growth, Jitter};
 use serde_json::{Value, json};
 
@@ -174,6 +177,74 @@ pub(super) fn deduplication(system: &System<'_>, node: u16) -> Option<Change> {
     ))
 }
 
+/// Client errors with their HTTP status. The same request fails in the same way again.
+const CLIENT_ERRORS: [(Outcome, &str); 5] = [
+    (Outcome::BadRequest, "400"),
+    (Outcome::Unauthorized, "401"),
+    (Outcome::Forbidden, "403"),
+    (Outcome::NotFound, "404"),
+    (Outcome::Conflict, "409"),
+];
+
+pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
+    each(system, |call| {
+        let is_futile = |(outcome, _): &(Outcome, &str)| {
+            call.settings.retried.contain(*outcome)
+                && (*outcome != Outcome::Conflict || !has_transient_conflicts(system, call))
+        };
+        let futile: Vec<_> = CLIENT_ERRORS.into_iter().filter(is_futile).collect();
+        (call.settings.retry.attempts > 1 && !futile.is_empty()).then(|| {
+            let statuses: Vec<_> = futile.iter().map(|(_, status)| *status).collect();
+            let statuses = statuses.join(", ");
+            let problem = format!(
+                "the call retries client errors (HTTP {statuses}): the same request fails again, so these retries only add load and latency"
+            );
+            let listed = system.expanded["calls"][call.name]["retry"]["on"].as_array();
+            let is_kept = |word: &&Value| futile.iter().all(|(outcome, _)| **word != outcome.word());
+            let kept: Vec<_> = listed.into_iter().flatten().filter(is_kept).collect();
+            let fix = if kept.is_empty() {
+                ("retry.attempts", json!(1))
+            } else {
+                ("retry.on", json!(kept))
+            };
+            let remedy = format!("Do not retry HTTP {statuses}");
+            finding(call, problem, remedy, &[fix], trouble("slow", &system.node(call.to).name))
+        })
+    })
+}
+
+/// True if a conflict on this call can come from a compare-and-set, a transaction or an idempotency key in use, so that a retry can succeed.
+fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
+    let mut reached = vec![call.to];
+    let mut next = 0;
+    while let Some(node) = reached.get(next).copied() {
+        for below in system.calls().filter(|below| below.from == node) {
+            if !reached.contains(&below.to) {
+                reached.push(below.to);
+            }
+        }
+        next += 1;
+    }
+    let has_transactions = |node: &u16| {
+        let handlers = &system.plan.settings[0].nodes[*node as usize].handlers;
+        let mut ops = handlers.all().flat_map(Program::ops);
+        ops.any(|op| {
+            matches!(
+                op,
+                Op::Transaction { .. }
+                    | Op::Pass {
+                        reach: Reach::Two,
+                        ..
+                    }
+            )
+        })
+    };
+    let mut flows = reached.iter().flat_map(|node| system.arrivals(*node));
+    call.settings.knows_repetitions
+        || flows.any(|((.., verb), _)| verb == Verb::CompareAndSet)
+        || reached.iter().chain([&call.from]).any(has_transactions)
+}
+
 pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
     each(system, |call| {
         let hedge = call.settings.hedge?;
@@ -186,19 +257,74 @@ pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// A callee that stands still takes every slot of a caller who has other things to do.
+/// A caller's thread pool that an unprotected call exhausts if its callee hangs.
+struct Exhaustion {
+    threads: f64,
+    /// Time until no thread is left.
+    within: Span,
+    /// True if requests that do not need the callee use the same threads.
+    is_shared: bool,
+}
+
+fn exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<Exhaustion> {
+    let threads = system.slots(call.from)?;
+    let (calling, others) = system.split_by(call.route);
+    let longest = call.longest().unwrap_or(system.plan.duration).as_secs();
+    (calling * longest >= threads && !call.settings.has_gates()).then(|| Exhaustion {
+        threads,
+        within: Span::from_secs(threads / calling),
+        is_shared: others >= 0.1 * calling && others > 0.0,
+    })
+}
+
+/// A caller keeps waiting for a callee that hangs. It matters if other requests suffer, or if the scenario's faults hit the callee.
+pub(super) fn no_breaker(system: &System<'_>) -> Vec<Finding> {
+    each(system, |call| {
+        // Without a timeout, a breaker would never see the failures.
+        let wait = call
+            .longest_attempt()
+            .filter(|_| call.settings.eject.is_none())?;
+        let pool = exhaustion(system, call)?;
+        (pool.is_shared || system.hit_by_faults().any(|node| node == call.to)).then(|| {
+            let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
+            let problem = format!(
+                "the call has no active circuit breaker: if {callee} hangs, each attempt waits {}, and {caller} runs out of threads within {} (cascading failure)",
+                readable(wait),
+                readable(pool.within)
+            );
+            let remedy = format!("Add a circuit breaker that fails fast while {callee} is failing");
+            let fix = [("breaker.enabled", json!(true))];
+            let mut found = finding(call, problem, remedy, &fix, silence(callee));
+            found.milder.push(brief_breaker(call));
+            found
+        })
+    })
+}
+
+/// The change that adds a circuit breaker which soon tries its callee again.
+pub(super) fn brief_breaker(call: &Call<'_>) -> Change {
+    let remedy = format!(
+        "Add a circuit breaker to {} that stays open for 2 s",
+        call.name
+    );
+    let fix = vec![
+        (call.path("breaker.enabled"), json!(true)),
+        (call.path("breaker.open"), json!("2s")),
+    ];
+    Change::new(remedy, fix)
+}
+
+/// A callee that hangs takes every thread of a caller that has other requests to serve.
 pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
     each(system, |call| {
-        let slots = system.slots(call.from)?;
-        let (calling, others) = system.split_by(call.route);
-        let longest = call.longest().unwrap_or(system.plan.duration).as_secs();
-        let is_taken = calling * longest >= slots && others >= 0.1 * calling && others > 0.0;
-        (is_taken && !call.settings.has_gates()).then(|| {
+        let pool = exhaustion(system, call)?;
+        let slots = pool.threads;
+        pool.is_shared.then(|| {
             let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
             let permits = (slots / f64::from(system.node(call.from).members()) / 2.0).max(1.0);
             let problem = format!(
                 "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {slots}) within {}, which also blocks unrelated requests",
-                readable(Span::from_secs(slots / calling))
+                readable(pool.within)
             );
             let remedy = format!("Add a bulkhead that limits the call to half of the caller's threads ({permits:.0} per instance)");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];

@@ -85,7 +85,7 @@ struct Finding {
 }
 
 /// Every mistake that the advisor knows, the worst first.
-const RULES: [Rule; 17] = [
+const RULES: [Rule; 19] = [
     Rule {
         name: "money-eventual",
         lab: "flash-sale",
@@ -129,11 +129,25 @@ const RULES: [Rule; 17] = [
         find: calls::no_bulkhead,
     },
     Rule {
+        name: "no-breaker",
+        lab: "circuit-breaker",
+        source: "Nygard 2018, \"Release It!\", section 5.2",
+        tells: &["availability", "p99"],
+        find: calls::no_breaker,
+    },
+    Rule {
         name: "retry-twice",
         lab: "retry-rules",
         source: "RFC 9110, section 9.2.2",
         tells: &["duplicates"],
         find: calls::retry_twice,
+    },
+    Rule {
+        name: "retry-client-errors",
+        lab: "retry-rules",
+        source: "RFC 9110, section 15.5",
+        tells: &["amplification"],
+        find: calls::retry_client_errors,
     },
     Rule {
         name: "retry-storm",

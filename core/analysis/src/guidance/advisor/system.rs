@@ -148,6 +148,16 @@ impl<'a> System<'a> {
         })
     }
 
+    /// The nodes that have a process which a fault hits.
+    pub(super) fn hit_by_faults(&self) -> impl Iterator<Item = u16> {
+        let is_hit = |node: &NodeShape| {
+            let mut hit = self.plan.faults.iter().flat_map(|fault| &fault.processes);
+            hit.any(|process| node.processes().contains(process))
+        };
+        let nodes = self.nodes().filter(move |(_, node, _)| is_hit(node));
+        nodes.map(|(index, ..)| index)
+    }
+
     /// Slots of all processes of a node; `None` if they are without limit.
     pub(super) fn slots(&self, node: u16) -> Option<f64> {
         let slots = self.plan.settings[0].nodes[node as usize].pool.slots?;

@@ -3,7 +3,7 @@
 //! `mistakes.json` has a sound design, and for each rule the changes that make the mistake in it, and others after which it is none.
 
 use netsplit_model::presets;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::*;
 use crate::guidance::worth;
@@ -58,7 +58,9 @@ fn each_mistake_is_found_and_mended_and_what_resembles_it_is_none() {
         let mended = advise(&wrong).unwrap()[0].mend(&wrong).unwrap();
         let fine = changed(&wrong, &case["fine"]);
         let found = [&wrong, &mended, &fine].map(rules);
-        if found != [vec![rule], Vec::new(), Vec::new()] {
+        let also = case["also"].as_array().into_iter().flatten();
+        let expected = [rule].into_iter().chain(also.filter_map(Value::as_str));
+        if found != [expected.collect(), Vec::new(), Vec::new()] {
             wrongly.push((rule, found));
         }
     }
@@ -86,6 +88,38 @@ fn each_change_makes_better_what_its_rule_says() {
         }
     }
     assert!(useless.is_empty(), "{useless:#?}");
+}
+
+#[test]
+fn a_disabled_circuit_breaker_is_proposed() {
+    let lab = presets::find("circuit-breaker").unwrap().document();
+    assert!(!rules(&lab).contains(&"no-breaker"));
+    let without = changed(&lab, &json!({ "calls.a->b.breaker.enabled": false }));
+    let advice = advise(&without).unwrap();
+    let found = advice.iter().find(|one| one.rule == "no-breaker").unwrap();
+    // 20 threads, and 20 % of 60 requests a second call B.
+    assert!(found.problem.contains("within 1.67 s"), "{}", found.problem);
+    assert_eq!(found.mend(&without).unwrap().value(), lab.value());
+}
+
+#[test]
+fn a_retried_conflict_is_flagged_unless_a_retry_can_win_it() {
+    let problem = |lab: &str| {
+        let advice = advise(&presets::find(lab).unwrap().document()).unwrap();
+        let mut found = advice
+            .into_iter()
+            .filter(|one| one.rule == "retry-client-errors");
+        found.next().map(|one| one.problem)
+    };
+    let all = "HTTP 400, 401, 403, 404, 409";
+    assert!(problem("retry-rules").unwrap().contains(all));
+    for lab in [
+        "event-sourcing",
+        "backoff-contention",
+        "serializable-transfer",
+    ] {
+        assert_eq!(problem(lab), None, "{lab}");
+    }
 }
 
 #[test]

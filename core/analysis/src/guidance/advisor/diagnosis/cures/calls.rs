@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
 use super::Cure;
-use crate::guidance::advisor::calls::deduplication;
+use crate::guidance::advisor::calls::{brief_breaker, deduplication};
 use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
 use crate::guidance::advisor::system::{Call, System, readable};
 
@@ -60,6 +60,10 @@ pub(super) fn for_failures(
             cures.extend(outlier_detection(system, call));
             cures.extend(retries(system, call));
             cures.extend(shorter.map(|timeout| timeout_with_retries(call, timeout)));
+            cures.extend((!call.settings.has_gates()).then(|| Cure {
+                change: brief_breaker(call),
+                lab: "circuit-breaker",
+            }));
         }
         Some(Outcome::BulkheadFull) => {
             cures = larger(system, call, ["bulkhead", "permits"], "bulkhead");

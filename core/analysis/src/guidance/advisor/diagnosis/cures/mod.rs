@@ -83,7 +83,7 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
     let suspects = || {
         slowest
             .into_iter()
-            .chain(nodes::hit_by_faults(system))
+            .chain(system.hit_by_faults())
             .take(MAX_SYMPTOMS)
     };
     let into = |node: u16| system.calls().filter(move |call| call.to == node);

@@ -90,19 +90,9 @@ pub(super) fn partitions(system: &System<'_>) -> Vec<Cure> {
     cures
 }
 
-/// The nodes that have a process which a fault hits.
-pub(super) fn hit_by_faults(system: &System<'_>) -> Vec<u16> {
-    let is_hit = |node: &NodeShape| {
-        let mut hit = system.plan.faults.iter().flat_map(|fault| &fault.processes);
-        hit.any(|process| node.processes().contains(process))
-    };
-    let nodes = system.nodes().filter(|(_, node, _)| is_hit(node));
-    nodes.map(|(index, ..)| index).collect()
-}
-
 /// Replicas for the single points of failure that faults hit: all at once, since one that remains may hide any gain.
 pub(super) fn redundancy(system: &System<'_>) -> Option<Cure> {
-    let nodes = hit_by_faults(system).into_iter();
+    let nodes = system.hit_by_faults();
     let cures: Vec<_> = nodes.filter_map(|node| replicate(system, node)).collect();
     Cure::combined(&cures)
 }
