@@ -126,12 +126,14 @@ class Beginning extends Guidance {
   #decisions = element("dl", { className: "decisions" });
 
   async show() {
-    const { questions, paths } = await ask("questions");
+    const { questions, paths, needs } = await ask("questions");
     const begin = element("button", { type: "button", className: "primary", textContent: "Create this design" });
     begin.onclick = () => this.#begin("My design", this.#answers);
     this.replaceChildren(
       element("p", { className: "hint", textContent: "Or start from a template with resilient defaults, and adapt it to your system." }),
       element("ul", { className: "cards" }, ...paths.map((path) => element("li", {}, this.#path(path)))),
+      element("h3", { textContent: "Or start from a need" }),
+      ...needs.map((need) => this.#need(need)),
       element("h3", { textContent: "Or answer a few questions" }),
       ...questions.map((question) => this.#question(question)),
       element("h3", { textContent: "Recommended design decisions" }),
@@ -145,6 +147,11 @@ class Beginning extends Guidance {
     const card = element("button", { type: "button", className: "card", onclick: () => this.#begin(title, answers) });
     card.append(element("b", { textContent: title }), element("span", { textContent: about }));
     return card;
+  }
+
+  #need({ title, patterns }) {
+    const pattern = ({ says, because, lab: id }) => element("li", {}, element("b", { textContent: `${says}. ` }), `${because} `, lab(id));
+    return element("details", { className: "need" }, element("summary", { textContent: title }), element("ul", {}, ...patterns.map(pattern)));
   }
 
   #question({ id, asks, help, options }) {

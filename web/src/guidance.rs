@@ -96,10 +96,12 @@ fn shown((trial, difference): (Trial, Difference)) -> Value {
     json!({ "says": difference.to_string(), "condition": difference.condition, "before": before, "after": after })
 }
 
-/// Questions, and places to begin.
+/// The questions, templates and needs.
 #[wasm_bindgen(skip_typescript)]
 pub fn questions() -> String {
-    guide::guide().write().to_string()
+    let mut all = guide::guide().write();
+    all["needs"] = json!(guide::NEEDS);
+    all.to_string()
 }
 
 /// The decisions that answers lead to.

@@ -1,6 +1,7 @@
 //! Arguments of the commands that give advice.
 
 use clap::Args;
+use netsplit_core::guidance::guide::Need;
 
 use super::{SOURCES, setting};
 
@@ -16,8 +17,9 @@ Examples:
 Lint runs the scenario. For each SLO or verdict that fails or is inconclusive, it names the causes and searches for a fix that passes
 on every seed.
 
-It also finds classic mistakes: calls without a timeout or a bulkhead, timeouts that outlive the caller, retries in every layer, without
-jitter, without a budget or of writes that are not idempotent, unbounded queues, an even number of voting replicas, stale reads where
+It also finds classic mistakes: calls without a timeout, a bulkhead or a circuit breaker, timeouts that outlive the caller, retries in every
+layer, without jitter, without a budget, of client errors (4xx) or of writes that are not idempotent,
+unbounded queues, an even number of voting replicas, stale reads where
 fresh reads are required, payments on an eventually consistent store, a shared database, and call chains. It measures each fix on the same seeds as the
 original, and lists the advice by benefit.
 
@@ -46,12 +48,16 @@ pub(crate) struct Lint {
 #[command(after_help = "\
 Examples:
   netsplit guide                                 list the questions and the default recommendations
+  netsplit guide --need latency                  list the patterns for a need, each with its lab
   netsplit guide data=money place=several
   netsplit new data=money place=several > mine.json")]
 pub(crate) struct Guide {
     /// Answers to the guide's questions. An unanswered question uses its first option.
     #[arg(value_name = "QUESTION=ANSWER", value_parser = setting)]
     pub(crate) answers: Vec<(String, String)>,
+    /// Lists the patterns for a need: availability, latency, throughput, consistency or fault-tolerance.
+    #[arg(long, value_parser = Need::find, conflicts_with = "answers")]
+    pub(crate) need: Option<Need>,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

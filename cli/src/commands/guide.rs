@@ -1,6 +1,6 @@
 //! `guide`: questions, and the decisions that their answers lead to.
 
-use netsplit_core::guidance::guide::{self, Answers, Decision, Topic};
+use netsplit_core::guidance::guide::{self, Answers, Decision, NEEDS, Need, Pattern, Topic};
 use netsplit_core::params::Issues;
 use serde_json::{Value, json};
 
@@ -12,6 +12,14 @@ use crate::output;
 /// # Errors
 /// If there is no such question, or no such answer to it.
 pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
+    if let Some(need) = &asked.need {
+        if asked.json {
+            output::print_json(need)?;
+        } else {
+            output::print(&patterns(need))?;
+        }
+        return Ok(true);
+    }
     let guide = guide::guide();
     let given: Answers = asked.answers.iter().cloned().collect();
     let answers = guide.complete(&given)?;
@@ -23,6 +31,7 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
     }
     let mut text = String::new();
     if given.is_empty() {
+        text += &needs();
         text += &questions(&guide);
     }
     text += "Recommendations:\n";
@@ -40,6 +49,23 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
         format!("\nTo create a scenario with these decisions: netsplit new{words} > mine.json\n");
     output::print(&(text + &next))?;
     Ok(true)
+}
+
+fn needs() -> String {
+    let line = |need: &Need| format!("  --need {:<16} {}\n", need.id, need.title);
+    let lines: String = NEEDS.iter().map(line).collect();
+    format!("Start from a need, or answer the questions below.\n{lines}\n")
+}
+
+fn patterns(need: &Need) -> String {
+    let entry = |pattern: &Pattern| {
+        let Pattern {
+            says, because, lab, ..
+        } = pattern;
+        format!("\n{says}\n  {because}\n  netsplit run {lab}\n")
+    };
+    let entries: String = need.patterns.iter().map(entry).collect();
+    format!("{}:\n{entries}", need.title)
 }
 
 fn questions(guide: &guide::Guide) -> String {

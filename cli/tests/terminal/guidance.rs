@@ -29,6 +29,16 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
 }
 
 #[test]
+fn a_need_leads_to_its_patterns_and_labs() {
+    assert!(netsplit(&["guide"]).out.contains("--need fault-tolerance"));
+    let said = netsplit(&["guide", "--need", "throughput"]).out;
+    assert!(said.contains("netsplit run read-replicas"), "{said}");
+    let json = netsplit(&["guide", "--need", "consistency", "--json"]).json();
+    assert_eq!(json["patterns"][3]["lab"], "idempotency-keys");
+    assert_eq!(netsplit(&["guide", "--need", "speed"]).code, 2);
+}
+
+#[test]
 fn a_place_to_begin_is_a_scenario_without_advice() {
     let places = netsplit(&["new"]).out;
     assert!(

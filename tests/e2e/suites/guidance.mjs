@@ -42,6 +42,8 @@ export const tests = {
     const page = await world.open();
     await button(page, "Labs").click();
     await dialog(page).getByRole("button", { name: "New design" }).click();
+    await dialog(page).getByText("High throughput").click();
+    await dialog(page).getByRole("link", { name: "Lab: read replicas" }).waitFor();
     await dialog(page).getByLabel("What kind of data do you store?").selectOption("money");
     await dialog(page).getByText("Strong consistency: every read sees the latest write").waitFor();
     await dialog(page).getByRole("link", { name: "Lab: flash sale" }).waitFor();

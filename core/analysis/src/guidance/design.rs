@@ -4,6 +4,7 @@
 //! users --> load balancers --> app --> [cache] --> database, or a router in front of shards
 //!                               |
 //!                               +--> an orchestrator and its participants, or an order service that publishes events
+//!                               +--> an event store, and a read model that follows it
 //! ```
 //!
 //! A server and the database leader crash in the middle of each run, so that the objectives test fault tolerance.
@@ -127,6 +128,15 @@ impl Design<'_> {
         choice.part.as_ref()
     }
 
+    /// True if the application reaches the database through the cache.
+    fn has_inline_cache(&self) -> bool {
+        self.is("cache", "through") || self.is("cache", "behind")
+    }
+
+    fn has_read_model(&self) -> bool {
+        self.is("model", "cqrs") || self.is("model", "events-and-views")
+    }
+
     fn fill(&mut self, place: &str) {
         let apart = self.is("partitioning", "regions") || self.is("partitioning", "home");
         let cells = match place {
@@ -140,6 +150,7 @@ impl Design<'_> {
             self.add_cache(cell);
             self.add_saga(cell);
             self.add_events(cell);
+            self.add_event_store(cell);
         }
         let app = format!("{}/1", cells[0].name("app"));
         self.add_crash("server", CRASHES[0], &app);
@@ -216,6 +227,7 @@ impl Design<'_> {
         let work = json!({ "work": "exp(4ms)" });
         let data = json!({ "call": cell.name("db") });
         let data = match self.part("cache") {
+            Some(_) if self.has_inline_cache() => json!({ "call": cell.name("cache") }),
             Some(_) => json!({ "cached": cell.name("cache"), "load": [data] }),
             None => data,
         };
@@ -227,7 +239,12 @@ impl Design<'_> {
         let order = json!({ "call": cell.name(order) });
         let mut handlers = Map::new();
         for (name, _) in self.types() {
-            let step = if name == "order" { &order } else { &data };
+            let step = match name {
+                "order" => order.clone(),
+                "record" => json!({ "call": cell.name("history") }),
+                "report" => json!({ "call": cell.name("reports") }),
+                _ => data.clone(),
+            };
             handlers.insert(name.to_owned(), json!([work, step]));
         }
         handlers.into()
@@ -239,13 +256,20 @@ impl Design<'_> {
         if !self.is("transactions", "local") {
             types.push(("order", 1));
         }
+        if !self.is("model", "state") {
+            types.push(("record", 1));
+        }
+        if self.has_read_model() {
+            types.push(("report", 10));
+        }
         types
     }
 
     fn requests(&self) -> Value {
         let types = self.types().into_iter();
         let types = types.map(|(name, share)| {
-            let does = if name == "look" { "read" } else { "write" };
+            let is_read = matches!(name, "look" | "report");
+            let does = if is_read { "read" } else { "write" };
             let one = json!({ "does": does, "share": share, "keys": 300, "skew": 0.6 });
             (name.to_owned(), one)
         });
@@ -258,13 +282,16 @@ impl Design<'_> {
             "availability >= 99%",
             if wide { "p99 <= 1s" } else { "p99 <= 500ms" },
         ];
+        let may_be_stale = ["followers", "bounded", "quorum"];
+        let may_be_stale = may_be_stale.iter().any(|mode| self.is("replication", mode));
         all.push(match () {
+            () if self.has_read_model() => "stale_reads <= 5%",
             () if self.is("consistency", "strong") => "linearizable",
             () if self.is("replication", "leaders") => "converges",
-            () if self.is("replication", "followers") => "stale_reads <= 5%",
+            () if may_be_stale => "stale_reads <= 5%",
             () => "stale_reads <= 0%",
         });
-        if !self.is("replication", "leaders") {
+        if !self.is("replication", "leaders") && !self.is("cache", "behind") {
             all.push("nothing-lost");
         }
         if self.is("transactions", "saga") {
@@ -294,11 +321,12 @@ impl Design<'_> {
         ])
     }
 
-    /// What the loss of a zone does. Some kinds of nodes have one process; only a cache can be bypassed.
+    /// What the loss of a zone does. Some kinds of nodes have one process; only a cache-aside cache can be bypassed.
     fn zone_loss(&self) -> String {
         let single = self.nodes.iter().filter_map(|(name, node)| {
             let zone = node["zone"].as_str()?;
-            let is_needed = node["kind"] != "client" && node["kind"] != "cache";
+            let is_aside = node["kind"] == "cache" && !self.has_inline_cache();
+            let is_needed = node["kind"] != "client" && !is_aside;
             is_needed.then(|| format!("{name} ({zone})"))
         });
         match single.collect::<Vec<_>>().join(", ").as_str() {

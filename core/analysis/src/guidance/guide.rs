@@ -14,6 +14,8 @@ use netsplit_base::params::{self, Issue, Issues, declare, listed, shorten};
 use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
+pub use super::needs::{NEEDS, Need, Pattern};
+
 declare! {
     /// Questions, the decisions that answers lead to, and places to begin.
     pub struct Guide {
@@ -224,6 +226,44 @@ pub(super) mod tests {
                     choice.lab
                 );
             }
+        }
+    }
+
+    #[test]
+    fn the_patterns_of_the_sources_are_recommended_for_their_use_cases() {
+        let guide = guide();
+        let cases = [
+            (
+                "data=live",
+                "consistency",
+                "bounded",
+                "consistency-spectrum",
+            ),
+            ("data=carts", "replication", "quorum", "quorum"),
+            ("load=views", "model", "cqrs", "cqrs"),
+            ("data=audit", "model", "events", "event-sourcing"),
+            ("load=rereads", "cache", "through", "caching"),
+            ("data=counters load=writes", "cache", "behind", "caching"),
+            (
+                "callers=users",
+                "discovery",
+                "balancer",
+                "service-discovery",
+            ),
+            (
+                "callers=services",
+                "discovery",
+                "client",
+                "service-discovery",
+            ),
+            ("callers=many", "discovery", "mesh", "service-discovery"),
+        ];
+        for (given, topic, id, lab) in cases {
+            let pairs = given.split(' ').filter_map(|pair| pair.split_once('='));
+            let answers = pairs.map(|(question, answer)| (question.into(), answer.into()));
+            let decisions = guide.decide(&guide.complete(&answers.collect()).unwrap());
+            let (_, found) = decisions.iter().find(|(of, _)| of.id == topic).unwrap();
+            assert_eq!((&*found.id, &*found.lab), (id, lab), "{given}");
         }
     }
 

@@ -9,6 +9,7 @@ mod difference;
 mod effect;
 mod fix;
 pub mod guide;
+mod needs;
 mod simulator;
 
 pub use advisor::diagnosis::{Failure, diagnose};

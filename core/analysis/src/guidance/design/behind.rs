@@ -7,7 +7,12 @@ use super::{CRASHES, Cell, Design, eject, label};
 impl Design<'_> {
     /// The database, or several behind a router.
     pub(super) fn add_data(&mut self, cell: &Cell) {
-        let (app, db) = (cell.name("app"), cell.name("db"));
+        let caller = if self.has_inline_cache() {
+            "cache"
+        } else {
+            "app"
+        };
+        let (caller, db) = (cell.name(caller), cell.name("db"));
         let store = json!({
             "kind": "store", "zones": cell.zones, "queue": 160,
             "read": "exp(1ms)", "write": "exp(1ms)", "fsync": "exp(2ms)",
@@ -30,7 +35,7 @@ impl Design<'_> {
         });
         let Some(by) = self.part("partitioning").cloned() else {
             self.add(db.clone(), store, &label("Database", &cell.suffix));
-            self.add_call(&app, &db, patient);
+            self.add_call(&caller, &db, patient);
             return self.add_failure(&db);
         };
         let shards = ["1", "2", "3"].map(|number| format!("{db}-{number}"));
@@ -47,13 +52,13 @@ impl Design<'_> {
         self.add(db.clone(), router, &label("Router", &cell.suffix));
         let policies =
             json!({ "timeout": "2700ms", "propagate": true, "bulkhead": { "permits": 48 } });
-        self.add_call(&app, &db, policies);
+        self.add_call(&caller, &db, policies);
     }
 
     /// The first database loses its leader, or a replica if none leads.
     fn add_failure(&mut self, db: &str) {
         if self.faults.is_empty() {
-            let led = !self.is("replication", "leaders");
+            let led = !self.is("replication", "leaders") && !self.is("replication", "quorum");
             let target = if led {
                 format!("leader:{db}")
             } else {
@@ -71,8 +76,14 @@ impl Design<'_> {
         cache["zone"] = json!(cell.zones[0]);
         cache["queue"] = json!(500);
         let name = cell.name("cache");
-        // A request waits twice for a cache that is lost: to look up, and to fill.
-        self.add_call(&cell.name("app"), &name, json!({ "timeout": "20ms" }));
+        let policies = if self.has_inline_cache() {
+            cache["store"] = json!(cell.name("db"));
+            json!({ "timeout": "2800ms", "propagate": true, "bulkhead": { "permits": 48 } })
+        } else {
+            // A request waits twice for a cache that is lost: to look up, and to fill.
+            json!({ "timeout": "20ms" })
+        };
+        self.add_call(&cell.name("app"), &name, policies);
         self.add(name, cache, &label("Cache", &cell.suffix));
     }
 
@@ -95,6 +106,26 @@ impl Design<'_> {
             self.add(name, participant, &label(title, &cell.suffix));
         }
         self.add_call(&cell.name("app"), &checkout, side());
+    }
+
+    /// The event store of event sourcing or CQRS, and the read model of CQRS.
+    pub(super) fn add_event_store(&mut self, cell: &Cell) {
+        if self.is("model", "state") {
+            return;
+        }
+        let [app, history, reports] = ["app", "history", "reports"].map(|name| cell.name(name));
+        if self.has_read_model() {
+            let projection = json!({
+                "kind": "projection", "follows": history, "replicas": 3, "zones": cell.zones, "queue": 160, "poll": "50ms"
+            });
+            let mut policies = side();
+            policies["eject"] = eject(2);
+            self.add_call(&app, &reports, policies);
+            self.add(reports, projection, &label("Read model", &cell.suffix));
+        }
+        let store = json!({ "kind": "event-store", "zone": cell.zones[0], "queue": 160, "fsync": "exp(2ms)" });
+        self.add_call(&app, &history, side());
+        self.add(history, store, &label("Event store", &cell.suffix));
     }
 
     pub(super) fn add_events(&mut self, cell: &Cell) {

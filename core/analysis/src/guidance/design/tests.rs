@@ -24,14 +24,32 @@ fn missed(design: &Document, seed: u32) -> Vec<String> {
         .collect()
 }
 
+/// Answers that between them lead to every possible pair of decisions, in every place. The full tests take all answers.
+fn covering_answers(guide: &Guide) -> Vec<Answers> {
+    let mut all = all_answers(guide);
+    if std::env::var_os("NETSPLIT_FULL").is_some() {
+        return all;
+    }
+    let mut covered = BTreeSet::new();
+    all.retain(|answers| {
+        let decisions = guide.decide(answers);
+        let ids = || decisions.iter().map(|(topic, one)| (&topic.id, &one.id));
+        let before = covered.len();
+        let pairs = ids().flat_map(|one| ids().map(move |other| (one, other)));
+        covered.extend(pairs.map(|pair| (answers["place"].clone(), pair)));
+        covered.len() > before
+    });
+    all
+}
+
 #[test]
 fn whatever_is_answered_there_is_nothing_to_advise() {
     let guide = guide::guide();
     let mut found = BTreeSet::new();
-    for answers in all_answers(&guide) {
+    for answers in covering_answers(&guide) {
         let design = design(&guide, "Mine", &answers).unwrap();
-        let (_, notices) = experiment::lint(&design)
-            .unwrap_or_else(|issues| panic!("{answers:?}: {issues}\n{}", design.pretty()));
+        let (_, notices) =
+            experiment::lint(&design).unwrap_or_else(|issues| panic!("{answers:?}: {issues}"));
         found.extend(notices.iter().map(ToString::to_string));
         let advice = advisor::advise(&design).unwrap();
         found.extend(
@@ -47,7 +65,7 @@ fn whatever_is_answered_there_is_nothing_to_advise() {
 fn each_design_keeps_its_objectives() {
     let guide = guide::guide();
     // Many answers lead to the same design.
-    let all = all_answers(&guide).into_iter();
+    let all = covering_answers(&guide).into_iter();
     let designs: BTreeMap<_, _> = all
         .map(|answers| (design(&guide, "Mine", &answers).unwrap().text(), answers))
         .collect();
