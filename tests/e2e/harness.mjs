@@ -23,6 +23,9 @@ const OPEN = "/open/";
 /** Machines of two slow cores run these tests too. */
 export const PATIENCE = 60_000;
 
+/** True under `cargo xtask test --full`. */
+export const FULL = Boolean(process.env.NETSPLIT_FULL);
+
 const FLAGS = [
   "--no-sandbox",
   "--disable-background-networking",

@@ -72,7 +72,8 @@ async function main() {
   const site = await serve();
   const browser = await launch();
   const count = { passed: 0, failed: 0, skipped: 0 };
-  const waiting = [...tests];
+  // Long tests start first, so that no lane is left alone with one at the end.
+  const waiting = tests.toSorted((one, other) => (other.test.minutes ?? 0) - (one.test.minutes ?? 0));
   const lane = async () => {
     for (let test = waiting.shift(); test; test = waiting.shift()) {
       const outcome = await attempt(test, browser, site);

@@ -52,15 +52,19 @@ pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outco
         Some(Part::Native) => native(&[]),
         Some(Part::Growth) => growth(),
         Some(Part::Wasm) => wasm(),
-        Some(Part::E2e) => build::build().and_then(|()| end_to_end(only, browser)),
+        Some(Part::E2e) => build::build().and_then(|()| end_to_end(&[], only, browser)),
     }
 }
 
 /// Runs every part with the long campaigns, then the end-to-end tests in Firefox, the fuzz targets and the packages.
 pub(crate) fn full() -> Outcome {
-    let campaigns = [("NETSPLIT_SEEDS", "100"), ("NETSPLIT_HISTORIES", "100000")];
+    let campaigns = [
+        ("NETSPLIT_SEEDS", "100"),
+        ("NETSPLIT_HISTORIES", "100000"),
+        ("NETSPLIT_FULL", "1"),
+    ];
     all_parts(&campaigns, None, In::Chromium)?;
-    end_to_end(None, In::Firefox)?;
+    end_to_end(&campaigns, None, In::Firefox)?;
     fuzz::fuzz(None, FUZZ_SECONDS)?;
     package::package()
 }
@@ -75,7 +79,7 @@ fn all_parts(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> O
         tests.and(site)
     })?;
     wasm()?;
-    end_to_end(only, browser)
+    end_to_end(environment, only, browser)
 }
 
 fn native(environment: &[(&str, &str)]) -> Outcome {
@@ -189,7 +193,7 @@ fn write_capabilities(browser: &Browser) -> Outcome<PathBuf> {
     Ok(file)
 }
 
-fn end_to_end(only: Option<&str>, browser: In) -> Outcome {
+fn end_to_end(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> Outcome {
     let (variable, program) = match browser {
         In::Chromium => ("CHROME", setup::for_end_to_end()?.program),
         In::Firefox => ("FIREFOX", setup::for_firefox()?),
@@ -197,6 +201,7 @@ fn end_to_end(only: Option<&str>, browser: In) -> Outcome {
     size::within_budget(&places::dist())?;
     let mut node = command("node", ["tests/e2e/run.mjs"]);
     node.args(only)
+        .envs(environment.iter().copied())
         .env_remove("FIREFOX")
         .env(variable, program)
         .env("NETSPLIT_DIST", places::dist());

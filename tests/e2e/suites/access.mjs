@@ -1,16 +1,17 @@
 // Accessibility: axe on every lab, and the keyboard alone.
 
 import assert from "node:assert/strict";
+import { FULL } from "../harness.mjs";
 import { BUTTON, LAB, button, cards, cursor, diagram, dialog, labs, node, timeline, violations } from "../page.mjs";
 
 function none(found) {
   if (found.length) assert.fail(found.join("\n"));
 }
 
-/** Every second lab in that theme, from one on: what labs show is made of the same parts, whose colours both halves see. */
+/** Labs are drawn from the same parts, so each theme takes half of them, and only the full tests visit all. */
 async function half(world, colorScheme, from) {
   const page = await world.open("", { colorScheme });
-  const own = (await labs(page)).filter((_, place) => place % 2 === from);
+  const own = (await labs(page)).filter((_, place) => place % (FULL ? 2 : 8) === from);
   assert.ok(own.length > 0, "the gallery has labs");
   const found = [];
   for (const lab of own) {
@@ -31,8 +32,8 @@ inLight.minutes = 15;
 inDark.minutes = 15;
 
 export const tests = {
-  "axe finds nothing on any lab: one half, light": inLight,
-  "axe finds nothing on any lab: the other half, dark": inDark,
+  "axe finds nothing on the labs, light": inLight,
+  "axe finds nothing on the labs, dark": inDark,
 
   "axe finds nothing on the page of the interface": async (world) => {
     for (const colorScheme of ["light", "dark"]) {

@@ -18,8 +18,8 @@ const title = (page) => page.locator(".story h1, h1.crumb").first();
 async function read(world) {
   const ids = await labs(await world.open());
   assert.ok(ids.length > 5, "there are labs");
+  const page = await world.fresh({ javaScriptEnabled: false });
   for (const id of ids) {
-    const page = await world.fresh({ javaScriptEnabled: false });
     await page.goto(world.address(`labs/${id}/`));
     const named = await page.locator("#shell h1").innerText();
     assert.equal(await page.title(), `${named} - Netsplit`);
@@ -29,7 +29,6 @@ async function read(world) {
     const meta = (name) => page.locator(`meta[property="og:${name}"]`).getAttribute("content");
     assert.equal(await meta("title"), named);
     assert.equal(await meta("description"), await page.locator("#shell .claim").innerText());
-    await page.context().close();
   }
 }
 read.minutes = 5;
