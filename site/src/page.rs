@@ -118,7 +118,7 @@ fn notes(story: &Story) -> String {
             "</p></section>",
         ),
         wrapped(
-            "<section><h2>Key events</h2>",
+            "<section><h2>Cues</h2>",
             &list("ul", cues.iter().map(String::as_str)),
             "</section>",
         ),

@@ -89,7 +89,7 @@ pub const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "Shift + Left, Right",
-        says: "Go to the previous or next key event or fault (diamonds on the timeline mark the lab's key events)",
+        says: "Go to the previous or next fault or cue (a notable moment, marked by a diamond on the timeline)",
         finds: |press| press.arrow(true).map(|forward| Command::Cue { forward }),
     },
     Binding {

@@ -37,8 +37,8 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     };
     let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
     let not_run = (seeds == 0).then_some(match lint.seeds {
-        Some(_) => "It was not run (--seeds 0)",
-        None => "It was not run, because it is slow to simulate (use --seeds N to run it)",
+        Some(_) => "The simulation was not run (--seeds 0)",
+        None => "The simulation was not run, because it is slow (use --seeds N to run it)",
     });
     if lint.fix {
         let fixed = guidance::fix(&document, &simulator)?;

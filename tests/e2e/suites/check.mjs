@@ -86,7 +86,7 @@ export const tests = {
     const verdicts = {
       "write skew": "Not serializable",
       "read skew": "Bank invariants violated",
-      "lost element": "Lost or unexpected elements found",
+      "lost element": "Elements were lost, or read without being added",
       "valid history": "Linearizable",
     };
     for (const [name, expected] of Object.entries(verdicts)) {

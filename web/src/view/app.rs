@@ -77,6 +77,7 @@ pub fn App(props: &AppProps) -> Html {
             { side::draw(&state, step) }
             if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
                 <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
+                    changed={state.lab.is_some() && state.is_changed()}
                     playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
             }
             { sheets::buttons(&sheet) }

@@ -46,7 +46,7 @@ pub fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Playback" }</h3>
             <p>
-                { "Diamonds on the timeline mark cues: the key events of a lab. Playback slows down around each cue. \
+                { "Diamonds on the timeline mark cues, the notable moments of a lab. Playback slows down around each cue. \
                    During a very short event, such as an election, a slider below the clock scrubs through that event." }
             </p>
             <h3>{ "Learn more" }</h3>

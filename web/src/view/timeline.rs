@@ -23,6 +23,8 @@ pub struct TimelineProps {
     pub summary: Shared<Summary>,
     /// The story, for its cues.
     pub outline: Shared<Outline>,
+    /// True if the run differs from the one that the cues describe.
+    pub changed: bool,
     /// The cursor, in seconds.
     pub cursor: f64,
     /// The event that was stepped to, in a sentence, with its moment.
@@ -104,7 +106,7 @@ fn play(props: &TimelineProps) -> Html {
 fn narration(props: &TimelineProps, pace: &Pace) -> Html {
     let cursor = props.cursor;
     let stepped = props.event.clone().filter(|(at, _)| *at == cursor);
-    let shown = stepped.or_else(|| event(&props.summary, &props.outline, cursor));
+    let shown = stepped.or_else(|| event(props));
     let cues = props.outline.cues.iter().map(|(at, _)| *at);
     let later = cues.clone().filter(|at| *at > cursor + 1e-9);
     let next = later.reduce(f64::min).or_else(|| cues.reduce(f64::min));
@@ -153,8 +155,15 @@ fn clock(props: &TimelineProps, pace: &Pace) -> Html {
 }
 
 /// The last event before the cursor: a moment of the story, or a fault that began or ended; nothing before the first.
-fn event(summary: &Summary, outline: &Outline, cursor: f64) -> Option<(f64, String)> {
-    let cues = outline.cues.iter().cloned();
+fn event(props: &TimelineProps) -> Option<(f64, String)> {
+    let (summary, cursor) = (&props.summary, props.cursor);
+    let prefix = if props.changed {
+        "With the default settings: "
+    } else {
+        ""
+    };
+    let cues = props.outline.cues.iter();
+    let cues = cues.map(|(at, says)| (*at, format!("{prefix}{says}")));
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {
         let over = format!("{} (ended)", fault.label);

@@ -135,7 +135,7 @@ fn verdict(report: &Report) -> String {
             Workload::Counter => of_two("Counter bounds satisfied", "Counter bounds violated"),
             Workload::Set | Workload::Queue => of_two(
                 "No lost or unexpected elements",
-                "Lost or unexpected elements found",
+                "Elements were lost, or read without being added",
             ),
         },
     }

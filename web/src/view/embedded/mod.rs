@@ -29,6 +29,7 @@ pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
             { stage::draw(state, embed, step) }
             if let Some(summary) = &state.summary {
                 <CompactTimeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
+                    changed={state.lab.is_some() && state.is_changed()}
                     playing={state.playing} speed={state.speed()} on_step={Callback::noop()} dispatch={dispatch.clone()} />
             }
             { controls(state, embed) }

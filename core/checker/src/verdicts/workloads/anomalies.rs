@@ -190,7 +190,7 @@ impl Names<'_> {
             ),
             Dependency::RealTime if precedence == Precedence::Process => (
                 "so",
-                format!("Line {to} follows line {from} in the same process."),
+                format!("The same client ran line {from} before line {to}."),
             ),
             Dependency::RealTime => (
                 "rt",
