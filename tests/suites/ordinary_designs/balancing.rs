@@ -37,6 +37,7 @@ fn callers_do_not_move_in_lockstep() {
         "nearest",
         "two-choices",
         "random",
+        "weighted",
     ] {
         assert_light(&two_tiers(&json!({ "balance": policy })), 0.2);
     }

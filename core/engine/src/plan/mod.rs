@@ -29,7 +29,7 @@ pub use goal::{Catalogue, Comparison, Goal, check_type};
 pub use message_times::MessageTimes;
 pub use notice::Notice;
 pub use program::{Alternative, Failures, Handlers, Op, Program, Put, STATUSES, lasts};
-pub use route::{DiscoverySettings, Outcomes, RouteSettings};
+pub use route::{DiscoverySettings, Outcomes, RouteSettings, Selection};
 pub use run_limits::RunLimits;
 pub use settings::{
     Load, MixSettings, NodeSettings, Settings, StartupSettings, TypeSettings, WorkloadSettings,

@@ -181,7 +181,7 @@ pub struct Program {
     ops: Vec<Op>,
     /// For each instruction the place to go on at if it fails; without, the handler fails.
     handlers: Vec<Option<u16>>,
-    /// Instructions that are tried.
+    /// The `try` blocks whose alternative gives a degraded response.
     tried: Vec<Range<u16>>,
 }
 
@@ -237,7 +237,8 @@ impl Program {
         &self.ops
     }
 
-    /// A compiled program. `handlers` has, for each instruction, the place to go on at if it fails; `tried` are the `try` blocks.
+    /// A compiled program. `handlers` has, for each instruction, the place to go on at if it fails; `tried` are the `try` blocks
+    /// whose alternative gives a degraded response.
     #[doc(hidden)]
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
         Self {

@@ -1,8 +1,9 @@
 //! The policies of calls, resolved to what the machines take.
 
+use netsplit_base::luck::Draw;
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::{EjectionSettings, HedgingSettings, Retry, RetryLimitSettings};
-use netsplit_machines::traffic::Policy;
+use netsplit_machines::traffic::{LoadBalancer, Policy};
 
 use crate::gate::Gates;
 use crate::vocabulary::Outcome;
@@ -50,10 +51,22 @@ pub struct RouteSettings {
     pub fallback: bool,
     /// How a process is chosen.
     pub policy: Policy,
+    /// An algorithm that takes the place of `policy`.
+    pub selection: Option<Selection>,
     /// Size of a request in bytes.
     pub request_size: u64,
     /// Size of a response in bytes.
     pub response_size: u64,
+}
+
+/// A load-balancing algorithm that needs more input than a [`Policy`] gets.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Selection {
+    /// Smooth weighted round robin, with the weight of each process of the callee.
+    Weighted(Vec<u32>),
+    /// Consistent hashing of the request's key.
+    ConsistentHash,
 }
 
 /// How a caller knows which processes of a callee there are.
@@ -84,6 +97,22 @@ impl FromIterator<Outcome> for Outcomes {
 }
 
 impl RouteSettings {
+    /// Picks a process of the callee by the route's load-balancing algorithm, and counts a request to it.
+    #[inline]
+    pub(crate) fn balance(
+        &self,
+        balancer: &mut LoadBalancer,
+        key: u32,
+        draw: Draw,
+        avoid: &[u32],
+    ) -> u32 {
+        match &self.selection {
+            None => balancer.spread(self.policy, draw, avoid),
+            Some(Selection::Weighted(weights)) => balancer.spread_by_weight(weights, draw, avoid),
+            Some(Selection::ConsistentHash) => balancer.spread_by_key(key, avoid),
+        }
+    }
+
     /// True if an attempt has a gate to pass.
     pub fn has_gates(&self) -> bool {
         self.gates.iter().any(Option::is_some)

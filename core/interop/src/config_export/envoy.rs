@@ -61,6 +61,14 @@ pub(super) const PROXY: &[Difference] = &[
         "balance: routing to the nearest instance requires endpoint localities",
     ),
     (
+        |call| call.balance == Balance::Weighted,
+        "balance: exported as round robin; set load_balancing_weight on each endpoint",
+    ),
+    (
+        |call| call.balance == Balance::ConsistentHash,
+        "balance: exported as round robin; consistent hashing needs a hash policy that names the request's key",
+    ),
+    (
         queues,
         "bulkhead.wait: no equivalent; a request can wait for a connection until it times out",
     ),
@@ -176,7 +184,9 @@ fn assignment(Policies { name, callee, .. }: &Policies) -> Value {
 pub(super) fn balance(call: &Call) -> &'static str {
     match call.balance {
         Balance::Random => "RANDOM",
-        Balance::RoundRobin | Balance::Nearest => "ROUND_ROBIN",
+        Balance::RoundRobin | Balance::Nearest | Balance::Weighted | Balance::ConsistentHash => {
+            "ROUND_ROBIN"
+        }
         Balance::TwoChoices | Balance::LeastOutstanding => "LEAST_REQUEST",
     }
 }

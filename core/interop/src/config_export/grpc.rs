@@ -96,6 +96,10 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.balance == Balance::Nearest,
         "balance: exported as round robin instead of nearest instance first",
     ),
+    (
+        |call| matches!(call.balance, Balance::Weighted | Balance::ConsistentHash),
+        "balance: exported as round robin, without weights or consistent hashing",
+    ),
 ];
 
 /// The most attempts that a channel makes of its own accord.
@@ -131,7 +135,11 @@ fn throttling(call: &Call) -> Map {
 fn balancers(call: &Call) -> Value {
     let turns = json!({ "round_robin": {} });
     match call.balance {
-        Balance::Random | Balance::RoundRobin | Balance::Nearest => json!([turns]),
+        Balance::Random
+        | Balance::RoundRobin
+        | Balance::Nearest
+        | Balance::Weighted
+        | Balance::ConsistentHash => json!([turns]),
         Balance::TwoChoices | Balance::LeastOutstanding => {
             json!([{ "least_request_experimental": { "choiceCount": 2 } }, turns])
         }

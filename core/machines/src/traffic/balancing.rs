@@ -6,6 +6,9 @@
 //! and independent balancers do not all pick the same idle one.
 //! Source: Mitzenmacher 2001, "The power of two choices in randomized load balancing", section 1.
 
+mod hashing;
+mod weighted;
+
 use netsplit_base::luck::Draw;
 
 use super::minima::Minima;
@@ -43,6 +46,8 @@ pub struct LoadBalancer {
     preferred: Option<u32>,
     /// True until the first choice has drawn the starting position.
     draws_start: bool,
+    /// Current weights of smooth weighted round robin; empty until its first choice.
+    current_weights: Vec<i64>,
 }
 
 impl LoadBalancer {
@@ -56,6 +61,7 @@ impl LoadBalancer {
             groups: Vec::new(),
             preferred: None,
             draws_start: false,
+            current_weights: Vec::new(),
         }
     }
 
@@ -88,14 +94,28 @@ impl LoadBalancer {
     /// Picks a process and counts a request to it. `avoid` lists processes that are to be passed over, in their order, such as the
     /// one at which the last attempt failed; if there are no others, it does not count.
     pub fn choose(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
-        let may_avoid = self.outstanding.len() > avoid.len();
-        let leader = self.preferred.map(|leader| self.first + leader);
-        match leader.filter(|leader| !may_avoid || !avoid.contains(leader)) {
-            None => self.spread(policy, draw, avoid),
-            Some(leader) => {
-                self.count(leader - self.first, 1);
-                leader
-            }
+        self.choose_leader(avoid)
+            .unwrap_or_else(|| self.spread(policy, draw, avoid))
+    }
+
+    /// Picks the known leader and counts a request to it, unless it is to be avoided.
+    #[inline]
+    pub fn choose_leader(&mut self, avoid: &[u32]) -> Option<u32> {
+        let leader = self.preferred?;
+        if self.avoidable(avoid).contains(&(self.first + leader)) {
+            return None;
+        }
+        self.count(leader, 1);
+        Some(self.first + leader)
+    }
+
+    /// The processes to avoid, or none if that would leave no process.
+    #[inline]
+    fn avoidable<'a>(&self, avoid: &'a [u32]) -> &'a [u32] {
+        if avoid.len() < self.outstanding.len() {
+            avoid
+        } else {
+            &[]
         }
     }
 
@@ -105,11 +125,7 @@ impl LoadBalancer {
             self.draw_start(draw);
         }
         let count = self.outstanding.len() as u32;
-        let avoid = if avoid.len() < count as usize {
-            avoid
-        } else {
-            &[]
-        };
+        let avoid = self.avoidable(avoid);
         let chosen = match policy {
             Policy::Random => self.stepping_over(avoid, draw.below(count - avoid.len() as u32)),
             Policy::RoundRobin => self.in_turn(avoid),
@@ -235,7 +251,7 @@ mod tests {
         Policy::Nearest,
     ];
 
-    fn draw(key: u64) -> Draw {
+    pub(super) fn draw(key: u64) -> Draw {
         Luck::new(Seed(1)).draw(
             Entity::named("test"),
             Purpose::Balance,

@@ -7,7 +7,7 @@ use netsplit_base::params::Share;
 use netsplit_engine::plan::{Failures, Op, Program, Put, STATUSES, lasts};
 
 use super::contract::Resolver;
-use crate::scenario::{Cached, Locked, OnWrite, Step, Transaction};
+use crate::scenario::{Cached, Locked, OnWrite, Step, Transaction, TryElse};
 
 /// Compiles a handler for requests that write, or for those that do not. The planner has checked that every callee has a route.
 pub(crate) fn compile(resolver: &Resolver<'_>, steps: &[Step], writes: bool) -> Program {
@@ -34,9 +34,7 @@ impl Builder {
     fn add_all(&mut self, compiler: &Compiler<'_>, steps: &[Step], on_failure: Option<u16>) {
         for step in steps {
             match step {
-                Step::Try(guarded) => {
-                    self.add_try(compiler, &guarded.r#try.0, &guarded.r#else.0, on_failure);
-                }
+                Step::Try(guarded) => self.add_try(compiler, guarded, on_failure),
                 Step::Cached(cached) => self.add_cached(compiler, cached, on_failure),
                 Step::Locked(locked) => self.add_locked(compiler, locked, on_failure),
                 _ => {
@@ -49,22 +47,18 @@ impl Builder {
     }
 
     /// Adds steps that are tried: a failure leads to the alternative, and success passes it by.
-    fn add_try(
-        &mut self,
-        compiler: &Compiler<'_>,
-        attempt: &[Step],
-        otherwise: &[Step],
-        on_failure: Option<u16>,
-    ) {
+    fn add_try(&mut self, compiler: &Compiler<'_>, guarded: &TryElse, on_failure: Option<u16>) {
         let first = self.ops.len();
-        self.add_all(compiler, attempt, None);
+        self.add_all(compiler, &guarded.r#try.0, None);
         let jump = self.add(Op::Jump(0), None);
         let alternative = self.ops.len() as u16;
-        self.tried.push(first as u16..jump as u16);
+        if guarded.degraded {
+            self.tried.push(first as u16..jump as u16);
+        }
         for handler in &mut self.handlers[first..jump] {
             handler.get_or_insert(alternative);
         }
-        self.add_all(compiler, otherwise, on_failure);
+        self.add_all(compiler, &guarded.r#else.0, on_failure);
         self.ops[jump] = Op::Jump(self.ops.len() as u16);
     }
 

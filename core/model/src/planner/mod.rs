@@ -4,6 +4,7 @@
 //!
 //! A failover monitor stands for a quorum across its replicas' zones, so a zone or region fault hits it only if it covers a majority of them.
 
+mod balancing;
 mod calls;
 mod chaos;
 mod check;
@@ -59,6 +60,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         notices.extend(node_kinds::of(node).notices(calls::site(scenario, name), &path));
     }
     notices.extend(links::empty_regions(scenario, &shape));
+    notices.extend(balancing::notices(scenario));
     notices.extend(global::notices(scenario));
     let goals = goals::resolve(scenario, catalogue, &mut notices)?;
     let end = Instant::ZERO + scenario.duration;

@@ -7,12 +7,12 @@ use netsplit_machines::resilience::{
     ActiveSettings, Backoff, BudgetSettings, EjectionSettings, Growth, HedgingSettings, Jitter,
     Retry, RetryLimitSettings, RetryRules, TokenSettings,
 };
-use netsplit_machines::traffic::{Listing, Policy};
+use netsplit_machines::traffic::Listing;
 
-use super::calls;
+use super::{balancing, calls};
 use crate::node_kinds;
 use crate::policies;
-use crate::scenario::{self, Balance, Call, Failed, Fallback, Scenario, Transport};
+use crate::scenario::{self, Call, Failed, Fallback, Scenario, Transport};
 
 /// The policies of the call of that name; a call without an entry has the defaults.
 pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSettings {
@@ -20,6 +20,7 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
     let callee = name.split_once("->").map(|(_, callee)| callee);
     let callee = callee.and_then(|callee| scenario.nodes.get(callee));
     let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
+    let instances = callee.map_or(0, |callee| node_kinds::of(callee).hosting().processes());
     let caller = name.split_once("->").map(|(caller, _)| caller);
     let caller = caller.and_then(|caller| scenario.nodes.get(caller));
     let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
@@ -41,7 +42,8 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
         discovery: discovery(scenario, shape, name, &call),
         gates: policies::gates(&call),
         fallback: call.fallback == Fallback::Static,
-        policy: policy(&call),
+        policy: balancing::policy(&call),
+        selection: balancing::selection(&call, instances),
         request_size: call.request_size.0,
         response_size: call.response_size.0,
     }
@@ -60,6 +62,7 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
         }
         check_discovery(scenario, name, &path, issues);
         policies::check(call, &path, issues);
+        balancing::check(scenario, call, callee, &path, issues);
         if call.connections.is_some() {
             check_connections(scenario, name, callee, &path.child("connections"), issues);
         }
@@ -142,16 +145,6 @@ fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
     let keeps = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
     let site = calls::site(scenario, caller);
     keeps && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
-}
-
-fn policy(call: &Call) -> Policy {
-    match call.balance {
-        Balance::Random => Policy::Random,
-        Balance::RoundRobin => Policy::RoundRobin,
-        Balance::TwoChoices => Policy::TwoChoices,
-        Balance::LeastOutstanding => Policy::LeastOutstanding,
-        Balance::Nearest => Policy::Nearest,
-    }
 }
 
 fn outcome(failed: Failed) -> Outcome {

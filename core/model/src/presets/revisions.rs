@@ -29,7 +29,9 @@ macro_rules! revisions {
 }
 
 /// One line for each file, such as `"start" @ 1,` for `start.e1.json`.
-const REVISIONS: &[Revision] = revisions![];
+const REVISIONS: &[Revision] = revisions![
+    "layered-architecture" @ 1,
+];
 
 /// Every earlier revision of every lab.
 pub fn revisions() -> &'static [Revision] {

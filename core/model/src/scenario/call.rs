@@ -44,6 +44,9 @@ declare! {
         fallback: Fallback = Fallback::None, @fixed;
         /// Load-balancing algorithm that picks an instance of the callee.
         balance: Balance = Balance::RoundRobin;
+        /// Relative weights of the callee's instances for `weighted` load balancing, in order, each from 0.001 to 1,000. Instances
+        /// beyond the end of the list have weight 1.
+        weights: Vec<f64> = Vec::new();
         /// Size of a request on the wire.
         request_size: Bytes = Bytes(1000), in 0.0..=1e9;
         /// Size of a response on the wire.
@@ -261,6 +264,11 @@ choices! {
         /// Prefers instances in the caller's zone, then instances in its region, then any instance.
         /// Ties are broken by round robin.
         Nearest = "nearest",
+        /// Smooth weighted round robin, as in NGINX: picks the instances in turn, in proportion to their `weights`.
+        Weighted = "weighted",
+        /// Consistent hashing: sends all requests for a key to the same instance, so that its cache gets hits. A retry goes to
+        /// another instance.
+        ConsistentHash = "consistent-hash",
     }
 }
 

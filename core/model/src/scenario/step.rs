@@ -127,6 +127,9 @@ declare! {
         r#try: Steps, @fixed;
         /// The steps that run if a tried step fails. If empty, the failure is ignored.
         r#else: Steps = Steps(Vec::new()), @fixed;
+        /// Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to
+        /// false if they give the full response, as a failover to another region does.
+        degraded: bool = true, @fixed;
     }
 }
 

@@ -58,11 +58,9 @@ impl Simulation {
         let fortune = Fortune::of_request(entity, u32::from(route), number).call(place, u64::MAX);
         let key = DrawKey::leg(fortune, 0, 0);
         let draw = self.luck.draw(place, Purpose::Balance, key);
-        let policy = self.settings.routes[route as usize].policy;
-        let callee = self
-            .policies
-            .load_balancer(process, route)
-            .spread(policy, draw, &[]);
+        let load_balancer = self.policies.load_balancer(process, route);
+        // A connection has no key: the planner refuses consistent hashing with a pool.
+        let callee = self.settings.routes[route as usize].balance(load_balancer, 0, draw, &[]);
         let context = CallContext {
             fortune,
             lineage: fortune,

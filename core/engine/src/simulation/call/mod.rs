@@ -136,7 +136,7 @@ impl Simulation {
         let key = DrawKey::leg(call.context.fortune, call.attempt, 0);
         let last = (call.attempt > 0).then_some(call.callee);
         let (process, route) = (call.process, call.route);
-        let verb = call.context.verb;
+        let (verb, request_key) = (call.context.verb, call.context.key);
         if self.settings.routes[route as usize].binds
             && let Some(callee) = self.bound_to(id, tickets)
         {
@@ -155,15 +155,16 @@ impl Simulation {
             last.as_slice()
         };
         let settings = &self.settings.routes[route as usize];
-        let (policy, spreads) = (settings.policy, settings.spreads_reads && !verb.mutates());
         let entity = self.shape.routes[route as usize].entity;
         let draw = self.luck.draw(entity, Purpose::Balance, key);
         let load_balancer = self.policies.load_balancer(process, route);
-        let callee = if spreads {
-            load_balancer.spread(policy, draw, avoid)
+        let leader = if settings.spreads_reads && !verb.mutates() {
+            None
         } else {
-            load_balancer.choose(policy, draw, avoid)
+            load_balancer.choose_leader(avoid)
         };
+        let callee =
+            leader.unwrap_or_else(|| settings.balance(load_balancer, request_key, draw, avoid));
         self.note_misdirected(process, route, callee);
         self.send_attempt(id, callee, tickets);
     }

@@ -194,7 +194,11 @@ impl CacheIndex {
         let is_running = moment.condition(node.first).is_running();
         let is_missing = !is_running || ratio.is_some_and(|ratio| ratio < 0.5);
         Some(Gate {
-            title: node.label.clone(),
+            title: if node.members() > 1 {
+                format!("{}, instance 1", node.label)
+            } else {
+                node.label.clone()
+            },
             status: if is_running {
                 format!("{entries} of {} entries used", cache.capacity)
             } else {

@@ -9,6 +9,9 @@ use crate::scenario::{Queueing, defaults};
 declare! {
     /// An in-memory LRU cache with a TTL. A crash empties it.
     pub struct Cache {
+        /// Number of instances. Each has its own entries, and a write reaches only one of them. Call them with `consistent-hash`
+        /// load balancing to shard the keys.
+        replicas: u32 = 1, in 1.0..=200.0, @fixed;
         /// The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load
         /// missing values with the `cached` step.
         store: Option<String> = None, @fixed;
@@ -16,7 +19,7 @@ declare! {
         write: WriteMode = WriteMode::Through, @fixed;
         /// Flush delay: how long a write-behind cache holds a write before it sends it to the store.
         delay: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Maximum number of entries. The least recently used (LRU) entry is evicted first.
+        /// Maximum number of entries per instance. The least recently used (LRU) entry is evicted first.
         capacity: u32 = 10_000, in 1.0..=1_000_000.0;
         /// Time to live (TTL) of an entry. If set to `null`, entries never expire.
         ttl: Option<Span> = Some(Span::from_millis(60_000)), in 0.000_1..=86400.0;
@@ -39,7 +42,9 @@ declare! {
         queueing: Queueing = defaults();
         /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Monthly price in dollars.
+        /// Availability zones of a cache that spans several, in place of `zone`. Instances are assigned to the zones round-robin.
+        zones: Vec<String> = Vec::new(), @fixed;
+        /// Monthly price per instance.
         price: Money = Money(100.0), in 0.0..=1e6;
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Deed, Driver, MachineSettings};
-use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Handlers, NodeSettings, Notice, Op, Program, Traits};
 use netsplit_engine::vocabulary::{MessageKind, Verb};
 use netsplit_machines::traffic::CacheSettings;
 
@@ -77,17 +77,22 @@ impl NodeKind for Cache {
     }
 
     fn hosting(&self) -> Hosting<'_> {
-        Hosting::one(&self.zone, self.price)
+        let zones = if self.zones.is_empty() {
+            std::slice::from_ref(&self.zone)
+        } else {
+            &self.zones
+        };
+        Hosting::of(self.replicas, zones, self.price)
     }
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
     }
 
-    fn detail(&self, _: &str) -> String {
+    fn detail(&self, processes: &str) -> String {
         match (&self.store, self.write) {
-            (None, _) => "cache-aside".to_owned(),
-            (Some(_), write) => format!("write-{} cache", write.word()),
+            (None, _) => format!("{processes}cache-aside"),
+            (Some(_), write) => format!("{processes}write-{} cache", write.word()),
         }
     }
 
@@ -118,6 +123,15 @@ impl NodeKind for Cache {
             let problem = format!("expected a store, found {found} (kind {kind})");
             issues.add(&path, problem);
         }
+    }
+
+    fn notices(&self, _: Site<'_>, path: &Path) -> Vec<Notice> {
+        let default_zone = crate::scenario::defaults::<Self>().zone;
+        if self.zones.is_empty() || self.zone == default_zone || self.zones.contains(&self.zone) {
+            return Vec::new();
+        }
+        let problem = "`zones` takes the place of `zone`, so `zone` has no effect".to_owned();
+        vec![Notice::new(&path.child("zone"), problem, "remove `zone`")]
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {

@@ -1,5 +1,7 @@
 //! Connections: how many were tried, refused and open.
 
+use std::collections::BTreeSet;
+
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -23,7 +25,7 @@ pub(in crate::policies) const CONNECTIONS: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 3] = [
+const METRICS: [MetricDefinition; 4] = [
     MetricDefinition {
         id: "connections_tried",
         name: "Connection attempts",
@@ -58,21 +60,57 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The highest number of open connections to one replica, over the whole run.",
+        text: "The highest number of open connections to one replica of a backend, such as a database, over the whole run. A backend is a node without a connection pool of its own.",
         applies: has_pools,
-        measure: |facts| {
-            changes(facts)
-                .map(|(_, open, _)| f64::from(open))
-                .reduce(f64::max)
+        measure: |facts| peak(facts, false),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "pooler_connections",
+        name: "Peak pooler connections",
+        unit: Unit::Count,
+        better: Better::Neither,
+        shown: Shown::Later,
+        line: None,
+        text: "The highest number of open connections to one replica of a pooler, over the whole run. A pooler is a node that accepts pooled connections and has a connection pool of its own.",
+        applies: |plan| {
+            let callers = pool_owners(plan);
+            pooled_routes(plan).any(|(_, to)| callers.contains(&to))
         },
+        measure: |facts| peak(facts, true),
         note: no_note,
     },
 ];
 
+/// The caller and callee of each route that has a pool at any time of the run.
+fn pooled_routes(plan: &Plan) -> impl Iterator<Item = (u16, u16)> {
+    let routes = plan.shape.routes.iter().enumerate();
+    routes
+        .filter(|(index, _)| {
+            plan.settings
+                .iter()
+                .any(|settings| settings.routes[*index].has_pool)
+        })
+        .map(|(_, route)| (route.from, route.to))
+}
+
+/// The nodes that call through a connection pool.
+fn pool_owners(plan: &Plan) -> BTreeSet<u16> {
+    pooled_routes(plan).map(|(from, _)| from).collect()
+}
+
+/// The highest number of open connections to one process, among the poolers or among the backends.
+fn peak(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
+    let (owners, processes) = (pool_owners(facts.plan), &facts.plan.shape.processes);
+    changes(facts)
+        .filter(|(seen, _, _)| owners.contains(&processes[seen.process as usize].node) == at_pooler)
+        .map(|(_, open, _)| f64::from(open))
+        .reduce(f64::max)
+}
+
 /// True if any call has a pool at any time of the run.
 fn has_pools(plan: &Plan) -> bool {
-    let mut routes = plan.settings.iter().flat_map(|settings| &settings.routes);
-    routes.any(|route| route.has_pool)
+    pooled_routes(plan).next().is_some()
 }
 
 /// Changes of connections, each with the number that the process had then.

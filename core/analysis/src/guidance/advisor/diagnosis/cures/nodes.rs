@@ -22,7 +22,7 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
     let (node, parameters) = (system.node(index), system.parameters(index));
     let name = &node.name;
     let mut cures = Vec::new();
-    if let Some(old) = parameters["replicas"].as_u64() {
+    if let Some(old) = replicas(parameters) {
         for new in [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old, 10 * old] {
             let remedy = format!("Scale {name} from {old} to {new} replicas");
             cures.push(set(node, "scaling-cost", remedy, "replicas", json!(new)));
@@ -100,6 +100,12 @@ pub(super) fn hit_by_faults(system: &System<'_>) -> Vec<u16> {
     nodes.map(|(index, ..)| index).collect()
 }
 
+/// The number of interchangeable replicas of a node. A cache has none, because each instance holds different entries.
+fn replicas(parameters: &Value) -> Option<u64> {
+    let replicas = parameters["replicas"].as_u64();
+    replicas.filter(|_| parameters["kind"] != "cache")
+}
+
 /// Replicas for the single points of failure that faults hit: all at once, since one that remains may hide any gain.
 pub(super) fn redundancy(system: &System<'_>) -> Option<Cure> {
     let nodes = hit_by_faults(system).into_iter();
@@ -123,7 +129,7 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
     let mut survivor = format!("leader:{name}");
     let mut remedy = if node.members() > 1 {
         zone.map(|_| format!("Spread {name}"))?
-    } else if parameters["replicas"].is_u64() {
+    } else if replicas(parameters).is_some() {
         let replicas = if zone.is_some() { 3 } else { 2 };
         fields.push(("replicas".to_owned(), json!(replicas)));
         survivor = format!("{name}/1");

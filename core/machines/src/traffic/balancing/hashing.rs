@@ -1,0 +1,88 @@
+//! Consistent hashing: every caller sends a key to the same process, so that each process caches only its own keys.
+//!
+//! Jump hash needs no table and spreads keys evenly. Adding an nth process moves one key in n, and only to that process. The keys of
+//! an avoided process are hashed again, which spreads them over the others and moves no other key.
+//! Source: Lamping and Veach 2014, "A fast, minimal memory, consistent hash algorithm".
+
+use netsplit_base::luck::mixed;
+
+use super::LoadBalancer;
+
+/// Hashes tried per process. Even if only one process is allowed, all of them miss it with a probability below e^-32.
+const HASHES_PER_PROCESS: u64 = 32;
+
+impl LoadBalancer {
+    /// Picks the process of a key by consistent hashing and counts a request to it.
+    pub fn spread_by_key(&mut self, key: u32, avoid: &[u32]) -> u32 {
+        let (count, avoid) = (self.outstanding.len() as u32, self.avoidable(avoid));
+        let chosen = (0..HASHES_PER_PROCESS * u64::from(count))
+            .map(|round| jump_hash(mixed(round << 32 | u64::from(key)), count))
+            .find(|process| !avoid.contains(&(self.first + process)))
+            .unwrap_or_else(|| self.stepping_over(avoid, 0));
+        self.count(chosen, 1);
+        self.first + chosen
+    }
+}
+
+/// The bucket of a key, below `buckets`.
+fn jump_hash(mut key: u64, buckets: u32) -> u32 {
+    let (mut bucket, mut next) = (0, 0);
+    while next < buckets {
+        bucket = next;
+        key = key.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);
+        let stride = f64::from(1_u32 << 31) / f64::from((key >> 33) as u32 + 1);
+        next = (f64::from(bucket + 1) * stride) as u32;
+    }
+    bucket
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The process of each of 6,000 keys.
+    fn owners(processes: u32, avoid: &[u32]) -> Vec<u32> {
+        let mut balancer = LoadBalancer::new(10..10 + processes);
+        let keys = 0..6_000;
+        keys.map(|key| balancer.spread_by_key(key, avoid)).collect()
+    }
+
+    /// The old and new process of each key that moves.
+    fn moves(before: Vec<u32>, after: Vec<u32>) -> Vec<(u32, u32)> {
+        let pairs = before.into_iter().zip(after);
+        pairs.filter(|(from, to)| from != to).collect()
+    }
+
+    /// A sixth of the keys is 1,000, with a standard deviation of 29.
+    #[test]
+    fn a_new_process_takes_its_share_and_no_other_key_moves() {
+        let moves = moves(owners(5, &[]), owners(6, &[]));
+        assert!(moves.iter().all(|(_, to)| *to == 15));
+        assert!((900..1_100).contains(&moves.len()), "{}", moves.len());
+    }
+
+    /// Each of three processes takes a third of a quarter of the keys: 500, with a standard deviation of 21.
+    #[test]
+    fn only_the_keys_of_an_avoided_process_move_and_they_spread_evenly() {
+        let moves = moves(owners(4, &[]), owners(4, &[11]));
+        assert!(moves.iter().all(|(from, _)| *from == 11));
+        for process in [10, 12, 13] {
+            let taken = moves.iter().filter(|(_, to)| *to == process).count();
+            assert!((425..575).contains(&taken), "{taken}");
+        }
+        assert_eq!(owners(2, &[10, 11]), owners(2, &[]));
+    }
+
+    #[test]
+    #[ignore = "needs the shared data"]
+    fn shared_data_jump_hash_matches_guava_and_go() {
+        let path = crate::shared_data::path("vectors/jump_hash.csv");
+        let text = std::fs::read_to_string(path).unwrap();
+        assert!(text.lines().count() > 1);
+        for line in text.lines().skip(1) {
+            let row: Vec<_> = line.split(',').collect();
+            let bucket = jump_hash(row[0].parse().unwrap(), row[1].parse().unwrap());
+            assert_eq!(bucket.to_string(), row[2], "{line}");
+        }
+    }
+}

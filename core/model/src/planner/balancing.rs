@@ -1,0 +1,163 @@
+//! The load-balancing algorithm of a call.
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_engine::plan::{Notice, Selection};
+use netsplit_machines::traffic::Policy;
+
+use crate::node_kinds;
+use crate::scenario::{Balance, Call, Scenario};
+
+/// Weights are counted in thousandths. This is also the largest weight, and the inverse of the smallest.
+const WEIGHT_SCALE: f64 = 1000.0;
+
+pub(super) fn policy(call: &Call) -> Policy {
+    match call.balance {
+        Balance::Random => Policy::Random,
+        Balance::RoundRobin | Balance::Weighted | Balance::ConsistentHash => Policy::RoundRobin,
+        Balance::TwoChoices => Policy::TwoChoices,
+        Balance::LeastOutstanding => Policy::LeastOutstanding,
+        Balance::Nearest => Policy::Nearest,
+    }
+}
+
+/// The algorithm that takes the place of [`policy`], if any, for a callee with that many instances.
+pub(super) fn selection(call: &Call, instances: u32) -> Option<Selection> {
+    if call.balance == Balance::Weighted {
+        let weights = call.weights.iter().chain(std::iter::repeat(&1.0));
+        let scaled = weights.map(|weight| (weight * WEIGHT_SCALE).round() as u32);
+        return Some(Selection::Weighted(
+            scaled.take(instances as usize).collect(),
+        ));
+    }
+    (call.balance == Balance::ConsistentHash).then_some(Selection::ConsistentHash)
+}
+
+/// Reports weights that cannot be honoured, and consistent hashing over pooled connections.
+pub(super) fn check(
+    scenario: &Scenario,
+    call: &Call,
+    callee: &str,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    if call.balance == Balance::ConsistentHash && call.connections.is_some() {
+        issues.add(
+            &path.child("balance"),
+            "consistent hashing with a connection pool is not supported, because a request uses any free connection; remove `connections`",
+        );
+    }
+    let path = path.child("weights");
+    for (index, weight) in call.weights.iter().enumerate() {
+        if !(1.0 / WEIGHT_SCALE..=WEIGHT_SCALE).contains(weight) {
+            let problem = format!("expected a weight from 0.001 to 1000, found {weight}");
+            issues.add(&path.child(&index.to_string()), problem);
+        }
+    }
+    let Some(node) = scenario.nodes.get(callee) else {
+        return;
+    };
+    let (instances, found) = (
+        node_kinds::of(node).hosting().processes(),
+        call.weights.len(),
+    );
+    if found > instances as usize {
+        let callee = shorten(callee);
+        let problem = format!(
+            "expected at most one weight per instance of {callee} ({instances}), found {found}"
+        );
+        issues.add(&path, problem);
+    }
+}
+
+/// Notices of weights that the algorithm does not use.
+pub(super) fn notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+    let calls = scenario.calls.iter();
+    let unused =
+        calls.filter(|(_, call)| call.balance != Balance::Weighted && !call.weights.is_empty());
+    unused.map(|(name, call)| {
+        let path = Path::root().child("calls").child(name).child("weights");
+        let problem = format!(
+            "{} load balancing does not use weights, so they have no effect",
+            call.balance.word()
+        );
+        Notice::new(
+            &path,
+            problem,
+            "set `balance` to weighted, or remove `weights`",
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::runner::{self, measured::value};
+    use crate::scenario::Document;
+
+    /// 100 evenly spaced reads per second of 20 keys go through a load balancer to a node.
+    fn system(call: &Value, node: &Value) -> Document {
+        let scenario = json!({
+            "v": 1, "duration": "22s", "warm_up": "10s", "cool_down": "2s",
+            "nodes": { "users": { "kind": "client" }, "lb": { "kind": "balancer" }, "app": node, "db": { "kind": "store" } },
+            "calls": { "lb->app": call },
+            "workload": { "users": { "loop": "open", "to": "lb", "rate": "100/s", "arrivals": "constant", "mix": { "reads": "100%", "keys": 20 } } }
+        });
+        Document::from_value(scenario).unwrap()
+    }
+
+    fn service() -> Value {
+        json!({ "kind": "service", "replicas": 3 })
+    }
+
+    /// The crashed instance has 0.5 of a total weight of 0.5 + 3.5 + 1, so a tenth of the requests fail.
+    #[test]
+    fn an_instance_gets_requests_in_proportion_to_its_weight() {
+        let call = json!({ "balance": "weighted", "weights": [0.5, 3.5] });
+        let mut document = system(&call, &service());
+        let crash = json!([{ "fault": "crash", "at": "1s", "target": "app/1" }]);
+        document.set("faults", crash).unwrap();
+        let availability = value(&runner::run(&document, 1).unwrap(), "availability");
+        assert!((availability - 0.9).abs() < 0.002, "{availability}");
+    }
+
+    /// Each of ten caches holds 8 of the 20 keys. Under round robin it sees all 20, and under hashing about 2.
+    #[test]
+    fn consistent_hashing_gives_each_cache_its_own_keys() {
+        let caches = json!({ "kind": "cache", "store": "db", "replicas": 10, "capacity": 8 });
+        let hit_ratio = |balance: &str| {
+            let document = system(&json!({ "balance": balance }), &caches);
+            value(&runner::run(&document, 1).unwrap(), "hit_ratio")
+        };
+        assert!((hit_ratio("round-robin") - 0.4).abs() < 0.05);
+        assert!(hit_ratio("consistent-hash") > 0.999);
+    }
+
+    #[test]
+    fn settings_that_cannot_be_honoured_are_refused_or_reported() {
+        let plan = |call| runner::plan(&system(&call, &service()));
+        for (call, words) in [
+            (
+                json!({ "balance": "weighted", "weights": [1, 0] }),
+                "to 1000, found 0",
+            ),
+            (
+                json!({ "balance": "weighted", "weights": [1, 1, 1, 1] }),
+                "(3), found 4",
+            ),
+            (
+                json!({ "balance": "consistent-hash", "connections": {} }),
+                "connection pool",
+            ),
+        ] {
+            let refusal = plan(call).err().unwrap().to_string();
+            assert!(refusal.contains(words), "{refusal}");
+        }
+        let notices = plan(json!({ "weights": [2] })).unwrap().notices;
+        assert!(
+            notices
+                .iter()
+                .any(|notice| notice.path == "calls.lb->app.weights")
+        );
+    }
+}
