@@ -23,6 +23,9 @@ use crate::vocabulary::{BreakerState, Cause, Feedback, Outcome};
 /// The most gates that a call may have.
 pub const GATES: usize = 3;
 
+/// Index of the circuit breaker among the gates of a call.
+pub(crate) const BREAKER: usize = GATES - 1;
+
 /// The gates of a call, in the order in which an attempt meets them: `None` where it has no such policy.
 pub type Gates = [Option<Arc<dyn GateSettings>>; GATES];
 

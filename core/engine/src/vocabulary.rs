@@ -510,6 +510,11 @@ pub enum Observed {
         /// True if they are at different shards.
         apart: bool,
     },
+    /// A process executed a forged request successfully.
+    Forged {
+        /// The client's request.
+        request: u32,
+    },
 }
 
 impl Observed {
@@ -542,6 +547,7 @@ impl Observed {
             Self::Lookup { .. }
             | Self::Connections { .. }
             | Self::Ejected { .. }
+            | Self::Forged { .. }
             | Self::Appended { .. }
             | Self::Applied { .. }
             | Self::Crashed { .. }

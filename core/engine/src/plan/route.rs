@@ -46,6 +46,10 @@ pub struct RouteSettings {
     pub has_pool: bool,
     /// True if one of them, or the caller's machine, may choose the process of the callee.
     pub binds: bool,
+    /// True if the circuit breaker admits and counts a call once, with all its attempts.
+    pub breaker_counts_calls: bool,
+    /// Round trips that open a connection: one for TCP, plus those of the TLS handshake.
+    pub connect_round_trips: u16,
     /// True if a fixed answer stands in for one that failed.
     pub fallback: bool,
     /// How a process is chosen.

@@ -53,6 +53,8 @@ pub struct NodeSettings {
     pub startup: Option<StartupSettings>,
     /// Probability that a request fails, independently of faults.
     pub error_rate: f64,
+    /// Forged request types, whose successful execution is recorded. Empty for nodes that only forward requests.
+    pub forged: Vec<RequestKind>,
 }
 
 /// How a process starts.

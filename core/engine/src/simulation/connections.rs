@@ -10,14 +10,22 @@ use crate::packet::{CallId, Request};
 use crate::vocabulary::{ConnectionChange, Observed, Outcome, ReportName};
 
 impl Simulation {
-    /// Somebody opens a connection to a process that serves.
+    /// Handles one round trip of a handshake at a process that serves.
     pub(super) fn accept_connection(&mut self, request: &Request) {
-        if !self.accepts(request.call, request.link) {
+        let process = self.receiver(request.link);
+        let is_accepted = if request.attempt == 1 {
+            self.accepts(request.call, request.link)
+        } else {
+            // A process that restarted during the handshake does not know the connection.
+            self.processes[process].connections.is_open(request.call)
+        };
+        if !is_accepted {
             return self.send(request.response(Outcome::Refused, 0));
         }
-        let process = self.receiver(request.link);
         let node = self.processes[process].node;
-        if self.settings.nodes[node as usize].accepts.is_some() {
+        let route = &self.settings.routes[self.route_of(request.link) as usize];
+        let is_last = request.attempt >= route.connect_round_trips;
+        if is_last && self.settings.nodes[node as usize].accepts.is_some() {
             self.greet(*request);
         } else {
             self.send(request.response(Outcome::Success, 0));

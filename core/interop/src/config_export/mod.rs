@@ -17,6 +17,7 @@ use std::str::FromStr;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, choose};
+use netsplit_model::policies::breaker::params::Counted;
 use netsplit_model::scenario::{Call, Document};
 
 use policies::Policies;
@@ -61,6 +62,13 @@ const BREAKERS: &[Difference] = &[
                 .is_some_and(|own| own.failed_probes > 1)
         },
         "breaker.failed_probes: not exported",
+    ),
+    (
+        |call| {
+            let breaker = call.breaker.as_ref();
+            breaker.is_some_and(|own| own.counts == Counted::Calls)
+        },
+        "breaker.counts: not exported; the breaker counts each attempt",
     ),
 ];
 

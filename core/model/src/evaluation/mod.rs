@@ -4,6 +4,7 @@
 mod accounting;
 mod cost;
 mod effects;
+mod forgery;
 mod losses;
 mod processes;
 mod recovery;
@@ -50,7 +51,7 @@ pub const ALL: [&[Observer]; 8] = [
     crate::stores::OBSERVERS,
     node_kinds::OBSERVERS,
     policies::OBSERVERS,
-    &[accounting::ACCOUNTING, effects::EFFECTS],
+    &[accounting::ACCOUNTING, effects::EFFECTS, forgery::FORGERY],
 ];
 
 /// Every observer, in the order in which what they bring is shown.

@@ -35,10 +35,20 @@ pub(super) fn resolve(
             }
             if global::has_errors(node) {
                 settings.error_rate = scenario.global.errors.0;
+                settings.forged = forged_types(scenario);
             }
             Ok(settings)
         })
         .collect()
+}
+
+fn forged_types(scenario: &Scenario) -> Vec<RequestKind> {
+    let types = scenario
+        .requests
+        .values()
+        .zip((1..=u8::MAX).map(RequestKind));
+    let forged = types.filter(|(request, _)| request.forged);
+    forged.map(|(_, kind)| kind).collect()
 }
 
 /// Its processes accept so many connections, and work for each.

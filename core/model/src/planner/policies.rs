@@ -40,6 +40,8 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
         binds: call.connections.is_some() || shares_out,
         discovery: discovery(scenario, shape, name, &call),
         gates: policies::gates(&call),
+        breaker_counts_calls: policies::breaker::counts_calls(&call),
+        connect_round_trips: policies::connections::round_trips(&call),
         fallback: call.fallback == Fallback::Static,
         policy: policy(&call),
         request_size: call.request_size.0,

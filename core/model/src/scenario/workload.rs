@@ -100,6 +100,9 @@ declare! {
         priority: u32 = 0, in 0.0..=9.0;
         /// Cost of one stale read, such as a refund to a customer who was charged an old price.
         stale_cost: Money = Money(0.0), in 0.0..=1e6, @fixed;
+        /// Marks these requests as forged: their sender has no valid credentials. A service with `authenticate` rejects them, and
+        /// every other node handles them like genuine requests.
+        forged: bool = false, @fixed;
     }
 }
 

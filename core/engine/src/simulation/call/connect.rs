@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! caller --- connect ---> callee: room? then work for it
-//!        <-- success ----
+//!        <-- success ----          with TLS, one or two more round trips; the work is in the last
 //!        --- calls ----->          one at a time
 //!        --- close -----> (or the callee closes it, because it is gone)
 //! ```
@@ -22,7 +22,12 @@ impl Simulation {
     /// A gate of a process begins to open a connection on a route.
     pub(super) fn connect(&mut self, process: u32, route: u16, gate: u8) {
         let (id, call) = self.new_connection(process, route, gate);
-        let context = call.context;
+        self.send_connect(id, &call);
+    }
+
+    /// Starts a round trip of a handshake. Each round trip is one attempt of the call.
+    fn send_connect(&mut self, id: CallId, call: &Call) {
+        let (process, route, context) = (call.process, call.route, call.context);
         let caller = self.shape.processes[process as usize].replica;
         let request = Request {
             fortune: context.fortune,
@@ -78,8 +83,22 @@ impl Simulation {
         (self.calls.insert(call), call)
     }
 
+    /// A round trip of a handshake has ended: starts the next one, or reports the result to the gate.
+    pub(super) fn continue_handshake(&mut self, id: CallId, outcome: Outcome) {
+        let Some(call) = self.calls.get_mut(id) else {
+            return;
+        };
+        let round_trips = self.settings.routes[call.route as usize].connect_round_trips;
+        if !outcome.is_success() || call.attempt >= round_trips {
+            return self.connected(id, outcome);
+        }
+        call.start_attempt(call.callee, Tickets::default(), self.now);
+        let call = *call;
+        self.send_connect(id, &call);
+    }
+
     /// A connection is open, or it was refused, or nobody has answered in time.
-    pub(super) fn connected(&mut self, id: CallId, outcome: Outcome) {
+    fn connected(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.remove(id) else {
             return;
         };

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
-use crate::gate::{Admission, Caller, Connection, GATES, Gate};
+use crate::gate::{Admission, BREAKER, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::recording::Asked;
 use crate::simulation::event::Event;
@@ -192,16 +192,24 @@ impl Simulation {
             return;
         };
         let caller = (call.process, call.route, call.request());
+        let has_passed_breaker = call.breaker_ticket.is_some();
         for gate in from..GATES {
-            if self.settings.routes[caller.1 as usize].gates[gate].is_none() {
+            let route = &self.settings.routes[caller.1 as usize];
+            if route.gates[gate].is_none() || gate == BREAKER && has_passed_breaker {
                 continue;
             }
+            let covers_call = gate == BREAKER && route.breaker_counts_calls;
             let admission = self.at_gate(caller, gate, |own, run| {
                 run.call = id;
                 own.admit(id, run)
             });
             match admission {
                 None => {}
+                Some(Admission::Passes(ticket)) if covers_call => {
+                    if let Some(call) = self.calls.get_mut(id) {
+                        call.breaker_ticket = Some(ticket);
+                    }
+                }
                 Some(Admission::Passes(ticket)) => tickets[gate] = Some(ticket),
                 Some(Admission::PassesAfter(wait, ticket)) => {
                     tickets[gate] = Some(ticket);
@@ -284,6 +292,15 @@ impl Simulation {
             };
             self.at_gate(caller, gate, |own, run| own.ended(ticket, outcome, run));
             self.call_up_waiting(caller, gate);
+        }
+    }
+
+    /// Reports the outcome of a call to a circuit breaker that counts whole calls.
+    pub(super) fn report_to_breaker(&mut self, call: &Call, outcome: Outcome) {
+        if let Some(ticket) = call.breaker_ticket {
+            self.at_gate(call.by(), BREAKER, |own, run| {
+                own.ended(ticket, outcome, run)
+            });
         }
     }
 

@@ -247,7 +247,7 @@ impl Simulation {
             return;
         };
         if let Caller::Gate(_) = call.caller {
-            return self.connected(id, outcome);
+            return self.continue_handshake(id, outcome);
         }
         let (caller, may_follow) = (call.by(), call.redirections < REDIRECTIONS);
         self.note_over(id, caller.2, attempt, outcome);
@@ -300,6 +300,7 @@ impl Simulation {
         if call.is_pending() {
             self.abandon_rest(id, &call);
         }
+        self.report_to_breaker(&call, outcome);
         self.recorder
             .step(self.now, call.request(), Stepped::Ended { call: id });
         if let Some(limits) = self

@@ -26,6 +26,8 @@ pub(crate) struct Call {
     pub(crate) under_way: UnderWay,
     /// The gate at which the next attempt waits, if it does.
     pub(crate) at_gate: Option<AtGate>,
+    /// The ticket of a circuit breaker that counts whole calls. It covers every attempt.
+    pub(crate) breaker_ticket: Option<Ticket>,
     /// The wait before the present attempt.
     waited: Span,
     /// Its number among the calls to stores, if it is one.
@@ -188,6 +190,7 @@ impl Call {
             callee,
             under_way: UnderWay::default(),
             at_gate: None,
+            breaker_ticket: None,
             waited: Span::ZERO,
             number: None,
             deadline: Deadline::NONE,

@@ -126,6 +126,10 @@ impl Connections {
         has_room
     }
 
+    pub(crate) fn is_open(&self, call: CallId) -> bool {
+        self.accepted.contains_key(&call)
+    }
+
     /// Returns true if the connection was open.
     pub(crate) fn close(&mut self, call: CallId) -> bool {
         self.accepted.remove(&call).is_some()

@@ -18,6 +18,17 @@ impl Simulation {
         }
     }
 
+    /// Records a successful task if it was part of a forged request.
+    pub(super) fn note_forgery(&mut self, task: &Task) {
+        let node = self.processes[task.process].node;
+        let forged = &self.settings.nodes[node as usize].forged;
+        let request = task.request.request;
+        if !forged.is_empty() && forged.contains(&self.recorder.kind_of(request)) {
+            self.recorder
+                .observe(self.now, task.process, Observed::Forged { request });
+        }
+    }
+
     /// A write was carried out where it has its effect: again, if another attempt had been here before.
     pub(super) fn note_execution(&mut self, task: &Task) {
         let node = self.processes[task.process].node;

@@ -113,6 +113,9 @@ impl Simulation {
         if outcome.is_success() {
             self.note_event(&task);
         }
+        if outcome == Outcome::Success {
+            self.note_forgery(&task);
+        }
         self.send(task.response(outcome, value));
     }
 

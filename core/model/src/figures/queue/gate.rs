@@ -96,7 +96,7 @@ impl Gates {
             self.breaker(moment, breaker, process, route)
         } else if moment.plan.tracing.share < 1.0 {
             unknown()
-        } else if let Some(connections::Settings(pool)) = own.gate_as() {
+        } else if let Some(connections::Settings { pool, .. }) = own.gate_as() {
             let used = caller.processes().map(in_flight).sum();
             return Some(pools(
                 moment,

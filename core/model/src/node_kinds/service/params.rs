@@ -28,6 +28,9 @@ declare! {
         warm_up: Option<WarmUp> = None;
         /// Startup time and startup probe of a replica that starts during the run. If omitted, a replica is ready immediately.
         startup: Option<Startup> = None, @fixed;
+        /// Authentication: the service verifies the credentials of each request before its handler runs, and rejects forged requests
+        /// with HTTP 401. If omitted, the service trusts every caller.
+        authenticate: Option<Authenticate> = None, @fixed;
         /// The steps that handle a request. The handler is chosen by request type, then by operation (`read`, `write`), then `any`. An
         /// event uses the handler named after its topic, or else the handler for writes.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
@@ -58,6 +61,14 @@ declare! {
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
         /// Maximum delay before a restart.
         longest: Span = Span::from_millis(300_000), in 0.0..=86400.0;
+    }
+}
+
+declare! {
+    /// Authentication of requests, for example by a signed token.
+    pub struct Authenticate {
+        /// Processing time to verify the credentials of one request, genuine or forged. Verification occupies a thread.
+        work: Distribution = Distribution::Constant(Span::from_millis(1));
     }
 }
 

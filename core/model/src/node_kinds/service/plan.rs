@@ -3,7 +3,7 @@
 use crate::node_kinds::compile::compile;
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Issues, Path};
+use netsplit_base::params::{Issues, Path, Share};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::{Handlers, NodeSettings, StartupSettings, Traits};
 use netsplit_engine::vocabulary::Verb;
@@ -13,7 +13,7 @@ use netsplit_machines::traffic::Pace;
 use super::params::{Service, Startup};
 use super::{handlers, registration};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, pool, slots};
-use crate::scenario::{Accepts, Deed, Step};
+use crate::scenario::{Accepts, Deed, RequestType, Step};
 
 impl Service {
     /// How its work slows down, if it does.
@@ -32,6 +32,22 @@ impl Service {
         let own = self.handlers.get(operation);
         own.or_else(|| self.handlers.get("any"))
             .map_or(&[], Vec::as_slice)
+    }
+
+    /// The steps for a request: authentication, if the service has it, then `steps`.
+    fn authenticated(&self, steps: &[Step]) -> Vec<Step> {
+        let verify = self.authenticate.iter();
+        let verify = verify.map(|own| Step::Work(own.work.clone()));
+        verify.chain(steps.iter().cloned()).collect()
+    }
+
+    /// The steps for a request type, unless it uses the handler of its operation.
+    fn steps_of_type(&self, name: &str, request: &RequestType) -> Option<Vec<Step>> {
+        if request.forged && self.authenticate.is_some() {
+            let reject = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));
+            return Some(self.authenticated(&[reject]));
+        }
+        Some(self.authenticated(self.handlers.get(name)?))
     }
 }
 
@@ -111,16 +127,15 @@ impl NodeKind for Service {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = |operation: &str, writes: bool| {
-            let steps = self.steps(operation);
-            compile(resolver, steps, writes)
+            compile(resolver, &self.authenticated(self.steps(operation)), writes)
         };
         let (read, write) = (program("read", false), program("write", true));
         let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
         let types = resolver.scenario.requests.iter();
-        let own = types.filter(|(name, _)| self.handlers.contains_key(*name));
-        let types = own.map(|(name, one)| {
+        let types = types.filter_map(|(name, one)| {
+            let steps = self.steps_of_type(name, one)?;
             let writes = one.does == Deed::Write;
-            (resolver.kind_of(name), program(name, writes))
+            Some((resolver.kind_of(name), compile(resolver, &steps, writes)))
         });
         let topics = resolver.shape.topics.iter();
         let topics = topics.filter(|name| self.handlers.contains_key(*name));

@@ -2,6 +2,8 @@
 
 pub(super) mod observer;
 pub mod params;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
@@ -10,12 +12,18 @@ use netsplit_engine::gate::GateSettings;
 use netsplit_machines::resilience::{BreakerSettings, Slow, Trial, Trip, Window};
 
 use crate::scenario::Call;
-use params::Breaker;
+use params::{Breaker, Counted};
 
 /// The breaker of a call, if it has one that works.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     let own = call.breaker.as_ref().filter(|own| own.enabled)?;
     Some(Arc::new(settings(own)))
+}
+
+/// True if the breaker of a call wraps its retries.
+pub(crate) fn counts_calls(call: &Call) -> bool {
+    let own = call.breaker.as_ref();
+    own.is_some_and(|own| own.counts == Counted::Calls)
 }
 
 /// Reports a share of slow calls where nothing says which are slow.

@@ -1,6 +1,6 @@
 //! Parameters of a breaker.
 
-use netsplit_base::params::{Share, declare};
+use netsplit_base::params::{Share, choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
@@ -13,6 +13,8 @@ declare! {
         /// Opens the breaker when the failure rate in a sliding window reaches a threshold, instead
         /// of counting consecutive failures.
         rate: Option<FailureRate> = None;
+        /// Whether the breaker counts each attempt, or each call after its last retry.
+        counts: Counted = Counted::Attempts, @fixed;
         /// Slow call threshold: a call that takes longer counts as a failure, even if it succeeds. Off if omitted.
         slow: Option<Span> = None, in 0.000_01..=3600.0;
         /// How long the breaker stays open before it becomes half-open.
@@ -45,5 +47,15 @@ declare! {
         window: Span = Span::from_millis(10_000), in 0.001..=3600.0;
         /// Uses a count-based window of this many recent calls, instead of a time-based window.
         calls: Option<u32> = None, in 1.0..=100_000.0;
+    }
+}
+
+choices! {
+    /// The unit that a circuit breaker admits and counts.
+    pub enum Counted {
+        /// The retry policy wraps the breaker: each failed attempt counts, and an open breaker also rejects retries.
+        Attempts = "attempts",
+        /// The breaker wraps the retry policy: a call counts once, after its last attempt, and an open breaker rejects only new calls.
+        Calls = "calls",
     }
 }

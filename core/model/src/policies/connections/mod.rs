@@ -1,5 +1,7 @@
 //! Connection pools: every attempt needs exclusive use of a connection, see [`netsplit_machines::resilience::ConnectionPool`].
 
+#[cfg(test)]
+mod handshake_tests;
 pub(super) mod observer;
 pub mod params;
 
@@ -15,22 +17,37 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{ConnectionPool, ConnectionSettings, Lease};
 
 use crate::scenario::Call;
+use params::Tls;
 
 /// The live values of a pool.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Settings(pub(crate) ConnectionSettings);
+pub(crate) struct Settings {
+    pub(crate) pool: ConnectionSettings,
+    reuse: bool,
+}
 
 /// The pool of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     let own = call.connections.as_ref()?;
-    Some(Arc::new(Settings(ConnectionSettings {
+    let pool = ConnectionSettings {
         size: own.size,
         initial: own.initial,
         least: own.least,
         idle: own.idle,
         wait: own.wait,
         pause: own.pause,
-    })))
+    };
+    let reuse = own.reuse;
+    Some(Arc::new(Settings { pool, reuse }))
+}
+
+/// Round trips that open a connection of a call.
+pub(crate) fn round_trips(call: &Call) -> u16 {
+    match call.connections.as_ref().map_or(Tls::Off, |own| own.tls) {
+        Tls::Off => 1,
+        Tls::Tls13 => 2,
+        Tls::Tls12 => 3,
+    }
 }
 
 /// Reports what contradicts the pool of a call.
@@ -59,7 +76,8 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
 impl GateSettings for Settings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(PoolGate {
-            pool: ConnectionPool::new(self.0),
+            pool: ConnectionPool::new(self.pool),
+            reuse: self.reuse,
             open: BTreeMap::new(),
             leases: Notes::default(),
             wakes_at: None,
@@ -78,6 +96,8 @@ impl GateSettings for Settings {
 
 struct PoolGate {
     pool: ConnectionPool<CallId, CallId>,
+    /// False if a connection is closed after one attempt.
+    reuse: bool,
     /// The process of the callee that each open connection leads to.
     open: BTreeMap<CallId, u32>,
     /// The connection of each attempt.
@@ -124,8 +144,9 @@ fn is_clean(outcome: Outcome) -> bool {
 
 impl Gate for PoolGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(Settings(own)) = settings.as_any().downcast_ref() {
-            self.pool.configure(*own);
+        if let Some(&Settings { pool, reuse }) = settings.as_any().downcast_ref::<Settings>() {
+            self.pool.configure(pool);
+            self.reuse = reuse;
         }
     }
 
@@ -141,7 +162,7 @@ impl Gate for PoolGate {
 
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
         let connection = self.leases.take(ticket);
-        let is_open = self.open.contains_key(&connection) && is_clean(outcome);
+        let is_open = self.reuse && self.open.contains_key(&connection) && is_clean(outcome);
         if !is_open {
             self.close(connection, run);
         }

@@ -1,6 +1,6 @@
 //! Parameters of a pool of connections.
 
-use netsplit_base::params::declare;
+use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
@@ -20,5 +20,21 @@ declare! {
         wait: Span = Span::from_millis(30_000), in 0.000_01..=3600.0;
         /// Delay before reconnecting after a refused connection.
         pause: Span = Span::from_millis(1_000), in 0.001..=3600.0;
+        /// TLS version. Its handshake adds round trips to each new connection. The callee's `connections.work` sets the CPU time.
+        tls: Tls = Tls::Off, @fixed;
+        /// Connection reuse (keep-alive). If false, each connection is closed after one attempt.
+        reuse: bool = true;
+    }
+}
+
+choices! {
+    /// The TLS version of a connection.
+    pub enum Tls {
+        /// No TLS: opening a connection takes one round trip, for TCP.
+        Off = "off",
+        /// TLS 1.2: opening a connection takes three round trips, one for TCP and two for TLS.
+        Tls12 = "tls-1.2",
+        /// TLS 1.3: opening a connection takes two round trips, one for TCP and one for TLS.
+        Tls13 = "tls-1.3",
     }
 }
