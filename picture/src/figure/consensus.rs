@@ -319,9 +319,10 @@ fn logs(canvas: &mut Canvas, state: &Consensus, mut area: Rect) {
             canvas.rect(Paint::Solid(Color::Accent), bar, 1.0);
         }
         if member.last_index < first {
-            let note = match member.last_index {
-                0 => "empty".to_owned(),
-                last => format!("ends at index {last}"),
+            let note = match (member.last_index, member.snapshot_index) {
+                (0, _) => "empty".to_owned(),
+                (last, Some(index)) => format!("snapshot to {index}, log to {last}"),
+                (last, None) => format!("ends at index {last}"),
             };
             canvas.text(
                 Text::SMALL,

@@ -15,3 +15,4 @@ mod raft;
 pub mod saga;
 
 pub use noted::LogEntry;
+pub use raft::RaftWithLease;

@@ -7,6 +7,7 @@ pub mod paxos;
 pub mod quorum;
 pub mod raft;
 mod sessions;
+mod shared_map;
 mod state_machine;
 mod waiting;
 

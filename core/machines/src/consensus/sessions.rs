@@ -10,11 +10,12 @@
 //! A client that does not know if its command took effect sends it again with the same stamp, to any replica. The table is
 //! part of the replicated state, so all replicas agree on which commands are retries. It costs memory for the reply to
 //! each command that its client has not confirmed. Sessions open with their first command and never expire: all replicas
-//! would have to agree on the expiry as well.
+//! would have to agree on the expiry as well. Clones share the table, so its size does not add to the cost of a snapshot.
 //!
 //! Source: Ongaro 2014 (dissertation), section 6.3.
 
 use super::StateMachine;
+use super::shared_map::SharedMap;
 use std::collections::BTreeMap;
 
 /// Identity of a command, the same for each attempt.
@@ -56,14 +57,14 @@ impl<A> Session<A> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Sessions<S, A> {
     machine: S,
-    sessions: BTreeMap<u64, Session<A>>,
+    sessions: SharedMap<Session<A>>,
 }
 
 impl<S: Default, A> Default for Sessions<S, A> {
     fn default() -> Self {
         Self {
             machine: S::default(),
-            sessions: BTreeMap::new(),
+            sessions: SharedMap::default(),
         }
     }
 }
@@ -74,12 +75,12 @@ impl<S, A: Clone> Sessions<S, A> {
         &self.machine
     }
 
-    /// Number of items that a copy has to copy.
+    /// Number of sessions plus the size of the state machine.
     pub fn size<C>(&self) -> u64
     where
         S: StateMachine<C>,
     {
-        self.sessions.len() as u64 + self.machine.size()
+        self.sessions.len() + self.machine.size()
     }
 
     /// Applies a command unless it was applied before. `None` if its client has confirmed the reply.
@@ -94,8 +95,7 @@ impl<S, A: Clone> Sessions<S, A> {
         };
         let session = self
             .sessions
-            .entry(stamp.session)
-            .or_insert_with(Session::new);
+            .get_or_insert_with(stamp.session, Session::new);
         session.forget_below(stamp.unanswered);
         if stamp.sequence < session.unanswered {
             return None;
@@ -170,7 +170,8 @@ mod tests {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
         attempt(&mut store, stamp(0, 0), None);
         attempt(&mut store, stamp(1, 1), Some(5));
-        assert_eq!(store.sessions[&7].answers.len(), 1);
+        let session = store.sessions.get_or_insert_with(7, Session::new);
+        assert_eq!(session.answers.len(), 1);
         assert_eq!(attempt(&mut store, stamp(0, 0), Some(5)), None);
     }
 }

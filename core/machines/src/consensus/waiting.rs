@@ -83,6 +83,11 @@ impl<Q, R> Waiting<Q, R> {
         reads.map(|read| (read.request, read.query)).collect()
     }
 
+    /// Begins another round, whether or not reads wait for one.
+    pub(super) fn force_round(&mut self) {
+        self.round += 1;
+    }
+
     /// Begins another round if reads wait for one. Returns true if it did.
     pub(super) fn begin_round(&mut self, confirmed: u64) -> bool {
         let last = self.reads.back();

@@ -4,7 +4,7 @@ mod observe;
 
 use std::any::Any;
 
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
 use netsplit_machines::consensus::raft::{
     Durable, Input, Members, Parameters, Raft, RaftMessage, ReadMode, Record, Role, Timer,
@@ -30,12 +30,14 @@ pub(super) struct RaftReplica {
     /// The members at the start.
     initial: Members,
     parameters: Parameters,
+    /// Duration of the leader lease, if lease reads are enabled.
+    lease: Option<Span>,
     /// True if other members are wanted than the machine knows.
     is_outdated: bool,
 }
 
 impl RaftReplica {
-    pub(super) fn new(me: u32, replicas: u32, parameters: Parameters) -> Self {
+    pub(super) fn new(me: u32, replicas: u32, parameters: Parameters, lease: Option<Span>) -> Self {
         let initial = parameters.members.unwrap_or(Members::first(replicas));
         let mut nothing = Vec::new();
         Self {
@@ -46,6 +48,7 @@ impl RaftReplica {
             me,
             initial,
             parameters,
+            lease,
             is_outdated: false,
         }
     }
@@ -60,7 +63,11 @@ impl Protocol for RaftReplica {
 
     fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
         let durable = Durable::restored(log);
-        self.raft = Raft::recover(self.me, self.initial, self.parameters, durable, doing);
+        let raft = Raft::recover(self.me, self.initial, self.parameters, durable, doing);
+        self.raft = match self.lease {
+            Some(duration) => raft.with_lease(duration),
+            None => raft,
+        };
         self.is_outdated = false;
     }
 
@@ -169,7 +176,7 @@ impl Protocol for RaftReplica {
 
 impl MachineSettings for Parameters {
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(number, processes, *self);
+        let protocol = RaftReplica::new(number, processes, *self, None);
         Box::new(Replica::new(number, protocol))
     }
 
@@ -191,5 +198,45 @@ impl MachineSettings for Parameters {
 
     fn as_any(&self) -> &dyn Any {
         self
+    }
+}
+
+/// The settings of a Raft group with lease reads. They downcast to [`Parameters`], like the settings of any other Raft group.
+#[derive(Clone, Copy, Debug)]
+pub struct RaftWithLease {
+    parameters: Parameters,
+    duration: Span,
+}
+
+impl RaftWithLease {
+    /// Settings with a lease of this duration; see [`Raft::with_lease`].
+    pub fn new(parameters: Parameters, duration: Span) -> Self {
+        Self {
+            parameters,
+            duration,
+        }
+    }
+}
+
+impl MachineSettings for RaftWithLease {
+    fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
+        let protocol = RaftReplica::new(number, processes, self.parameters, Some(self.duration));
+        Box::new(Replica::new(number, protocol))
+    }
+
+    fn expected_events(&self) -> f64 {
+        self.parameters.expected_events()
+    }
+
+    fn leadership(&self) -> Option<Leadership> {
+        self.parameters.leadership()
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        self.parameters.read_promise()
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        &self.parameters
     }
 }

@@ -78,7 +78,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// True if a leader was heard within the shortest election timeout; a leader hears itself.
-    fn hears_leader(&self, now: Instant) -> bool {
+    pub(super) fn hears_leader(&self, now: Instant) -> bool {
         let recently = |at| now.since(at) < self.parameters.election_min;
         self.volatile.role == Role::Leader || self.volatile.heard_at.is_some_and(recently)
     }

@@ -125,7 +125,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     pub(super) fn heartbeat_timeout(&mut self, out: &mut Effects<C, S, R>) {
-        self.retry_reads();
+        // Each heartbeat is a new round, whose confirmation renews the lease.
+        if !self.retry_reads() && self.lease.is_some() {
+            self.leading.waiting.force_round();
+        }
         self.broadcast(out);
     }
 
@@ -227,7 +230,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         let progress = &mut self.leading.progress[from as usize];
         progress.heard = true;
-        progress.round = progress.round.max(round);
+        // A stale reply repeats a round of an earlier term, and rounds restart in each term.
+        if appended != Appended::Stale {
+            progress.round = progress.round.max(round);
+        }
         match appended {
             Appended::Matched { index } => self.note_match(from, index, out),
             Appended::Conflict {

@@ -29,6 +29,7 @@
 //! durable records, from which [`Raft::recover`] restarts. Messages may be lost, duplicated and reordered.
 //!
 //! Members change one group at a time ([`Input::Members`]), and snapshots replace old entries ([`Snapshot`]).
+//! [`Raft::with_lease`] saves the round trip of a read, at the price of an assumption about clocks.
 //!
 //! Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm" (sections without
 //! another name), and Ongaro 2014, "Consensus: bridging theory and practice" (the dissertation).
@@ -37,6 +38,7 @@ mod durable;
 mod election;
 mod follower;
 mod leader;
+mod lease;
 mod log;
 mod members;
 mod membership;
@@ -60,6 +62,7 @@ use netsplit_base::time::Instant;
 use super::{ClientReply, Sessions, StateMachine};
 use durable::Disk;
 use leader::Leading;
+use lease::Lease;
 
 #[doc(hidden)]
 pub use super::Payload;
@@ -96,6 +99,8 @@ pub struct Raft<C, S: StateMachine<C>, R> {
     applied: Sessions<S, S::Reply>,
     /// Volatile state on leaders, reinitialized after election.
     leading: Leading<S::Query, R>,
+    /// `None` unless lease reads are enabled.
+    lease: Option<Lease>,
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
@@ -124,6 +129,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             },
             applied: Sessions::default(),
             leading: Leading::default(),
+            lease: None,
         };
         if let Some(snapshot) = raft.durable.snapshot.clone() {
             raft.start_from(&snapshot);
@@ -134,6 +140,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Takes an input at the local time and appends the outputs.
     pub fn step(&mut self, now: Instant, input: Input<C, S, R>, out: &mut Effects<C, S, R>) {
+        self.expire_lease(now);
+        if self.is_blocked_by_lease(now, &input) {
+            return;
+        }
         if let Input::Received { message, .. } = &input {
             self.observe_term(message, out);
         }
@@ -142,6 +152,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Role::PreCandidate | Role::Candidate => self.step_as_candidate(now, input, out),
             Role::Leader => self.step_as_leader(now, input, out),
         }
+        self.record_lease_round(now);
         if self.disk.is_dirty() {
             self.save(out);
         }

@@ -11,8 +11,7 @@
 //! No newer leader existed when a majority answered a round that began after the read arrived, so this log lacks nothing
 //! that the read must show; the entry of this term guarantees that all of it is committed here. The reply is made from
 //! the newest state, which is never older than the commit index at arrival. Reads that arrive during a round share the
-//! next one. A lease (section 6.4.1) would be a further read mode: the round of the last heartbeats, valid for a time by
-//! the local clock.
+//! next one. A leader that holds a [lease](Raft::with_lease) skips the round.
 //!
 //! Other replicas answer reads from their own state, where that is allowed. A client that says which index it has seen gets its answer from one
 //! that has carried out as much.
@@ -51,6 +50,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             }
             ClientCommand::Read(query) => match self.parameters.read_mode {
                 ReadMode::LeaderLocal | ReadMode::Any => {
+                    out.push(self.answer_read(request, &query));
+                }
+                ReadMode::ReadIndex | ReadMode::Causal if self.holds_lease() => {
                     out.push(self.answer_read(request, &query));
                 }
                 ReadMode::ReadIndex | ReadMode::Causal => self.read_index(request, query, out),

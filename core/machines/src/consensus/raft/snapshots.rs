@@ -64,7 +64,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         };
         let before = self.durable.snapshot.as_ref();
         let before = before.map_or(0, |snapshot| snapshot.last.index);
-        let needed = self.applied.size().max(least.max(1).into());
+        // Only the state machine is copied. Counting sessions, which can grow as fast as the log, would postpone a snapshot forever.
+        let needed = self.state().size().max(least.max(1).into());
         if self.volatile.last_applied - before >= needed {
             self.take_snapshot();
         }

@@ -7,7 +7,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{GroupMembers, ReplicaRole};
+use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
 use netsplit_machines::consensus::{multi_paxos, raft};
 
 use super::elections::{Election, Elections};
@@ -15,7 +15,7 @@ use super::{Caption, Consensus, Event, Member, Timeline, elapsed, ends, fraction
 use crate::figures::{Body, Source};
 use crate::stores::leadership::Group;
 
-/// An election stays the main subject for this long after it has started.
+/// An election or an installed snapshot stays the main subject for this long.
 const RECENT: Span = Span::from_millis(300);
 
 /// A follower that lacks more entries than this is catching up.
@@ -31,6 +31,16 @@ pub(super) struct Leaders {
     is_traced: bool,
     elections: Elections,
     logs: Group,
+    /// Installed snapshots, in order of time.
+    snapshots: Vec<InstalledSnapshot>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct InstalledSnapshot {
+    at: Instant,
+    replica: u32,
+    /// The last index that it covers.
+    index: u32,
 }
 
 /// The store at an instant. Sets of replicas are bit masks.
@@ -49,7 +59,21 @@ impl Leaders {
         let raft = settings.machine_as::<raft::Parameters>();
         let max_timeout = raft.map(|own| own.election_max);
         let per_round = paxos.map_or(1, |own| own.replicas);
+        let snapshots = recording
+            .observations
+            .iter()
+            .filter_map(|seen| match seen.what {
+                Observed::Installed { index, .. } if processes.contains(&seen.process) => {
+                    Some(InstalledSnapshot {
+                        at: seen.at,
+                        replica: seen.process - processes.start,
+                        index,
+                    })
+                }
+                _ => None,
+            });
         Self {
+            snapshots: snapshots.collect(),
             quorums: paxos.map(|own| (own.election_quorum, own.commit_quorum)),
             max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |own| own.election_max),
             is_traced: plan.tracing.share >= 1.0,
@@ -83,7 +107,8 @@ impl Source for Leaders {
                 view.contest(election)
             }
             (0, _) => view.leaderless(),
-            (1, _) => view.led(leaders.trailing_zeros(), &figure.members),
+            (1, _) => (view.recent_snapshot())
+                .unwrap_or_else(|| view.led(leaders.trailing_zeros(), &figure.members)),
             _ => view.rivals(leaders),
         };
         figure.finish(moment, &self.processes)
@@ -165,8 +190,28 @@ impl<'a> View<'a> {
             term: self.term(replica),
             tone,
             timer: timer.filter(|_| has_timer),
+            snapshot_index: (self.snapshots().iter())
+                .rfind(|snapshot| snapshot.replica == replica)
+                .map(|snapshot| snapshot.index),
             ..Member::default()
         }
+    }
+
+    /// The snapshots installed so far.
+    fn snapshots(&self) -> &[InstalledSnapshot] {
+        let all = &self.store.snapshots;
+        &all[..all.partition_point(|snapshot| snapshot.at <= self.at)]
+    }
+
+    fn recent_snapshot(&self) -> Option<Caption> {
+        let latest = self.snapshots().last();
+        let snapshot = latest.filter(|snapshot| self.at.since(snapshot.at) < RECENT)?;
+        let (follower, index) = (name(snapshot.replica), snapshot.index);
+        let reason = format!(
+            "The leader had compacted the entries that {follower} was missing. One InstallSnapshot message replaces the log up to index {index}."
+        );
+        let headline = format!("{follower} has installed a snapshot");
+        Some(Caption::new(Tone::Good, headline, reason))
     }
 
     fn supporters(&self, election: &Election, candidate: u32) -> u16 {

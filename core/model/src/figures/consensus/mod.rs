@@ -86,6 +86,9 @@ pub struct Member {
     pub last_index: u32,
     /// Its commit index.
     pub commit_index: u32,
+    /// The last index of the latest snapshot that it has installed from a leader.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot_index: Option<u32>,
 }
 
 /// A message in flight.
@@ -224,6 +227,7 @@ fn message_label(kind: MessageKind) -> (&'static str, Tone) {
         MessageKind::Denied => ("vote denied", Tone::Bad),
         MessageKind::Mismatch | MessageKind::Overtaken => ("reject", Tone::Bad),
         MessageKind::Entries => ("AppendEntries", Tone::Plain),
+        MessageKind::Snapshot => ("InstallSnapshot", Tone::Busy),
         MessageKind::Acknowledge => ("ack", Tone::Plain),
         other => (other.word(), Tone::Plain),
     }

@@ -24,7 +24,7 @@ pub(super) fn term_of(plan: &Plan, process: u32) -> &'static str {
     machine.map_or("term", |machine| machine.term())
 }
 
-/// Another role, or entries that are dropped; what is told by messages is left to them.
+/// Another role, dropped entries or an installed snapshot; what is told by messages is left to them.
 pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Became { role, term } => {
@@ -35,6 +35,7 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
         Observed::Truncated { after } => {
             Some((format!("truncates its log after index {after}"), false))
         }
+        Observed::Installed { .. } => Some((observation.what.says()?, false)),
         _ => None,
     }
 }

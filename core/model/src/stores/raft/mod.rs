@@ -12,6 +12,7 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftWithLease;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Transition};
 use serde_json::json;
@@ -63,7 +64,7 @@ impl StoreMode for Raft {
             Reads::LeaderLocal => {
                 Some("the leader serves reads locally, so a deposed leader can return stale values")
             }
-            Reads::ReadIndex => None,
+            Reads::ReadIndex | Reads::Lease => None,
             Reads::Any => {
                 Some("any replica serves reads, so a lagging replica can return stale values")
             }
@@ -99,7 +100,7 @@ impl StoreMode for Raft {
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {
-        Arc::new(Parameters {
+        let parameters = Parameters {
             election_min: self.election_timeout,
             election_max: self.election_timeout + self.election_spread,
             heartbeat: self.heartbeat,
@@ -109,7 +110,7 @@ impl StoreMode for Raft {
             in_flight: self.in_flight,
             read_mode: match self.reads {
                 Reads::LeaderLocal => ReadMode::LeaderLocal,
-                Reads::ReadIndex => ReadMode::ReadIndex,
+                Reads::ReadIndex | Reads::Lease => ReadMode::ReadIndex,
                 Reads::Any => ReadMode::Any,
                 Reads::Causal => ReadMode::Causal,
             },
@@ -122,7 +123,13 @@ impl StoreMode for Raft {
             own_entry_first: true,
             learners: self.learners,
             snapshot_after: self.snapshot_after,
-        })
+        };
+        if self.reads == Reads::Lease {
+            let duration = self.election_timeout.scaled(1.0 / self.drift_bound);
+            Arc::new(RaftWithLease::new(parameters, duration))
+        } else {
+            Arc::new(parameters)
+        }
     }
 }
 

@@ -4,27 +4,43 @@
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    MetricDefinition, Observer, Shown, TimelineDefinition, VerdictDefinition, no_note,
+    Facts, MetricDefinition, Observer, Shown, TimelineDefinition, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::consensus::raft::Parameters;
 
 use super::{groups, majorities};
 use crate::stores::leadership::{InvariantChecker, judge};
 
 /// Raft groups.
 pub(in crate::stores) const RAFT: Observer = Observer {
-    metrics: &[MetricDefinition {
-        id: "two_majorities",
-        name: "Split-brain time",
-        unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
-        line: None,
-        text: "Time during which two disjoint sets of replicas each formed a majority under the membership configuration that they were using. Both sets could elect a leader and commit writes.",
-        applies: majorities::is_there,
-        measure: majorities::split_time,
-        note: no_note,
-    }],
+    metrics: &[
+        MetricDefinition {
+            id: "two_majorities",
+            name: "Split-brain time",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::First,
+            line: None,
+            text: "Time during which two disjoint sets of replicas each formed a majority under the membership configuration that they were using. Both sets could elect a leader and commit writes.",
+            applies: majorities::is_there,
+            measure: majorities::split_time,
+            note: no_note,
+        },
+        MetricDefinition {
+            id: "snapshots_installed",
+            name: "Snapshots installed",
+            unit: Unit::Count,
+            better: Better::Neither,
+            shown: Shown::Later,
+            line: None,
+            text: "Number of snapshots that Raft followers installed during the run. A leader sends a snapshot when it has already compacted the log entries that a follower is missing.",
+            applies: takes_snapshots,
+            measure: |facts| Some(snapshots_installed(facts) as f64),
+            note: no_note,
+        },
+    ],
     verdicts: &[
         VerdictDefinition {
             id: "log-matching",
@@ -45,6 +61,18 @@ pub(in crate::stores) const RAFT: Observer = Observer {
     }],
     ..Observer::NONE
 };
+
+fn takes_snapshots(plan: &Plan) -> bool {
+    let mut groups = plan.nodes_with::<Parameters>();
+    groups.any(|(_, parameters)| parameters.snapshot_after.is_some())
+}
+
+fn snapshots_installed(facts: &Facts<'_>) -> usize {
+    groups(facts.plan)
+        .flat_map(|group| facts.observations_of(group))
+        .filter(|seen| matches!(seen.what, Observed::Installed { .. }))
+        .count()
+}
 
 /// True if a Raft group begins with that process.
 fn is_group(plan: &Plan, first: u32) -> bool {

@@ -21,6 +21,9 @@ declare! {
         check_quorum: bool = false, @fixed;
         /// Read mode: which replicas serve reads, and with which guarantee.
         reads: Reads = Reads::ReadIndex, @fixed;
+        /// With `lease` reads, the clock drift that the lease tolerates: the ratio of the fastest clock's rate to the slowest clock's
+        /// rate. The lease lasts `election_timeout` divided by this bound.
+        drift_bound: f64 = 1.1, in 1.0..=100.0, @fixed;
         /// Maximum number of log entries per message.
         batch: u32 = 64, in 1.0..=10_000.0, @fixed;
         /// Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch.
@@ -86,5 +89,8 @@ choices! {
         Any = "any",
         /// Any replica that has applied everything the client has read or written (causal consistency).
         Causal = "causal",
+        /// The leader reads its local state while it holds a lease, which heartbeats renew, and uses `read-index` otherwise. Reads
+        /// are linearizable only while clock drift stays within `drift_bound`.
+        Lease = "lease",
     }
 }

@@ -1,6 +1,8 @@
 //! Groups in whole systems: what is observed of them is enough to see what Raft promises kept, and broken.
 
+mod lease;
 mod members;
+mod snapshots;
 
 use std::sync::Arc;
 

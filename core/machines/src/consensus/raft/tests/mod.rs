@@ -4,6 +4,7 @@ mod cluster;
 mod dialogue;
 mod exhaustive;
 mod invariants;
+mod lease;
 mod membership;
 mod random;
 mod reads;

@@ -1,0 +1,96 @@
+//! Lease reads: the leader serves reads locally while no other leader can exist (dissertation, section 6.4.1).
+//!
+//! ```text
+//! leader     round r starts     a majority has replied         lease ends
+//!            |------------------|==== local reads =============|
+//! follower         |---- ignores RequestVote for `election_min` ----|
+//!                  receives round r
+//! ```
+//!
+//! The lease counts from the start of the round, before any follower received it. Every election needs a vote from the majority that
+//! replied, so the lease is safe if it ends before their `election_min` does. Each replica measures on its own clock: the lease must
+//! be at most `election_min` divided by the ratio of the fastest clock's rate to the slowest. Without a lease, reads use `ReadIndex`.
+
+use std::collections::VecDeque;
+
+use netsplit_base::time::{Instant, Span};
+
+use super::super::StateMachine;
+use super::{Input, Raft, RaftMessage, Role};
+
+/// A replica's lease settings and volatile lease state.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Lease {
+    duration: Span,
+    /// True from a restart until the first input.
+    has_restarted: bool,
+    /// The latest round that this leader has started. Round 0 counts as confirmed without a reply, so it grants no lease.
+    latest_round: u64,
+    /// Rounds whose lease has not expired, oldest first, with their expiry by the local clock.
+    rounds: VecDeque<(u64, Instant)>,
+}
+
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
+    /// Enables lease reads in the modes [`ReadIndex`](super::ReadMode::ReadIndex) and [`Causal`](super::ReadMode::Causal). Call it
+    /// after [`Raft::recover`], on every replica of the group.
+    ///
+    /// Reads stay linearizable if no clock runs more than `election_min / duration` times as fast as the leader's clock.
+    #[must_use]
+    pub fn with_lease(mut self, duration: Span) -> Self {
+        self.lease = Some(Lease {
+            duration,
+            has_restarted: self.term() > 0,
+            latest_round: 0,
+            rounds: VecDeque::new(),
+        });
+        self
+    }
+
+    /// Before a step: drops expired rounds. After a restart, the replica assumes that it has just granted a lease, because it
+    /// has forgotten when it last heard from a leader.
+    pub(super) fn expire_lease(&mut self, now: Instant) {
+        let Some(lease) = &mut self.lease else {
+            return;
+        };
+        if std::mem::take(&mut lease.has_restarted) {
+            self.volatile.heard_at = Some(now);
+        }
+        let expired = lease.rounds.partition_point(|(_, expiry)| *expiry <= now);
+        lease.rounds.drain(..expired);
+    }
+
+    /// After a step: records the round that the step has started, if any.
+    pub(super) fn record_lease_round(&mut self, now: Instant) {
+        let Some(lease) = &mut self.lease else {
+            return;
+        };
+        let round = self.leading.waiting.round();
+        if self.volatile.role != Role::Leader {
+            lease.rounds.clear();
+        } else if round > lease.latest_round {
+            lease.rounds.push_back((round, now + lease.duration));
+        }
+        lease.latest_round = round;
+    }
+
+    /// True if a majority has confirmed a round whose lease has not expired, and the leader's state is up to date.
+    pub(super) fn holds_lease(&self) -> bool {
+        let oldest = self.lease.as_ref().and_then(|lease| lease.rounds.front());
+        oldest.is_some_and(|(round, _)| {
+            *round <= self.confirmed_round() && self.knows_what_is_committed()
+        })
+    }
+
+    /// True for a vote request that arrives while a leader may hold a lease. The replica neither votes nor adopts the candidate's
+    /// term (dissertation, section 4.2.3).
+    pub(super) fn is_blocked_by_lease(&self, now: Instant, input: &Input<C, S, R>) -> bool {
+        let is_vote_request = matches!(
+            input,
+            Input::Received {
+                message: RaftMessage::RequestVote { .. },
+                ..
+            }
+        );
+        self.lease.is_some() && is_vote_request && self.hears_leader(now)
+    }
+}

@@ -1,0 +1,98 @@
+//! Lease reads, with a lease of 100 ms and a minimum election timeout of 150 ms.
+
+use netsplit_base::time::{Instant, Span};
+
+use super::super::{Appended, Effects, Input, RaftMessage, Timer};
+use super::transitions::{answers, append, at, follower, from, leader};
+use super::{Happening, Journal, Replica};
+
+const LEASE: Span = Span::from_millis(100);
+
+fn step_at(replica: &mut Replica, millis: u64, input: Happening) -> Effects<u32, Journal, u64> {
+    let mut out = Vec::new();
+    replica.step(Instant::ZERO + Span::from_millis(millis), input, &mut out);
+    out
+}
+
+fn reply(appended: Appended, round: u64) -> Happening {
+    let message = RaftMessage::AppendEntriesReply {
+        term: 1,
+        appended,
+        round,
+    };
+    from(1, message)
+}
+
+/// The leader of term 1, which has committed its no-op and starts round 1 at 50 ms.
+fn heartbeating() -> Replica {
+    let mut replica = leader(0, &[]).with_lease(LEASE);
+    step_at(&mut replica, 0, Input::Persisted { records: 1 });
+    step_at(&mut replica, 0, reply(Appended::Matched { index: 1 }, 0));
+    assert_eq!(replica.commit_index(), 1);
+    step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
+    replica
+}
+
+fn reads_locally(replica: &Replica, millis: u64) -> bool {
+    let read = Input::Read {
+        request: 1,
+        query: (),
+        seen: 0,
+    };
+    !answers(&step_at(&mut replica.clone(), millis, read)).is_empty()
+}
+
+fn votes(replica: &mut Replica, millis: u64) -> bool {
+    let request = RaftMessage::RequestVote {
+        term: 9,
+        last_log: at(8, 8),
+    };
+    step_at(replica, millis, from(2, request));
+    assert_eq!(replica.term() == 9, replica.voted_for() == Some(2));
+    replica.term() == 9
+}
+
+#[test]
+fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
+    let mut replica = heartbeating();
+    assert!(!reads_locally(&replica, 60));
+    step_at(&mut replica, 90, reply(Appended::Matched { index: 1 }, 1));
+    // An unconfirmed heartbeat extends nothing: the lease ends at 50 + 100 ms.
+    step_at(&mut replica, 100, Input::Timer(Timer::Heartbeat));
+    assert!(reads_locally(&replica, 149));
+    assert!(!reads_locally(&replica, 150));
+    step_at(&mut replica, 160, reply(Appended::Matched { index: 1 }, 2));
+    assert!(reads_locally(&replica, 199));
+    assert!(!reads_locally(&replica, 200));
+}
+
+#[test]
+fn a_lease_needs_a_committed_entry_of_the_term() {
+    let mut replica = leader(0, &[]).with_lease(LEASE);
+    step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
+    step_at(&mut replica, 60, reply(Appended::Matched { index: 0 }, 1));
+    assert!(!reads_locally(&replica, 70));
+}
+
+#[test]
+fn a_reply_to_an_earlier_term_confirms_no_round() {
+    let mut replica = heartbeating();
+    step_at(&mut replica, 60, reply(Appended::Stale, 7));
+    assert!(!reads_locally(&replica, 70));
+}
+
+#[test]
+fn a_follower_ignores_candidates_for_an_election_timeout() {
+    let mut replica = follower(0, &[]).with_lease(LEASE);
+    step_at(&mut replica, 10, from(1, append(1, at(0, 0), &[], 0)));
+    assert!(!votes(&mut replica, 159));
+    assert!(votes(&mut replica, 160));
+}
+
+#[test]
+fn a_restarted_replica_honours_the_lease_that_it_may_have_granted() {
+    assert!(votes(&mut follower(0, &[]).with_lease(LEASE), 10));
+    let mut restarted = follower(1, &[1]).with_lease(LEASE);
+    assert!(!votes(&mut restarted, 10));
+    assert!(votes(&mut restarted, 160));
+}
