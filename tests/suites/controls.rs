@@ -65,12 +65,16 @@ fn the_present_value_of_a_control_changes_nothing() {
     for preset in presets::all() {
         let document = preset.document();
         let states = controls(&document, &document);
-        assert_eq!(
-            states.len(),
-            document.scenario().expect("a preset").controls.len(),
-            "{}",
-            preset.id
-        );
+        for control in document.scenario().expect("a preset").controls {
+            let is_shown = states.iter().any(|state| state.name == control.name);
+            let is_conditional = !control.when.is_empty();
+            assert!(
+                is_shown || is_conditional,
+                "{}: {}",
+                preset.id,
+                control.name
+            );
+        }
         for control in states {
             assert_eq!(
                 control.text, control.original,

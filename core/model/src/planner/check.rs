@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::calls;
 use crate::link::is_reserved;
 use crate::node_kinds;
-use crate::scenario::{Control, Scenario, kind_of, may_set};
+use crate::scenario::{Control, Scenario, kind_of, may_set, unmet_condition};
 
 /// The most nodes that a scenario may have.
 const NODES: usize = 200;
@@ -327,7 +327,12 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
     let lost = own
         .filter(|target| !leads(target))
         .chain(patched.filter(|target| !may_set(scenario, target)));
-    for target in lost {
+    // The parameters of a hidden control need not exist.
+    let is_active =
+        control.when.is_empty() || unmet_condition(control, &scenario.write()).is_none();
+    let conditions = control.when.keys();
+    let unknown = conditions.filter(|target| !may_set(scenario, target));
+    for target in lost.filter(|_| is_active).chain(unknown) {
         let target = shorten(target);
         issues.add(
             &path.child("path"),

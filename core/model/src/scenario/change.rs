@@ -12,11 +12,6 @@ use super::{Document, apply};
 /// # Errors
 /// Everything that is wrong with the scenario, or each setting that is refused.
 pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Document, Issues> {
-    let typed = |value: &Value| {
-        value
-            .as_str()
-            .map_or_else(|| value.to_string(), str::to_owned)
-    };
     let settings: Vec<_> = set
         .iter()
         .map(|(name, value)| (name.clone(), typed(value)))
@@ -24,6 +19,13 @@ pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Doc
     let mut changed = document.clone();
     change(&mut changed, &settings)?;
     Ok(changed)
+}
+
+/// A JSON value as a user would type it.
+pub(super) fn typed(value: &Value) -> String {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned)
 }
 
 /// Applies settings, each a name and a value as typed, in this order. One that only another makes possible may

@@ -6,6 +6,7 @@ use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::change::typed;
 use super::document::get;
 use super::parameter::{self, find, read, write};
 use super::typed::{parse, print, within};
@@ -93,12 +94,27 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
         return Vec::new();
     };
     let (now_full, then_full) = (now.write(), then.write());
-    let states = now.controls.iter().map(|control| {
+    let is_active = |control: &&Control| unmet_condition(control, &now_full).is_none();
+    let states = now.controls.iter().filter(is_active).map(|control| {
         let text = current(control, &now, &now_full);
-        let original = current(control, &then, &then_full);
+        let mut original = current(control, &then, &then_full);
+        if original.is_empty() && !control.when.is_empty() {
+            original = control.default.as_ref().map_or_else(|| text.clone(), typed);
+        }
         state(control, &now, &now_full, text, original)
     });
     states.flatten().collect()
+}
+
+/// Describes the first condition in a control's `when` that the written scenario does not meet.
+pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String> {
+    control.when.iter().find_map(|(path, wanted)| {
+        let found = get(full, path).unwrap_or(&Value::Null);
+        (!has(found, wanted)).then(|| {
+            let (wanted, found) = (typed(wanted), typed(found));
+            format!("expected {path} to be {wanted}, found {found}; this control has no effect otherwise")
+        })
+    })
 }
 
 /// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
@@ -124,6 +140,10 @@ fn apply_control(
         path: control.name.clone(),
         problem,
     };
+    let full = scenario.write();
+    if let Some(problem) = unmet_condition(control, &full) {
+        return Err(refuse(problem));
+    }
     let labels = labels_of(control, scenario);
     let is_option = control
         .options
@@ -151,13 +171,11 @@ fn apply_control(
                     netsplit_base::params::shorten(text)
                 ))
             })?;
-        let full = scenario.write();
         return option
             .set
             .iter()
             .try_for_each(|(path, value)| write(document, &full, path, value.clone()));
     }
-    let full = scenario.write();
     let value = typed_value(control, scenario, &full, text).map_err(refuse)?;
     let mut paths = control.path.iter().chain(&control.also);
     paths.try_for_each(|path| write(document, &full, path, value.clone()))

@@ -36,8 +36,11 @@ declare! {
         step: Option<Value> = None;
         /// Name of another control whose value is the upper bound of this control.
         at_most: Option<String> = None;
-        /// Initial value of a control with a template. This value also determines the control's
-        /// unit.
+        /// Parameter values, keyed by path, that the control depends on. While any of them differs, the control is hidden and
+        /// cannot be set.
+        when: BTreeMap<String, Value> = BTreeMap::new();
+        /// Initial value of a control with a template, where it also determines the unit, or of a control whose parameter
+        /// exists only under `when`.
         default: Option<Value> = None;
         /// The standard slider that this control replaces, so that the page shows one slider instead of two.
         replaces: Option<StandardSlider> = None;

@@ -38,7 +38,7 @@ pub use call::{
 };
 pub use change::{change, changed};
 pub use control::{ControlState, Editor, apply, controls};
-pub(crate) use control::{kind_of, may_set};
+pub(crate) use control::{kind_of, may_set, unmet_condition};
 pub use document::{Document, LONGEST};
 pub use fault::{
     Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,

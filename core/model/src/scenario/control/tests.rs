@@ -80,3 +80,37 @@ fn what_is_not_allowed_is_refused_and_changes_nothing() {
         assert_eq!(changed, document());
     }
 }
+
+#[test]
+fn a_conditional_control_exists_only_under_its_condition() {
+    let original = crate::presets::find("consistency-spectrum")
+        .unwrap()
+        .document();
+    let bound = |document: &Document| {
+        let mut all = controls(document, &original).into_iter();
+        let found = all.find(|state| state.name == "bound");
+        found.map(|state| (state.text, state.original))
+    };
+    let mut document = original.clone();
+    assert_eq!(bound(&document), None);
+    let refused = apply(&mut document, "bound", "1s").unwrap_err().problem;
+    assert!(
+        refused.contains("reads to be bounded, found read-index"),
+        "{refused}"
+    );
+
+    for model in ["bounded staleness", "bounded, by versions too"] {
+        apply(&mut document, "model", model).unwrap();
+        apply(&mut document, "bound", "1s").unwrap();
+        assert_eq!(bound(&document), Some(("1s".into(), "500ms".into())));
+        assert_eq!(controls(&document, &original)[0].text, model);
+    }
+    let mut link = crate::link::Link::open("lab=consistency-spectrum", "");
+    link.document = document.clone();
+    let arrived = crate::link::Link::follow(&link.address()).unwrap();
+    assert!(link.address().contains("&bound=1s"), "{}", link.address());
+    assert_eq!(arrived.document.scenario(), document.scenario());
+
+    apply(&mut document, "model", "causal").unwrap();
+    assert_eq!(bound(&document), None);
+}
