@@ -13,6 +13,8 @@ const NOW_AND_THEN: u64 = 256;
 const TASK: u64 = 136;
 /// A call that somebody waits for.
 const CALL: u64 = 208;
+/// The lineage of an ended call, with its share of a B-tree node.
+const LINEAGE: u64 = 32;
 /// An event to come, or one that waits at a process that stands still.
 const EVENT: u64 = 72;
 /// A message that a stream keeps while its link is cut.
@@ -46,6 +48,7 @@ impl Simulation {
         self.recorder.memory()
             + self.tasks.len() as u64 * TASK
             + self.calls.len() as u64 * CALL
+            + self.calls.ended_lineage_count() * LINEAGE
             + (self.queue.len() as u64 + self.faults.held_count()) * EVENT
             + self.transport.held_count() * HELD
             + self.transport.payload_count() * LETTER

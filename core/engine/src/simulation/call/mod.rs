@@ -292,9 +292,22 @@ impl Simulation {
         }
     }
 
+    /// Removes a call. Its requests may still be in flight, and must be recognised as attempts of the same operation.
+    #[inline]
+    fn remove_call(&mut self, id: CallId, outcome: Outcome) -> Option<Call> {
+        let call = self.calls.remove(id)?;
+        // A sampled run counts no duplicate writes. It needs the lineage only to draw the failures of events.
+        if self.calls.may_repeat()
+            && (self.recorder.keeps_all() || call.context.verb == Verb::Event)
+        {
+            self.calls.keep_lineage(id, &call, outcome);
+        }
+        Some(call)
+    }
+
     /// A call has ended: its caller learns how, or gets what stands in for an answer.
     fn end(&mut self, id: CallId, outcome: Outcome, value: u32) {
-        let Some(call) = self.calls.remove(id) else {
+        let Some(call) = self.remove_call(id, outcome) else {
             return;
         };
         if call.is_pending() {
@@ -379,7 +392,7 @@ impl Simulation {
     /// A process is gone, and with it the calls that it waited for.
     pub(super) fn drop_calls_of(&mut self, process: u32) {
         for id in self.calls.take_ids_of(process) {
-            let Some(call) = self.calls.remove(id) else {
+            let Some(call) = self.remove_call(id, Outcome::Refused) else {
                 continue;
             };
             if let Caller::Gate(_) = call.caller {

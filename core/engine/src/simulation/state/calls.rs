@@ -33,17 +33,24 @@ pub(crate) struct Calls {
     cancellable: BTreeMap<TaskId, Vec<CallId>>,
     /// Results that drivers have not received yet.
     results: VecDeque<OutboundResult>,
+    /// The lineage of each ended call whose request may still arrive. A packet has no room for it.
+    ended_lineages: BTreeMap<CallId, Fortune>,
     may_repeat: bool,
+    /// True if any link delivers packets twice.
+    may_duplicate: bool,
 }
 
 impl Calls {
     pub(crate) fn new(plan: &Plan) -> Self {
+        let mut profiles = plan.settings.iter().flat_map(|settings| &settings.profiles);
         Self {
             all: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
             cancellable: BTreeMap::new(),
             results: VecDeque::new(),
+            ended_lineages: BTreeMap::new(),
             may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),
+            may_duplicate: profiles.any(|profile| profile.duplicate > 0.0),
         }
     }
 
@@ -92,8 +99,25 @@ impl Calls {
     /// The random key that all attempts of a request's operation share.
     #[inline]
     pub(crate) fn lineage_of(&self, request: &Request) -> Fortune {
-        let call = self.all.get(request.call).filter(|_| self.may_repeat);
-        call.map_or(request.fortune, Call::lineage)
+        if !self.may_repeat {
+            return request.fortune;
+        }
+        let lineage = self.all.get(request.call).map(Call::lineage);
+        let lineage = lineage.or_else(|| self.ended_lineages.get(&request.call).copied());
+        lineage.unwrap_or(request.fortune)
+    }
+
+    /// Keeps the lineage of a removed call, unless its only request is known to have arrived.
+    #[inline]
+    pub(crate) fn keep_lineage(&mut self, id: CallId, call: &Call, outcome: Outcome) {
+        let has_arrived = call.attempt == 1 && outcome.is_settled() && !self.may_duplicate;
+        if call.attempt > 0 && !has_arrived && call.lineage() != call.context.fortune {
+            self.ended_lineages.insert(id, call.lineage());
+        }
+    }
+
+    pub(crate) fn ended_lineage_count(&self) -> u64 {
+        self.ended_lineages.len() as u64
     }
 
     /// True if the caller still waits for the attempt that sent this request.
