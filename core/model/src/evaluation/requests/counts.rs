@@ -11,7 +11,7 @@ pub(super) struct Counts {
     pub(super) ended: u64,
     /// Those that ended with an answer.
     successes: u64,
-    /// Those that ended with all that was asked for.
+    /// Those that ended with a complete response: a success without a fallback, or a declined transaction.
     pub(super) full: u64,
     /// Those that a fallback had a part in.
     fallbacks: u64,
@@ -33,7 +33,8 @@ impl Derived for Counts {
             counts.all += 1;
             counts.ended += u64::from(request.outcome.is_some());
             counts.successes += u64::from(request.is_success());
-            counts.full += u64::from(request.is_full());
+            counts.full +=
+                u64::from(request.is_full() || request.outcome == Some(Outcome::Declined));
             counts.fallbacks += u64::from(request.outcome == Some(Outcome::Fallback));
         }
         for count in [

@@ -55,7 +55,7 @@ const METRICS: [MetricDefinition; 20] = [
         better: Better::Higher,
         shown: Shown::First,
         line: Some(("answers", "success")),
-        text: "Requests per second that succeeded without a fallback, in the measurement window.",
+        text: "Requests per second that succeeded without a fallback, in the measurement window. A declined transaction, such as a payment with insufficient funds, is a correct response and counts.",
         applies: always,
         measure: goodput,
         note: no_note,
@@ -281,7 +281,7 @@ const METRICS: [MetricDefinition; 20] = [
     },
 ];
 
-/// Requests a second that ended with all that was asked for.
+/// Requests per second that got a complete response.
 pub(super) fn goodput(facts: &Facts<'_>) -> Option<f64> {
     facts.rate(facts.get::<Counts>().full)
 }

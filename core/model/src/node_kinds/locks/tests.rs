@@ -59,6 +59,19 @@ fn one_pays_while_the_other_waits() {
     assert!((0.025..0.040).contains(&wait), "{wait}");
 }
 
+/// The accounts are empty, so each of the 50 payments per second is correctly declined.
+#[test]
+fn a_declined_payment_counts_towards_goodput() {
+    let document = payments(&[
+        ("nodes.shop.handlers.any", json!([{ "call": "payments" }])),
+        ("nodes.bank.values", json!({ "balance": 0, "paid": 100 })),
+        ("workload.users.arrivals", json!("constant")),
+    ]);
+    let run = run(&document, 1).unwrap();
+    assert_eq!(run.ended(Outcome::Success), 0);
+    assert!((value(&run, "goodput") - 50.0).abs() < 0.2);
+}
+
 #[test]
 fn without_a_lock_both_pay() {
     let mut document = payments(&[]);
