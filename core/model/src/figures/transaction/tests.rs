@@ -1,9 +1,23 @@
 use super::*;
 use crate::replay::Replay;
+use crate::scenario::apply;
 use crate::{presets, runner};
 
 fn figures<const N: usize>(lab: &str, id: &str, instants: [f64; N]) -> [Transaction; N] {
-    let run = runner::run(&presets::find(lab).unwrap().document(), 1).unwrap();
+    figures_with(lab, &[], id, instants)
+}
+
+fn figures_with<const N: usize>(
+    lab: &str,
+    settings: &[(&str, &str)],
+    id: &str,
+    instants: [f64; N],
+) -> [Transaction; N] {
+    let mut document = presets::find(lab).unwrap().document();
+    for (name, value) in settings {
+        apply(&mut document, name, value).unwrap();
+    }
+    let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan, run.recording);
     instants.map(
         |at| match replay.figure(id, Instant::from_secs(at)).unwrap().body {
@@ -52,4 +66,37 @@ fn an_order_stays_open_when_its_event_is_lost() {
     let inventory = state.lanes.iter().find(|lane| lane.name == "Inventory");
     assert!(inventory.unwrap().states.is_empty());
     assert!(state.now.is_some());
+}
+
+/// Inventory rejects the third step, so the second step is compensated and then the first.
+#[test]
+fn an_order_saga_compensates_in_reverse_order() {
+    let settings = [("saga", "order"), ("nodes.b.refuse", "100%")];
+    let [state] = figures_with("saga-orchestration", &settings, "transaction", [5.99]);
+    let receivers = |label: &str| -> Vec<&str> {
+        let arrows = state.arrows.iter().filter(|one| one.label == label);
+        let lanes = arrows.map(|one| &state.lanes[one.to.0 as usize]);
+        lanes.map(|lane| lane.name.as_str()).collect()
+    };
+    let steps = ["Order", "Payment (A)", "Inventory (B)"];
+    assert_eq!(receivers("execute"), steps);
+    assert_eq!(receivers("compensate"), ["Payment (A)", "Order"]);
+}
+
+/// Payment declines each order after 100 ms. Inventory has reserved the item by then, and releases it.
+#[test]
+fn inventory_publishes_its_reservation_and_its_release() {
+    let settings = [
+        ("declined", "100%"),
+        ("refused", "0%"),
+        ("rate", "5/s"),
+        ("workload.users.arrivals", "constant"),
+        ("nodes.payment.work", "100ms"),
+        ("nodes.inventory.work", "1ms"),
+    ];
+    let [state] = figures_with("saga-choreography", &settings, "transaction", [5.99]);
+    let arrows = state.arrows.iter();
+    let published = arrows.filter(|one| state.lanes[one.from.0 as usize].name == "Inventory");
+    let topics: Vec<_> = published.map(|one| one.label.as_str()).collect();
+    assert_eq!(topics, ["inventory-reserved", "inventory-released"]);
 }
