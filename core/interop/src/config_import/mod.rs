@@ -78,19 +78,20 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
         let found = text.len();
         return Err(format!("expected at most {LONGEST} bytes, found {found}").into());
     }
-    let format = options.format.unwrap_or(Format::Envoy);
-    let (reader, documents) = match format {
-        Format::Envoy => (&envoy::READER, yaml::read(text)?),
-        Format::Istio => (&istio::READER, yaml::read(text)?),
-        Format::Grpc => (&grpc::READER, yaml::read(text)?),
-        Format::Resilience4j => (&resilience4j::READER, yaml::read(text)?),
-        Format::Polly => (&polly::READER, vec![polly::tree(text)]),
+    let format = match options.format {
+        Some(format) => format,
+        None if resilience4j::is_match(text) => Format::Resilience4j,
+        None if polly::is_match(text) => Format::Polly,
+        None => Format::Envoy,
     };
     let notes = Notes::default();
-    let mut found = BTreeMap::new();
-    for document in &documents {
-        walk(document, &mut Vec::new(), "", reader, &mut found, &notes);
-    }
+    let found = match format {
+        Format::Envoy => scan(text, &envoy::READER, &notes)?,
+        Format::Istio => scan(text, &istio::READER, &notes)?,
+        Format::Grpc => scan(text, &grpc::READER, &notes)?,
+        Format::Resilience4j => resilience4j::read(text, options, &notes)?,
+        Format::Polly => polly::read(text, options, &notes)?,
+    };
     let fitted = found.into_iter().map(|(name, Found(value))| {
         let fitted = fitted(value, &notes);
         (name, fitted)
@@ -110,6 +111,14 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
         policies,
         notes: notes.said(),
     })
+}
+
+fn scan(text: &str, reader: &Reader, notes: &Notes) -> Result<BTreeMap<String, Found>, Refusal> {
+    let mut found = BTreeMap::new();
+    for document in &yaml::read(text)? {
+        walk(document, &mut Vec::new(), "", reader, &mut found, notes);
+    }
+    Ok(found)
 }
 
 /// Reads a place and all below it. Nesting is limited where the text is read.

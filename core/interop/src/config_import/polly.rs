@@ -4,17 +4,40 @@ use netsplit_base::params::{Rate, Share};
 use netsplit_base::time::Span;
 use serde_json::{Map, Value, json};
 
-use super::Reader;
-use super::fields::{Fields, Found, of_status};
+use super::ImportOptions;
+use super::fields::{Fields, Found, Notes, of_status};
+use crate::input::Refusal;
+use std::collections::BTreeMap;
 
-pub(super) const READER: Reader = Reader {
-    owner: |keys, _| match keys {
-        [name] => Some((*name).to_owned()),
-        _ => None,
-    },
-    read,
-    others: &[],
-};
+/// Whether the text is Polly configuration.
+pub(super) fn is_match(text: &str) -> bool {
+    text.contains("Polly")
+}
+
+/// The call policies by name.
+pub(super) fn read(
+    text: &str,
+    _: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let mut found = BTreeMap::new();
+    let pipelines = tree(text);
+    let mut open = vec![(Vec::new(), &pipelines)];
+    while let Some((keys, value)) = open.pop() {
+        let Value::Object(map) = value else { continue };
+        let mut fields = Fields::new(map, keys.join("."), notes);
+        let name = keys.first().copied().unwrap_or("");
+        policy(
+            &keys,
+            &mut fields,
+            found.entry(name.to_owned()).or_default(),
+        );
+        for (key, value) in fields.left() {
+            open.push(([&keys[..], &[key]].concat(), value));
+        }
+    }
+    Ok(found)
+}
 
 /// Pipelines by their names, each with its strategies: `{"shop->db": {"Retry": {"Delay": "2s"}}}`.
 pub(super) fn tree(text: &str) -> Value {
@@ -135,7 +158,7 @@ fn plain_value(code: &str) -> Value {
     Value::from(time.unwrap_or_else(|| code.to_owned()))
 }
 
-fn read(keys: &[&str], fields: &mut Fields<'_>, call: &mut Found) {
+fn policy(keys: &[&str], fields: &mut Fields<'_>, call: &mut Found) {
     let [_, strategy] = keys else { return };
     match *strategy {
         "Timeout" => time(fields, "timeout", call),

@@ -2,16 +2,43 @@
 
 use netsplit_base::params::Share;
 use netsplit_base::time::Span;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-use super::Reader;
-use super::fields::{Fields, Found};
+use super::ImportOptions;
+use super::fields::{Fields, Found, Notes};
+use crate::input::Refusal;
+use std::collections::BTreeMap;
 
-pub(super) const READER: Reader = Reader {
-    owner,
-    read,
-    others: &[],
-};
+/// Whether the text is resilience4j configuration.
+pub(super) fn is_match(text: &str) -> bool {
+    text.contains("resilience4j")
+}
+
+/// The call policies by name.
+pub(super) fn read(
+    text: &str,
+    _: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let mut found = BTreeMap::new();
+    let mut open: Vec<_> = Vec::new();
+    let documents = crate::input::yaml::read(text)?;
+    open.extend(documents.iter().map(|value| (Vec::new(), value)));
+    while let Some((keys, value)) = open.pop() {
+        let Value::Object(map) = value else { continue };
+        let mut fields = Fields::new(map, keys.join("."), notes);
+        let name = instance(&keys).map_or("", |(_, name)| name);
+        policy(
+            &keys,
+            &mut fields,
+            found.entry(name.to_owned()).or_default(),
+        );
+        for (key, value) in fields.left() {
+            open.push(([&keys[..], &[key]].concat(), value));
+        }
+    }
+    Ok(found)
+}
 
 /// Keys below which instances stand.
 const PLACES: [&str; 2] = ["instances", "configs"];
@@ -25,11 +52,7 @@ fn instance<'a>(keys: &[&'a str]) -> Option<(&'a str, &'a str)> {
     }
 }
 
-fn owner(keys: &[&str], _: &Map<String, Value>) -> Option<String> {
-    instance(keys).map(|(_, name)| name.to_owned())
-}
-
-fn read(keys: &[&str], fields: &mut Fields<'_>, call: &mut Found) {
+fn policy(keys: &[&str], fields: &mut Fields<'_>, call: &mut Found) {
     match instance(keys).map(|(module, _)| module) {
         Some("circuitbreaker") => breaker(fields, call),
         Some("retry") => retry(fields, call),
