@@ -3,6 +3,7 @@
 mod check;
 mod completions;
 mod guidance;
+mod import;
 mod limits;
 mod search;
 mod seeds;
@@ -23,6 +24,7 @@ use crate::{REFUSED, output, source};
 pub(crate) use check::Check;
 pub(crate) use completions::Completions;
 pub(crate) use guidance::{Guide, Lint, New};
+pub(crate) use import::Import;
 pub(crate) use limits::{max_events, run_limits};
 pub(crate) use search::{Inevitable, Search};
 pub(crate) use seeds::{Compare, Output, Sweep, Values};
@@ -306,29 +308,6 @@ pub(crate) struct Export {
     /// Target product: envoy, istio, grpc, resilience4j or polly.
     #[arg(long = "as", value_name = "PRODUCT")]
     pub(crate) product: Format,
-}
-
-/// Reads configuration of a product as policies of calls.
-#[derive(Args)]
-#[command(after_help = "\
-Accepts complete configuration files or fragments. Unsupported settings are reported.
-
-Examples:
-  netsplit import envoy.yaml --as envoy
-  netsplit import application.yaml --as resilience4j --into mine.json --call 'shop->carts' > tuned.json")]
-pub(crate) struct Import {
-    /// The configuration file, or - for standard input.
-    #[arg(value_name = "FILE|-")]
-    pub(crate) file: String,
-    /// Source product: envoy, istio, grpc, resilience4j or polly.
-    #[arg(long = "as", value_name = "PRODUCT")]
-    pub(crate) product: Format,
-    /// Applies the policies to this lab, file or link, and prints the resulting scenario.
-    #[arg(long, value_name = "LAB|FILE|LINK", requires = "call")]
-    pub(crate) into: Option<String>,
-    /// The call to apply the policies to.
-    #[arg(long, value_name = "CALLER->CALLEE", requires = "into")]
-    pub(crate) call: Option<String>,
 }
 
 /// Lists the policies that products have by default.

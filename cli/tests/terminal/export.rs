@@ -58,11 +58,9 @@ fn what_was_exported_can_be_imported() {
         "{}",
         read.out
     );
-    assert!(
-        read.err.contains("connect_timeout: not understood"),
-        "{}",
-        read.err
-    );
+    assert!(read.err.starts_with("Read Envoy configuration"));
+    assert_eq!(read.err.lines().count(), 1, "{}", read.err);
+    assert_eq!(with_input(&["import", "-"], made.as_bytes()).out, read.out);
     let into = ["--into", "own-architecture", "--call", "shop->carts"];
     let arguments = [&["import", "-", "--as", "envoy"], &into[..]].concat();
     let whole = with_input(&arguments, made.as_bytes());

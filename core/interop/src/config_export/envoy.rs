@@ -15,7 +15,7 @@ use super::{BREAKERS, Difference, Export, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults, such as a limit of 1024 concurrent requests.",
+        "For Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
         "Each caller has a listener that routes to its callees by host name. Addresses and ports are placeholders.",
     ],
     differences: &[PROXY, OWN, BREAKERS],
@@ -41,7 +41,11 @@ pub(super) const PROXY: &[Difference] = &[
         "cancel: abandoned requests are always reset",
     ),
     (
-        |call| call.breaker.is_some(),
+        |call| call.breaker.is_some() && call.eject.is_some(),
+        "breaker: no equivalent in addition to eject; only eject is exported",
+    ),
+    (
+        |call| call.breaker.is_some() && call.eject.is_none(),
         "breaker: exported as outlier detection, which ejects individual instances instead of blocking the whole callee",
     ),
     (
@@ -69,10 +73,6 @@ pub(super) const PROXY: &[Difference] = &[
         "retry.jitter: always full jitter, a random delay between zero and the backoff",
     ),
     (
-        |call| backs_off(call) && call.retry.factor != 2.0,
-        "retry.factor: the backoff multiplier is always 2",
-    ),
-    (
         |call| call.retry.budget.is_some(),
         "retry.budget.minimum, retry.budget.window: no equivalent; the budget is a percentage of the requests in flight (newer versions accept an interval)",
     ),
@@ -84,9 +84,44 @@ pub(super) const PROXY: &[Difference] = &[
         repeats_refusals,
         "retry.on: requests that the proxy itself rejects are not retried",
     ),
+    (
+        |call| retries_on(call, Failed::Timeout) && !retries_on(call, Failed::Refused),
+        "retry.on: the reset condition, which retries timeouts, also retries refused connections",
+    ),
+    (
+        |call| {
+            let retried = STATUS_503.map(|failed| retries_on(call, failed));
+            retried.contains(&true) && retried.contains(&false)
+        },
+        "retry.on: rejected, not leader, deposed, unavailable and service unavailable are all HTTP 503, so all are retried",
+    ),
 ];
 
+/// The failures that a proxy sees as HTTP 503.
+const STATUS_503: [Failed; 5] = [
+    Failed::Rejected,
+    Failed::NotLeader,
+    Failed::Deposed,
+    Failed::Unavailable,
+    Failed::ServiceUnavailable,
+];
+
+fn retries_on(call: &Call, failed: Failed) -> bool {
+    is_retried(call) && call.retry.on.contains(&failed)
+}
+
 const OWN: &[Difference] = &[
+    (
+        |call| backs_off(call) && call.retry.factor != 2.0 && call.retry.factor != 1.0,
+        "retry.factor: the backoff multiplier is always 2",
+    ),
+    (
+        |call| {
+            let rate = call.breaker.as_ref().and_then(|own| own.rate.as_ref());
+            rate.is_some_and(|rate| rate.calls.is_some())
+        },
+        "breaker.rate.calls: no equivalent; failures are counted over the time window breaker.rate.window instead",
+    ),
     (
         |call| call.hedge.is_some() && is_retried(call),
         "timeout: hedged calls have no per-attempt timeout",
@@ -122,6 +157,8 @@ const MANAGER: &str = "type.googleapis.com/envoy.extensions.filters.network.http
 const ROUTER: &str = "type.googleapis.com/envoy.extensions.filters.http.router.v3.Router";
 const LIMIT: &str =
     "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit";
+const PREVIOUS_HOSTS: &str =
+    "type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate";
 
 /// Why a proxy has room for one request that waits.
 pub(super) const QUEUE: &str = "bulkhead.queue; must be at least 1, or no connection can be opened";
@@ -147,7 +184,12 @@ fn write(all: &[Policies]) -> Export {
 
 fn cluster(policies: &Policies) -> Map {
     let Policies { name, call, .. } = policies;
-    let time = only_attempt(call).0.map(seconds);
+    let (time, _) = if call.hedge.is_some() {
+        whole(call)
+    } else {
+        only_attempt(call)
+    };
+    let time = time.map(seconds);
     Map::default()
         .with("name", name.as_str())
         .with("type", "STRICT_DNS")
@@ -156,14 +198,26 @@ fn cluster(policies: &Policies) -> Map {
         .because("connect_timeout", time, "bounded by the call's time limit")
         .with("circuit_breakers", thresholds(call))
         .with("outlier_detection", outliers(call))
-        .with("common_lb_config", panic(call))
+        .with("common_lb_config", common_lb_config(call))
 }
 
-/// Envoy calls all processes again when half of them are shut out, unless it is told not to.
-fn panic(call: &Call) -> Map {
-    let never = call.breaker.is_some().then(|| json!({ "value": 0 }));
-    let why = "breaker: stays in effect even when all instances are ejected";
-    Map::default().because("healthy_panic_threshold", never, why)
+/// By default, Envoy ignores ejections once half of the hosts are ejected, and applies each ejection up to 1 s late.
+fn common_lb_config(call: &Call) -> Map {
+    let (panic, why) = match (&call.eject, &call.breaker) {
+        (Some(_), _) => (1, "ejections are ignored only if no instance is left"),
+        (None, Some(_)) => (
+            0,
+            "breaker: stays in effect even when all instances are ejected",
+        ),
+        (None, None) => return Map::default(),
+    };
+    Map::default()
+        .because("healthy_panic_threshold", json!({ "value": panic }), why)
+        .because(
+            "update_merge_window",
+            "0s",
+            "ejections take effect immediately",
+        )
 }
 
 fn assignment(Policies { name, callee, .. }: &Policies) -> Value {
@@ -183,23 +237,50 @@ pub(super) fn balance(call: &Call) -> &'static str {
 
 fn thresholds(call: &Call) -> Map {
     let bulkhead = call.bulkhead.as_ref();
-    let permits = bulkhead.map(|own| own.permits);
-    let queue = bulkhead.map(|own| own.queue.max(1));
-    let pool = call.connections.as_ref().map(|own| own.size);
-    let is_free = is_retried(call) && !limits_retries(call) && call.hedge.is_none();
-    let endless = is_free.then_some(u32::MAX);
-    let thresholds = Map::default()
-        .because("max_requests", permits, "bulkhead.permits")
-        .because(
-            "max_connections",
-            permits,
-            "the same concurrency limit, for HTTP/1.1",
-        )
-        .because("max_connections", pool, "connections.size")
-        .because("max_pending_requests", queue, QUEUE)
-        .with("retry_budget", retry_budget(call))
-        .because("max_retries", endless, "no limit; Envoy's default is 3");
+    let limits = [
+        (
+            "max_requests",
+            bulkhead.map(|own| (own.permits, "bulkhead.permits")),
+        ),
+        ("max_connections", max_connections(call)),
+        (
+            "max_pending_requests",
+            bulkhead.map(|own| (own.queue.max(1), QUEUE)),
+        ),
+    ];
+    let thresholds = limits
+        .into_iter()
+        .fold(Map::default(), |map, (key, limit)| {
+            let (limit, why) = limit.unwrap_or((u32::MAX, "no limit; Envoy's default is 1024"));
+            map.because(key, limit, why)
+        });
+    let budget = retry_budget(call);
+    let (max_retries, why) = match call.retry.tokens {
+        Some(_) => (3, "Envoy's default, in place of retry.tokens"),
+        None => (u32::MAX, "no limit; Envoy's default is 3"),
+    };
+    let max_retries = (number(call).is_some() && budget.is_empty()).then_some(max_retries);
+    let thresholds =
+        thresholds
+            .with("retry_budget", budget)
+            .because("max_retries", max_retries, why);
     listed("thresholds", thresholds)
+}
+
+/// The connection limit, and the policy that it comes from.
+pub(super) fn max_connections(call: &Call) -> Option<(u32, &'static str)> {
+    let pool = call.connections.as_ref();
+    let permits = call.bulkhead.as_ref().map(|own| own.permits);
+    let permits = permits.map(|permits| (permits, "the same concurrency limit, for HTTP/1.1"));
+    pool.map(|own| (own.size, "connections.size")).or(permits)
+}
+
+/// The number of concurrent retries that a retry budget always allows, and its source.
+pub(super) fn min_retry_concurrency(call: &Call) -> (u32, &'static str) {
+    let active = call.retry.active.as_ref();
+    active.map_or((3, "the default"), |own| {
+        (own.minimum, "retry.active.minimum")
+    })
 }
 
 /// A list of one map, unless that is empty.
@@ -224,10 +305,10 @@ fn retry_budget(call: &Call) -> Map {
         ),
         _ => return Map::default(),
     };
-    let least = retry.active.as_ref().map(|active| active.minimum);
+    let (minimum, source) = min_retry_concurrency(call);
     Map::default()
         .because("budget_percent", json!({ "value": percent(share) }), why)
-        .because("min_retry_concurrency", least, "retry.active.minimum")
+        .because("min_retry_concurrency", minimum, source)
 }
 
 /// A share in percent, without the rounding of the multiplication.
@@ -236,16 +317,30 @@ pub(super) fn percent(share: Share) -> f64 {
 }
 
 fn outliers(call: &Call) -> Map {
+    let no_success_rate = Map::default().because(
+        "enforcing_success_rate",
+        0,
+        "disables success rate ejection",
+    );
     if let Some(eject) = &call.eject {
+        // Envoy rejects a base above the maximum.
+        let base = eject.lasts.min(eject.longest);
         return Map::default()
             .because("consecutive_5xx", eject.failures, "eject.failures")
-            .because("base_ejection_time", seconds(eject.lasts), "eject.lasts")
+            .because("base_ejection_time", seconds(base), "eject.lasts")
             .because("max_ejection_time", seconds(eject.longest), "eject.longest")
             .because(
                 "max_ejection_percent",
                 percent(eject.most) as u32,
                 "eject.most",
-            );
+            )
+            .because(
+                "always_eject_one_host",
+                true,
+                "one instance can always be ejected",
+            )
+            .because("interval", seconds(expiry_interval(base)), EXPIRY)
+            .and(no_success_rate);
     }
     let Some(breaker) = &call.breaker else {
         return Map::default();
@@ -255,11 +350,7 @@ fn outliers(call: &Call) -> Map {
         .because("base_ejection_time", open.as_str(), "breaker.open")
         .because("max_ejection_time", open, "constant ejection time")
         .with("max_ejection_percent", 100)
-        .because(
-            "enforcing_success_rate",
-            0,
-            "disables success rate ejection",
-        )
+        .and(no_success_rate)
 }
 
 /// How a breaker opens: by failures in a row, or by their share.
@@ -268,14 +359,10 @@ fn opening(call: &Call) -> Map {
         return Map::default();
     };
     let Some(rate) = &breaker.rate else {
-        let look = seconds(end_is_looked_for(breaker.open));
+        let interval = seconds(expiry_interval(breaker.open));
         return Map::default()
             .because("consecutive_5xx", breaker.failures, "breaker.failures")
-            .because(
-                "interval",
-                look,
-                "how often ejections are checked for expiry",
-            );
+            .because("interval", interval, EXPIRY);
     };
     let share = percent(rate.failures).max(1.0) as u32;
     let least = rate.minimum;
@@ -296,8 +383,11 @@ fn opening(call: &Call) -> Map {
         .because("interval", seconds(rate.window), "breaker.rate.window")
 }
 
-/// Time between two looks at whether a process may come back.
-pub(super) fn end_is_looked_for(open: Span) -> Span {
+/// The comment on an [`expiry_interval`].
+pub(super) const EXPIRY: &str = "how often ejections are checked for expiry";
+
+/// The interval between checks for expired ejections.
+pub(super) fn expiry_interval(open: Span) -> Span {
     open.scaled(0.1).max(Span::from_millis(10))
 }
 
@@ -371,11 +461,21 @@ fn retries(call: &Call) -> Map {
         Some(hedge) => (Some(hedge.after), "hedge.after"),
         None => (call.timeout, "timeout"),
     };
+    let previous_hosts = json!([{
+        "name": "envoy.retry_host_predicates.previous_hosts",
+        "typed_config": { "@type": PREVIOUS_HOSTS }
+    }]);
     Map::default()
         .because("num_retries", retries, why)
         .because("retry_on", on, "retry.on")
         .with("retriable_status_codes", statuses)
         .because("per_try_timeout", time.map(seconds), waits_for)
+        .because(
+            "retry_host_predicate",
+            previous_hosts,
+            "another attempt avoids the instances already tried",
+        )
+        .with("host_selection_retry_max_attempts", 10)
         .with("retry_back_off", backoff(call))
         .with("rate_limited_retry_back_off", retry_after(call))
         .because(
@@ -401,7 +501,7 @@ fn number(call: &Call) -> Option<(u32, &'static str)> {
 
 /// Conditions of a retry; statuses are said beside them.
 pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
-    let on = |failed| is_retried(call) && call.retry.on.contains(&failed);
+    let on = |failed| retries_on(call, failed);
     let connection = on(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
     let reset = on(Failed::Timeout).then_some("reset");
     let conditions = connection.into_iter().flatten().chain(reset);
@@ -409,10 +509,15 @@ pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
 }
 
 fn backoff(call: &Call) -> Map {
-    let (base, cap) = (call.retry.base, call.retry.cap);
+    let (base, cap) = (call.retry.base.min(call.retry.cap), call.retry.cap);
     let (base, cap, why) = match (is_retried(call), backs_off(call)) {
         (false, _) => return Map::default(),
-        (true, true) => (base, cap.max(base), "retry.base, retry.backoff"),
+        (true, true) if call.retry.factor == 1.0 => (
+            base,
+            base,
+            "retry.base, retry.backoff, retry.factor: a constant backoff",
+        ),
+        (true, true) => (base, cap, "retry.base, retry.backoff"),
         (true, false) => (
             SOON,
             SOON,

@@ -26,6 +26,35 @@ const DIFFERENCES: &[Difference] = &[
         "timeout: gRPC has no per-attempt timeout; the call uses its deadline, or the total time of all attempts",
     ),
     (
+        |call| {
+            whole(call)
+                .0
+                .is_some_and(|time| time <= Span::from_millis(1000))
+        },
+        "timeout, deadline: Python's grpcio fails every call if the service config's timeout is 1 s or less (grpc/grpc#34547); pass the timeout to each call instead",
+    ),
+    (
+        |call| {
+            whole(call)
+                .0
+                .is_some_and(|time| time > Span::from_millis(1000))
+        },
+        "timeout, deadline: Python's grpcio ends calls up to 1 s before the service config's timeout (grpc/grpc#34547)",
+    ),
+    (
+        |call| {
+            matches!(
+                call.balance,
+                Balance::TwoChoices | Balance::LeastOutstanding
+            )
+        },
+        "balance: clients without least_request_experimental, such as Python's grpcio, fall back to round robin",
+    ),
+    (
+        |call| call.balance == Balance::LeastOutstanding,
+        "balance: picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
+    ),
+    (
         |call| call.propagate,
         "propagate: gRPC always propagates the deadline",
     ),

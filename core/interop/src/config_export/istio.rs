@@ -3,10 +3,13 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Call;
+use netsplit_model::scenario::{Call, Eject};
 use serde_json::{Value, json};
 
-use super::envoy::{PROXY, QUEUE, balance, conditions, end_is_looked_for, percent};
+use super::envoy::{
+    EXPIRY, PROXY, QUEUE, balance, conditions, expiry_interval, max_connections,
+    min_retry_concurrency, percent,
+};
 use super::policies::{
     Policies, backs_off, heeds_retry_after, is_retried, only_attempt, seconds, statuses, whole,
 };
@@ -31,6 +34,18 @@ const OWN: &[Difference] = &[
     (
         |call| call.breaker.is_some() && !breaks_by_share(call),
         "breaker.open: the ejection time grows each time the same instance is ejected",
+    ),
+    (
+        |call| call.eject.is_some(),
+        "eject.most: Istio ejects no instance if one instance exceeds maxEjectionPercent; raise it if the callee has fewer replicas than simulated",
+    ),
+    (
+        |call| call.eject.is_some(),
+        "eject.longest: no equivalent; the maximum ejection time is 300 s",
+    ),
+    (
+        |call| backs_off(call) && call.retry.factor != 2.0,
+        "retry.factor: the backoff multiplier is always 2",
     ),
     (|call| call.hedge.is_some(), "hedge: no equivalent"),
     (
@@ -85,7 +100,7 @@ fn rule(policies: &Policies) -> Map {
     let policy = Map::default()
         .with("loadBalancer", simple)
         .with("connectionPool", pool(call))
-        .with("outlierDetection", outliers(call))
+        .with("outlierDetection", outliers(policies))
         .with("retryBudget", retry_budget(call));
     let caller = json!({ "matchLabels": { "app": policies.caller } });
     let spec = Map::default()
@@ -98,8 +113,11 @@ fn rule(policies: &Policies) -> Map {
 fn pool(call: &Call) -> Map {
     let bulkhead = call.bulkhead.as_ref();
     let permits = bulkhead.map(|own| own.permits);
-    let queue = bulkhead.map(|own| own.queue.max(1));
-    let pool = call.connections.as_ref().map(|own| own.size);
+    let (connections, source) = max_connections(call).unzip();
+    let (queue, why) = match bulkhead {
+        Some(own) => (Some(own.queue.max(1)), QUEUE),
+        None => (connections.map(|_| u32::MAX / 2), "no limit"),
+    };
     let connect = only_attempt(call).0.map(time);
     let tcp = Map::default()
         .because(
@@ -107,40 +125,43 @@ fn pool(call: &Call) -> Map {
             connect,
             "bounded by the call's time limit",
         )
-        .because(
-            "maxConnections",
-            permits,
-            "the same concurrency limit, for HTTP/1.1",
-        )
-        .because("maxConnections", pool, "connections.size");
+        .because("maxConnections", connections, source.unwrap_or_default());
     let http = Map::default()
         .because("http2MaxRequests", permits, "bulkhead.permits")
-        .because("http1MaxPendingRequests", queue, QUEUE);
+        .because("http1MaxPendingRequests", queue, why);
     Map::default().with("http", http).with("tcp", tcp)
 }
 
-fn outliers(call: &Call) -> Map {
+/// Istio never sets Envoy's `always_eject_one_host`, so the percentage must cover one instance. Zero would mean the default.
+fn max_ejection_percent(eject: &Eject, replicas: Option<u64>) -> (u64, &'static str) {
+    let own = (percent(eject.most) as u64).max(1);
+    match replicas
+        .filter(|count| *count > 1)
+        .map(|count| 100_u64.div_ceil(count))
+    {
+        Some(one) if one > own => (
+            one,
+            "eject.most, raised so that one instance can be ejected",
+        ),
+        _ => (own, "eject.most"),
+    }
+}
+
+fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
     if let Some(eject) = &call.eject {
+        let (max_percent, why) = max_ejection_percent(eject, *replicas);
         return Map::default()
             .because("consecutive5xxErrors", eject.failures, "eject.failures")
             .because("baseEjectionTime", time(eject.lasts), "eject.lasts")
-            .because(
-                "maxEjectionPercent",
-                percent(eject.most) as u32,
-                "eject.most",
-            );
+            .because("interval", time(expiry_interval(eject.lasts)), EXPIRY)
+            .because("maxEjectionPercent", max_percent, why);
     }
     let Some(breaker) = call.breaker.as_ref().filter(|own| own.rate.is_none()) else {
         return Map::default();
     };
-    let look = end_is_looked_for(breaker.open);
     Map::default()
         .because("consecutive5xxErrors", breaker.failures, "breaker.failures")
-        .because(
-            "interval",
-            time(look),
-            "how often ejections are checked for expiry",
-        )
+        .because("interval", time(expiry_interval(breaker.open)), EXPIRY)
         .because("baseEjectionTime", time(breaker.open), "breaker.open")
         .with("maxEjectionPercent", 100)
 }
@@ -152,10 +173,16 @@ fn retry_budget(call: &Call) -> Map {
         (None, Some(budget)) => (budget.ratio, "retry.budget.ratio"),
         (None, None) => return Map::default(),
     };
-    let least = retry.active.as_ref().map(|active| active.minimum);
+    let (minimum, source) = match min_retry_concurrency(call) {
+        (0, _) => (
+            1,
+            "retry.active.minimum; must be at least 1, because Istio reads 0 as 3",
+        ),
+        other => other,
+    };
     Map::default()
         .because("percent", percent(share), why)
-        .because("minRetryConcurrency", least, "retry.active.minimum")
+        .because("minRetryConcurrency", minimum, source)
 }
 
 fn service(callee: &str, calls: &[&Policies]) -> Map {
@@ -164,6 +191,7 @@ fn service(callee: &str, calls: &[&Policies]) -> Map {
         to(callee),
         "default route for callers without policies",
     );
+    let others = others.with("retries", retries(&Call::default()));
     let routes = calls.iter().map(|policies| route(policies));
     let routes: Yaml = routes.chain([others]).collect();
     let spec = Map::default()

@@ -70,6 +70,12 @@ const TIED: Difference = (
     "hedge.tied: no equivalent; the callee processes both attempts",
 );
 
+/// Differences of every product.
+const ALL_PRODUCTS: &[Difference] = &[(
+    |call| call.discovery.is_some(),
+    "discovery: no equivalent; configure service discovery separately",
+)];
+
 /// For products inside the caller, which know neither its connections nor single processes of the callee.
 const INSIDE: &[Difference] = &[
     (
@@ -172,6 +178,7 @@ impl Product {
         }
         let mut said: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
+        let differences = differences.chain(ALL_PRODUCTS);
         let mut told = differences.filter_map(|one| told(one, all)).peekable();
         if told.peek().is_some() {
             said.push("Differences from the simulation:".to_owned());

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
+use netsplit_base::params::Field;
 use netsplit_base::time::{SECOND, Span};
 use netsplit_model::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
 
@@ -16,6 +17,8 @@ pub(super) struct Policies {
     pub(super) caller: String,
     /// The callee, as a host.
     pub(super) callee: String,
+    /// Number of the callee's instances, if known.
+    pub(super) replicas: Option<u64>,
     /// The policies, without those that do nothing.
     pub(super) call: Call,
 }
@@ -24,7 +27,13 @@ pub(super) struct Policies {
 pub(super) fn of(scenario: &Scenario) -> Vec<Policies> {
     let nodes: Vec<_> = scenario.nodes.keys().map(String::as_str).collect();
     let calls = scenario.calls.iter();
-    listed(&nodes, calls.map(|(called, call)| (called.as_str(), call)))
+    let mut all = listed(&nodes, calls.map(|(called, call)| (called.as_str(), call)));
+    let written = scenario.write();
+    for policies in &mut all {
+        let (_, callee) = policies.called.split_once("->").unwrap_or_default();
+        policies.replicas = written["nodes"][callee]["replicas"].as_u64();
+    }
+    all
 }
 
 /// One call, if it has policies.
@@ -45,6 +54,7 @@ fn listed<'a>(nodes: &[&str], calls: impl Iterator<Item = (&'a str, &'a Call)>) 
             name: unique(&format!("{caller}-to-{callee}"), &mut taken),
             caller,
             callee,
+            replicas: None,
             call,
         })
     });

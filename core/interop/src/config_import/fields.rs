@@ -1,42 +1,17 @@
 //! Entries of a configuration, taken one by one, and the policies that come of them.
 
-use std::cell::RefCell;
-
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Failed;
 use serde_json::{Map, Value};
 
-/// Notes on what was not understood, in the order of their places.
-#[derive(Default)]
-pub(super) struct Notes(RefCell<Vec<String>>);
-
-/// The most notes that anybody reads.
-const MOST: usize = 30;
-
-impl Notes {
-    pub(super) fn add(&self, path: &str, problem: &str) {
-        let note = format!("{}: {problem}", shorten(path));
-        let mut notes = self.0.borrow_mut();
-        if !notes.contains(&note) {
-            notes.push(note);
-        }
-    }
-
-    pub(super) fn said(self) -> Vec<String> {
-        let mut notes = self.0.into_inner();
-        let more = notes.len().saturating_sub(MOST);
-        notes.truncate(MOST);
-        notes.extend((more > 0).then(|| format!("and {more} more")));
-        notes
-    }
-}
+pub(super) use super::notes::Notes;
 
 /// Entries of one place. Names are compared without hyphens, underscores and capitals, as products do themselves.
 pub(super) struct Fields<'a> {
-    left: Vec<(&'a str, &'a Value)>,
-    path: String,
-    notes: &'a Notes,
+    pub(super) left: Vec<(&'a str, &'a Value)>,
+    pub(super) path: String,
+    pub(super) notes: &'a Notes,
 }
 
 impl<'a> Fields<'a> {
@@ -61,12 +36,15 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn note(&self, key: &str, problem: &str) {
-        let path = if self.path.is_empty() {
-            key.to_owned()
+        self.notes.add(&self.path_of(key), problem);
+    }
+
+    pub(super) fn path_of(&self, key: &str) -> String {
+        if self.path.is_empty() {
+            shorten(key)
         } else {
-            format!("{}.{key}", self.path)
-        };
-        self.notes.add(&path, problem);
+            format!("{}.{}", self.path, shorten(key))
+        }
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
@@ -88,7 +66,7 @@ impl<'a> Fields<'a> {
     }
 
     /// A value that `read` can read.
-    fn value<T>(
+    pub(super) fn value<T>(
         &mut self,
         name: &str,
         allowed: &str,
@@ -102,7 +80,7 @@ impl<'a> Fields<'a> {
         read
     }
 
-    fn refuse(&self, name: &str, value: &Value, allowed: &str) {
+    pub(super) fn refuse(&self, name: &str, value: &Value, allowed: &str) {
         let found = shorten(&value.to_string());
         self.note(name, &format!("expected {allowed}, found {found}"));
     }
@@ -152,7 +130,7 @@ impl<'a> Fields<'a> {
     }
 }
 
-fn number(value: &Value) -> Option<f64> {
+pub(super) fn number(value: &Value) -> Option<f64> {
     let read = match value.as_str() {
         Some(text) => text.parse().ok(),
         None => value.as_f64(),
@@ -160,16 +138,17 @@ fn number(value: &Value) -> Option<f64> {
     read.filter(|number: &f64| number.is_finite() && *number >= 0.0)
 }
 
-fn is_same(key: &str, name: &str) -> bool {
-    let plain = |text: &str| -> String {
-        let letters = text.chars().filter(|c| !matches!(c, '-' | '_'));
-        letters.map(|c| c.to_ascii_lowercase()).collect()
-    };
-    plain(key) == plain(name)
+/// Whether two keys are equal, ignoring case, hyphens and underscores.
+pub(super) fn is_same(key: &str, name: &str) -> bool {
+    fn plain(text: &str) -> impl Iterator<Item = u8> {
+        let letters = text.bytes().filter(|c| !matches!(c, b'-' | b'_'));
+        letters.map(|c| c.to_ascii_lowercase())
+    }
+    plain(key).eq(plain(name))
 }
 
 /// Policies of a call, as a scenario has them.
-#[derive(Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(super) struct Found(pub(super) Value);
 
 impl Default for Found {

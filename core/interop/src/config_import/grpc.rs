@@ -1,88 +1,377 @@
-//! gRPC: service configs, one by itself or several by the names of their calls.
+//! gRPC service configs: one by itself, several keyed by channel name, or a fragment. Retries and hedging follow gRFC A6.
+//!
+//! A policy is named after the path of its method: `/shop.Desk/Buy`, `/shop.Desk/*` for a whole service, or `/*` for every method.
 
-use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
-use super::Reader;
-use super::fields::{Fields, Found, UNAVAILABLE};
+use netsplit_base::params::{Share, shorten};
+use netsplit_base::time::Span;
+use serde_json::Value;
 
-pub(super) const READER: Reader = Reader {
-    owner,
-    read,
-    others: &["service", "method", "choiceCount"],
-};
+use super::ImportOptions;
+use super::fields::{Fields, Found, Notes, UNAVAILABLE};
+use super::message::{NOT_MODELLED, documents, get, has_any};
+use super::names::check_count;
+use crate::input::Refusal;
 
-fn owner(keys: &[&str], _: &Map<String, Value>) -> Option<String> {
-    let last = keys.last()?;
-    last.contains("->").then(|| (*last).to_owned())
+/// The keys that only a service config has.
+const CONFIG_KEYS: &str = "methodConfig loadBalancingConfig retryThrottling hedgingPolicy";
+
+/// The keys of a `MethodConfig` that hold call policies.
+const METHOD_KEYS: &str = "timeout retryPolicy hedgingPolicy";
+
+/// Clients treat a higher `maxAttempts` as this value.
+const MAX_ATTEMPTS: u32 = 5;
+
+/// The name of the policy for all methods.
+const ANY_METHOD: &str = "/*";
+
+/// The status codes in the order of their numbers.
+const CODES: &str = "OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED \
+    RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED";
+
+/// Whether the text is a gRPC service config.
+pub(super) fn is_match(text: &str) -> bool {
+    let is_grpc = |document: &Value| {
+        let mut channels = document.as_object().into_iter().flatten();
+        is_config(document) || channels.any(|(_, channel)| has_any(channel, CONFIG_KEYS))
+    };
+    documents(text).is_ok_and(|all| all.iter().any(is_grpc))
 }
 
-fn read(_: &[&str], fields: &mut Fields<'_>, call: &mut Found) {
-    let policy = fields.inner("retryPolicy");
-    let is_retried = policy.is_some();
-    if let Some(policy) = policy {
-        retries(policy, call);
-    }
-    let whole = fields.time("timeout");
-    call.set(if is_retried { "deadline" } else { "timeout" }, whole);
-    if let Some(mut hedging) = fields.inner("hedgingPolicy") {
-        call.set("hedge.after", hedging.time("hedgingDelay"));
-        if let Some(attempts) = hedging
-            .count("maxAttempts")
-            .filter(|attempts| *attempts > 2)
-        {
-            hedging.note("maxAttempts", &format!("expected 2, found {attempts}"));
+fn is_config(value: &Value) -> bool {
+    let retries = get(value, "retryPolicy");
+    has_any(value, CONFIG_KEYS)
+        || get(value, "loadBalancingPolicy").is_some_and(Value::is_string)
+        || retries.is_some_and(|policy| has_any(policy, "maxAttempts retryableStatusCodes"))
+}
+
+/// The call policies by channel and method.
+pub(super) fn read(
+    text: &str,
+    options: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let documents = documents(text)?;
+    let mut channels = BTreeMap::<&str, Channel>::new();
+    for (name, config) in documents.iter().flat_map(configs) {
+        if let Some(config) = Fields::of(config, shorten(name), notes) {
+            channels.entry(name).or_default().add(config)?;
         }
-        hedging.close();
     }
-    if let Some(mut throttling) = fields.inner("retryThrottling") {
-        call.set("retry.tokens.most", throttling.count("maxTokens"));
-        call.set("retry.tokens.ratio", throttling.number("tokenRatio"));
-        throttling.close();
-    }
-    balancers(fields, call);
-}
-
-/// The first balancer that is known.
-fn balancers(fields: &mut Fields<'_>, call: &mut Found) {
-    let listed = fields.take("loadBalancingConfig").and_then(Value::as_array);
-    let names = listed.into_iter().flatten().filter_map(Value::as_object);
-    let known = names
-        .flat_map(Map::keys)
-        .find_map(|name| match name.as_str() {
-            "round_robin" => Some("round-robin"),
-            "least_request_experimental" => Some("two-choices"),
-            _ => {
-                fields.note("loadBalancingConfig", &format!("{name} not understood"));
-                None
+    let (mut found, mut offered) = (BTreeMap::new(), Vec::new());
+    for (channel, config) in channels {
+        let mut methods = config.policies();
+        let is_single = methods.len() == 1;
+        if let Some(wanted) = &options.method {
+            offered.extend(methods.keys().cloned());
+            methods = select(methods, wanted, notes);
+        }
+        for (method, call) in methods {
+            let name = match channel {
+                _ if is_single => channel.to_owned(),
+                "" => method,
+                _ => format!("{}:{method}", shorten(channel)),
+            };
+            if config.uses_pick_first() {
+                notes.add_default(&name, "the load balancer is pick_first; it is not modelled");
             }
-        });
-    call.set("balance", known);
-}
-
-fn retries(mut policy: Fields<'_>, call: &mut Found) {
-    call.set("retry.attempts", policy.count("maxAttempts"));
-    call.set("retry.backoff", Some("exponential"));
-    call.set("retry.base", policy.time("initialBackoff"));
-    call.set("retry.cap", policy.time("maxBackoff"));
-    call.set("retry.factor", policy.number("backoffMultiplier"));
-    let codes = policy
-        .take("retryableStatusCodes")
-        .and_then(Value::as_array);
-    let codes = codes.into_iter().flatten().filter_map(Value::as_str);
-    let mut words = Vec::new();
-    for code in codes {
-        let known = of_code(code);
-        if known.is_empty() {
-            policy.note("retryableStatusCodes", &format!("{code} not understood"));
+            found.insert(name, call);
         }
-        words.extend(known);
+        check_count(found.len())?;
     }
-    call.retry_on(&words);
-    policy.close();
+    match &options.method {
+        Some(wanted) if found.is_empty() && !offered.is_empty() => {
+            let wanted = shorten(wanted);
+            let problem = format!("expected a method of the service config, found \"{wanted}\"");
+            Err(Refusal::ambiguous(problem, "method", offered))
+        }
+        _ => Ok(found),
+    }
 }
 
-/// Failures that a status code stands for.
-fn of_code(code: &str) -> Vec<&'static str> {
+/// The service configs of a document, each with the name of its channel.
+fn configs(document: &Value) -> Vec<(&str, &Value)> {
+    let document = get(document, "serviceConfig").unwrap_or(document);
+    if is_config(document) || has_any(document, METHOD_KEYS) {
+        return vec![("", document)];
+    }
+    let channels = document.as_object().into_iter().flatten();
+    channels
+        .filter(|(name, config)| name.contains("->") || is_config(config))
+        .map(|(name, config)| (name.as_str(), config))
+        .collect()
+}
+
+/// The policies that apply to a method, with gRPC's precedence: the method's own, its service's, the default.
+fn select(
+    mut methods: BTreeMap<String, Found>,
+    wanted: &str,
+    notes: &Notes,
+) -> BTreeMap<String, Found> {
+    let plain = wanted.trim_start_matches('/');
+    let (service, method) =
+        (plain.rsplit_once('/').or_else(|| plain.rsplit_once('.'))).unwrap_or(("", plain));
+    let exact = format!("/{service}/{method}");
+    let is_service =
+        |own: &str, service: &str| own == service || own.rsplit('.').next() == Some(service);
+    let rank = |name: &str| match name[1..].rsplit_once('/') {
+        _ if name == exact || name == wanted => Some(0),
+        Some((own, "*")) if is_service(own, plain) => Some(1),
+        Some((own, _)) if !service.is_empty() && !is_service(own, service) => None,
+        Some((_, own)) if own == method => Some(1),
+        Some((_, "*")) => Some(2),
+        Some(_) => None,
+        None => Some(3),
+    };
+    let best = methods.keys().filter_map(|name| rank(name)).min();
+    methods.retain(|name, _| best.is_some() && rank(name) == best);
+    for name in methods.keys().filter(|_| best > Some(1)) {
+        let problem = format!("has no entry of its own, so {} applies", shorten(name));
+        notes.add(wanted, &problem);
+    }
+    methods
+}
+
+/// The service config of one channel.
+#[derive(Default)]
+struct Channel {
+    methods: BTreeMap<String, Found>,
+    balance: Option<&'static str>,
+    has_balancer: bool,
+    /// Whether this is a whole service config rather than a fragment.
+    is_whole: bool,
+    max_tokens: Option<u32>,
+    token_ratio: Option<f64>,
+}
+
+impl Channel {
+    fn add(&mut self, mut config: Fields<'_>) -> Result<(), Refusal> {
+        self.is_whole |= config.has_any("methodConfig");
+        self.read_balancer(&mut config);
+        if let Some(mut throttling) = config.message("retryThrottling") {
+            self.max_tokens = throttling.uint("maxTokens");
+            self.token_ratio = throttling.number("tokenRatio");
+            throttling.finish("", "");
+        }
+        for entry in config.messages("methodConfig") {
+            self.add_methods(entry)?;
+        }
+        if config.has_any(METHOD_KEYS) && !self.is_whole {
+            return self.add_methods(config);
+        }
+        config.finish("", "healthCheckConfig");
+        Ok(())
+    }
+
+    /// Reads a `MethodConfig`.
+    fn add_methods(&mut self, mut entry: Fields<'_>) -> Result<(), Refusal> {
+        let is_named = entry.has_any("name");
+        let mut names: Vec<_> = entry
+            .messages("name")
+            .into_iter()
+            .map(method_name)
+            .collect();
+        if !is_named && !self.is_whole {
+            names.push(ANY_METHOD.to_owned());
+        } else if names.is_empty() {
+            entry.note(
+                "name",
+                "expected at least one name; gRPC skips this entry. Use [{}] for every method",
+            );
+        }
+        let call = method_policy(&mut entry);
+        for name in names {
+            if *self
+                .methods
+                .entry(name.clone())
+                .or_insert_with(|| call.clone())
+                != call
+            {
+                let name = shorten(&name);
+                entry.note(
+                    "name",
+                    &format!("{name} is repeated, which gRPC rejects; the first entry is used"),
+                );
+            }
+            check_count(self.methods.len())?;
+        }
+        entry.finish(
+            "maxRequestMessageBytes maxResponseMessageBytes",
+            "waitForReady",
+        );
+        Ok(())
+    }
+
+    /// Clients use the first policy in the list that they support.
+    fn read_balancer(&mut self, config: &mut Fields<'_>) {
+        let listed = config.values("loadBalancingConfig").iter();
+        let listed = listed.filter_map(Value::as_object).flatten();
+        let legacy = config.string("loadBalancingPolicy");
+        let listed = listed.map(|(name, settings)| ("loadBalancingConfig", name, settings));
+        let legacy = legacy
+            .iter()
+            .map(|name| ("loadBalancingPolicy", name, &Value::Null));
+        for (key, name, settings) in listed.chain(legacy) {
+            self.has_balancer = true;
+            self.balance = match name.to_ascii_lowercase().as_str() {
+                "round_robin" => Some("round-robin"),
+                "least_request" | "least_request_experimental" => Some("two-choices"),
+                _ => None,
+            };
+            if get(settings, "choiceCount").is_some_and(|count| *count != 2) {
+                config.note("choiceCount", "not modelled; two instances are compared");
+            }
+            if self.balance.is_some() {
+                return;
+            }
+            config.note(key, &format!("{} is {NOT_MODELLED}", shorten(name)));
+            // Every client supports this policy, so the rest of the list is never used.
+            if name == "pick_first" {
+                return;
+            }
+        }
+    }
+
+    fn uses_pick_first(&self) -> bool {
+        self.is_whole && !self.has_balancer
+    }
+
+    /// The policy of each method, with the channel's settings.
+    fn policies(&self) -> BTreeMap<String, Found> {
+        let mut methods = self.methods.clone();
+        if methods.is_empty() {
+            methods.insert(ANY_METHOD.to_owned(), Found::default());
+        }
+        for call in methods.values_mut() {
+            call.set("balance", self.balance);
+            call.set("retry.tokens.most", self.max_tokens);
+            call.set("retry.tokens.ratio", self.token_ratio);
+        }
+        methods
+    }
+}
+
+fn method_name(mut name: Fields<'_>) -> String {
+    let [service, method] =
+        ["service", "method"].map(|key| name.string(key).filter(|text| !text.is_empty()));
+    let path = match (service, method) {
+        (Some(service), method) => format!("/{service}/{}", method.as_deref().unwrap_or("*")),
+        (None, None) => ANY_METHOD.to_owned(),
+        (None, Some(method)) => {
+            name.note("service", "missing, which gRPC rejects for a named method");
+            format!("//{method}")
+        }
+    };
+    name.finish("", "");
+    path
+}
+
+fn method_policy(entry: &mut Fields<'_>) -> Found {
+    let mut call = Found::default();
+    let retries = entry.message("retryPolicy");
+    let is_retried = retries.is_some();
+    let key = if is_retried { "deadline" } else { "timeout" };
+    let has_timeout = entry.has_any("timeout");
+    call.set(key, entry.duration("timeout"));
+    if let Some(policy) = retries {
+        read_retries(policy, &mut call);
+    }
+    match entry.message("hedgingPolicy") {
+        Some(_) if is_retried => entry.note(
+            "hedgingPolicy",
+            "left out, because gRPC cannot combine it with retryPolicy",
+        ),
+        Some(policy) => read_hedging(policy, &mut call),
+        None => {}
+    }
+    // An empty entry still overrides the policy of its service.
+    if call == Found::default() && !has_timeout {
+        call.set("retry.attempts", Some(1));
+    }
+    call
+}
+
+fn read_hedging(mut policy: Fields<'_>, call: &mut Found) {
+    const MIN_DELAY: Span = Span::from_nanos(10_000);
+    // Without a delay, gRPC sends all attempts at once.
+    let delay = policy.duration("hedgingDelay").unwrap_or(Span::ZERO);
+    match policy.uint("maxAttempts") {
+        Some(2) => {}
+        Some(attempts @ 3..) => {
+            let problem = format!("found {attempts}, but the simulation sends at most 2 attempts");
+            policy.note("maxAttempts", &problem);
+        }
+        _ => return policy.note("maxAttempts", "expected at least 2; hedging is left out"),
+    }
+    call.set("hedge.after", Some(delay.max(MIN_DELAY)));
+    call.set("hedge.budget", Some(Share(1.0)));
+    policy.finish("", "nonFatalStatusCodes");
+}
+
+fn read_retries(mut policy: Fields<'_>, call: &mut Found) {
+    const STATUSES: &str = "retryableStatusCodes";
+    for key in [
+        "initialBackoff",
+        "maxBackoff",
+        "backoffMultiplier",
+        STATUSES,
+    ] {
+        if !policy.has_any(key) {
+            policy.note(key, "missing, although gRPC requires it");
+        }
+    }
+    let attempts = policy.uint("maxAttempts");
+    match attempts {
+        None => policy.note(
+            "maxAttempts",
+            "missing, although gRPC requires it; its limit of 5 is assumed",
+        ),
+        Some(attempts) if attempts > MAX_ATTEMPTS => {
+            policy.note(
+                "maxAttempts",
+                &format!("found {attempts}, which gRPC treats as 5"),
+            );
+        }
+        Some(_) => {}
+    }
+    call.set(
+        "retry.attempts",
+        Some(attempts.unwrap_or(MAX_ATTEMPTS).min(MAX_ATTEMPTS)),
+    );
+    call.set("retry.backoff", Some("exponential"));
+    call.set("retry.base", policy.duration("initialBackoff"));
+    call.set("retry.cap", policy.duration("maxBackoff"));
+    call.set("retry.factor", policy.number("backoffMultiplier"));
+    call.set("retry.jitter", Some("none"));
+    let mut failures = Vec::new();
+    for value in policy.values(STATUSES) {
+        match status_code(value).map(|code| (code, failures_of(code))) {
+            None => policy.refuse(STATUSES, value, "a gRPC status code"),
+            Some((code, known)) if known.is_empty() => {
+                policy.note(STATUSES, &format!("{code} is {NOT_MODELLED}"));
+            }
+            Some((_, known)) => failures.extend(known),
+        }
+    }
+    call.retry_on(&failures);
+    policy.finish("", "perAttemptRecvTimeout");
+}
+
+/// A status code given by number, or by name in any case.
+fn status_code(value: &Value) -> Option<&'static str> {
+    let text = value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned);
+    let mut codes = CODES.split(' ');
+    match text.parse() {
+        Ok(number) => codes.nth(number),
+        Err(_) => codes.find(|code| code.eq_ignore_ascii_case(&text)),
+    }
+}
+
+/// The failures that a status code stands for.
+fn failures_of(code: &str) -> Vec<&'static str> {
     let one = match code {
         "UNAVAILABLE" => return [UNAVAILABLE, &["refused", "bad gateway"]].concat(),
         "INTERNAL" => "error",

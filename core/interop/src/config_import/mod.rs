@@ -6,7 +6,11 @@ mod envoy;
 mod fields;
 mod grpc;
 mod istio;
+mod message;
+mod names;
+mod notes;
 mod polly;
+mod proxy;
 mod resilience4j;
 #[cfg(test)]
 mod tests;
@@ -15,33 +19,23 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Field, Issues, Path, listed, shorten};
 use netsplit_model::scenario::Call;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use crate::config_export::Format;
-use crate::input::{Refusal, yaml};
-use fields::{Fields, Found, Notes};
+use crate::input::Refusal;
+use fields::{Found, Notes};
 
 /// Policies of a configuration.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Import {
     /// Policies by the names that the configuration has for them, as `calls` of a scenario has them.
     pub policies: BTreeMap<String, Value>,
-    /// Parts that were not understood: path and reason.
+    /// Settings that were not imported, each with its path and the reason, then the product defaults that were applied.
     pub notes: Vec<String>,
 }
 
-/// The longest text that is read, in bytes.
-const LONGEST: usize = 1_000_000;
-
-/// How the configuration of a product is read, place by place.
-struct Reader {
-    /// Name of the call that a place is about, by the keys on the way there and by what it holds.
-    owner: fn(&[&str], &Map<String, Value>) -> Option<String>,
-    /// Takes what it understands.
-    read: fn(&[&str], &mut Fields<'_>, &mut Found),
-    /// Keys of values that are no policies.
-    others: &'static [&'static str],
-}
+/// Maximum size of the input, in bytes.
+const MAX_BYTES: usize = 2_000_000;
 
 /// The choices that settle an ambiguous configuration.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -74,87 +68,100 @@ pub fn import(text: &str, format: Format) -> Result<Import, String> {
 /// # Errors
 /// If the text cannot be read, has no policies, or is ambiguous.
 pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusal> {
-    if text.len() > LONGEST {
-        let found = text.len();
-        return Err(format!("expected at most {LONGEST} bytes, found {found}").into());
-    }
-    let format = match options.format {
-        Some(format) => format,
-        None if resilience4j::is_match(text) => Format::Resilience4j,
-        None if polly::is_match(text) => Format::Polly,
-        None => Format::Envoy,
-    };
+    check_size(text)?;
+    let format = options.format.map_or_else(|| detect(text), Ok)?;
+    check_options(options, format)?;
     let notes = Notes::default();
-    let found = match format {
-        Format::Envoy => scan(text, &envoy::READER, &notes)?,
-        Format::Istio => scan(text, &istio::READER, &notes)?,
-        Format::Grpc => scan(text, &grpc::READER, &notes)?,
+    let mut found = match format {
+        Format::Envoy => envoy::read(text, options, &notes)?,
+        Format::Istio => istio::read(text, options, &notes)?,
+        Format::Grpc => grpc::read(text, options, &notes)?,
         Format::Resilience4j => resilience4j::read(text, options, &notes)?,
         Format::Polly => polly::read(text, options, &notes)?,
     };
+    found.retain(|_, call| *call != Found::default());
+    if let Some(route) = options.route.as_ref().filter(|_| !found.is_empty()) {
+        names::select(&mut found, route, &notes)?;
+    }
     let fitted = found.into_iter().map(|(name, Found(value))| {
-        let fitted = fitted(value, &notes);
+        let fitted = fitted(&name, value, &notes);
         (name, fitted)
     });
     let is_full =
         |(_, value): &(String, Value)| value.as_object().is_some_and(|map| !map.is_empty());
     let policies: BTreeMap<_, _> = fitted.filter(is_full).collect();
+    let notes = notes.said();
     if policies.is_empty() {
-        let start = shorten(text.trim().lines().next().unwrap_or_default());
-        return Err(format!(
-            "expected {} configuration, found no policies in the text starting with \"{start}\"",
-            format.name()
-        )
-        .into());
+        let cause = notes.first().map(|note| format!("; {note}"));
+        let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
+        let problem = format!("expected {name} configuration, found no policies in {start}{cause}");
+        return Err(problem.into());
     }
-    Ok(Import {
-        policies,
-        notes: notes.said(),
-    })
+    Ok(Import { policies, notes })
 }
 
-fn scan(text: &str, reader: &Reader, notes: &Notes) -> Result<BTreeMap<String, Found>, Refusal> {
-    let mut found = BTreeMap::new();
-    for document in &yaml::read(text)? {
-        walk(document, &mut Vec::new(), "", reader, &mut found, notes);
-    }
-    Ok(found)
-}
-
-/// Reads a place and all below it. Nesting is limited where the text is read.
-fn walk<'a>(
-    value: &'a Value,
-    keys: &mut Vec<&'a str>,
-    owner: &str,
-    reader: &Reader,
-    found: &mut BTreeMap<String, Found>,
-    notes: &'a Notes,
-) {
-    match value {
-        Value::Object(map) => {
-            let own = (reader.owner)(keys, map);
-            let owner = own.as_deref().unwrap_or(owner);
-            let mut fields = Fields::new(map, keys.join("."), notes);
-            let call = found.entry(owner.to_owned()).or_default();
-            (reader.read)(keys, &mut fields, call);
-            for (key, value) in fields.left() {
-                keys.push(key);
-                walk(value, keys, owner, reader, found, notes);
-                keys.pop();
+/// Detects the product that a configuration is for.
+///
+/// # Errors
+/// If the text matches no product, or several; the refusal then offers them as values for the option `as`.
+pub fn detect(text: &str) -> Result<Format, Refusal> {
+    check_size(text)?;
+    let mut matches = Format::ALL.to_vec();
+    matches.retain(|(_, format)| match format {
+        Format::Envoy => envoy::is_match(text),
+        Format::Istio => istio::is_match(text),
+        Format::Grpc => grpc::is_match(text),
+        Format::Resilience4j => resilience4j::is_match(text),
+        Format::Polly => polly::is_match(text),
+    });
+    let found = match matches[..] {
+        [(_, format)] => return Ok(format),
+        [] => {
+            matches = Format::ALL.to_vec();
+            match message::documents(text) {
+                Ok(_) => format!("no recognisable product in {}", start(text)),
+                Err(refusal) => format!("text that cannot be read ({refusal})"),
             }
         }
-        Value::Array(items) => {
-            for item in items {
-                walk(item, keys, owner, reader, found, notes);
-            }
-        }
-        _ if keys.last().is_none_or(|key| reader.others.contains(key)) => {}
-        _ => notes.add(&keys.join("."), "not understood"),
+        _ => "settings of several products".to_owned(),
+    };
+    let problem = format!("expected the configuration of one product, found {found}");
+    let values = matches.iter().map(|(name, _)| (*name).to_owned());
+    Err(Refusal::ambiguous(problem, "as", values.collect()))
+}
+
+fn check_size(text: &str) -> Result<(), Refusal> {
+    match text.len() {
+        0..=MAX_BYTES => Ok(()),
+        found => Err(format!("expected at most {MAX_BYTES} bytes, found {found}").into()),
     }
 }
 
-/// The policies without those that a call cannot have, which are told.
-fn fitted(mut value: Value, notes: &Notes) -> Value {
+/// Refuses an option that the product has no use for.
+fn check_options(options: &ImportOptions, format: Format) -> Result<(), Refusal> {
+    for (flag, value, product) in [
+        ("method", &options.method, Format::Grpc),
+        ("profile", &options.profile, Format::Resilience4j),
+    ] {
+        if value.is_some() && format != product {
+            let (expected, found) = (product.name(), format.name());
+            return Err(format!("--{flag} needs {expected} configuration, found {found}").into());
+        }
+    }
+    Ok(())
+}
+
+fn start(text: &str) -> String {
+    let line = shorten(text.trim().lines().next().unwrap_or_default());
+    format!("the text starting with \"{line}\"")
+}
+
+/// The policies without the values that a call cannot have, which are reported.
+fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
+    let consequence = match name {
+        "" => "left out".to_owned(),
+        _ => format!("left out of {}", shorten(name)),
+    };
     loop {
         let mut issues = Issues::default();
         // Only the issues matter.
@@ -162,7 +169,7 @@ fn fitted(mut value: Value, notes: &Notes) -> Value {
         let Some(issue) = issues.0.first() else {
             return value;
         };
-        notes.add(&issue.path, &issue.problem);
+        notes.add(&issue.path, &format!("{}; {consequence}", issue.problem));
         if !remove(&mut value, &issue.path) {
             return Value::Null;
         }
@@ -182,39 +189,58 @@ fn remove(value: &mut Value, path: &str) -> bool {
 
 impl Import {
     /// The policies for a call of a scenario, as settings for [`netsplit_model::scenario::change`]: those that were exported from it, those of
-    /// its callee, or the only ones.
+    /// its callee, or the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::settings_for`] merges instead.
     ///
     /// # Errors
     /// A sentence, if there are several and none is for this call.
     pub fn settings(&self, call: &str) -> Result<Vec<(String, String)>, String> {
-        let (_, callee) = call.split_once("->").unwrap_or(("", call));
-        let plain = |name: &str| name.replace("->", "-to-").replace('_', "-");
-        let mut names = [
-            call.to_owned(),
-            plain(call),
-            callee.to_owned(),
-            plain(callee),
-        ]
-        .into_iter();
-        let named = names.find_map(|name| self.policies.get(&name));
-        let only = || {
-            self.policies
-                .values()
-                .next()
-                .filter(|_| self.policies.len() == 1)
-        };
-        let Some(Value::Object(policies)) = named.or_else(only) else {
-            let names = self.policies.keys().map(String::as_str);
-            return Err(format!(
-                "expected policies for a single call or for {callee}, found policies for {}",
-                listed(names)
-            ));
-        };
-        let setting = |(part, value): (&String, &Value)| {
-            let text = value.as_str().map(str::to_owned);
-            let text = text.unwrap_or_else(|| value.to_string());
-            (format!("calls.{call}.{part}"), text)
-        };
-        Ok(policies.iter().map(setting).collect())
+        let policies = names::for_call(&self.policies, call).map_err(|refusal| {
+            let names = refusal.choice.iter().flat_map(|choice| &choice.values);
+            let names = listed(names.map(String::as_str));
+            format!("expected one policy for {call}, found policies for {names}")
+        })?;
+        let parts = policies.as_object().into_iter().flatten();
+        let setting = |(part, value)| (format!("calls.{call}.{part}"), typed(value));
+        Ok(parts.map(setting).collect())
+    }
+
+    /// Like [`Self::settings`], but with one setting per value, so that the call keeps the values that the configuration does not set.
+    ///
+    /// # Errors
+    /// If several different policies could apply. The refusal offers their names as values for `route` or `method`.
+    pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, Refusal> {
+        let mut policies = names::for_call(&self.policies, call)?.clone();
+        if let Some(Value::Object(breaker)) = policies.get_mut("breaker") {
+            // The scenario's own values would override the imported ones.
+            breaker.entry("enabled").or_insert(Value::Bool(true));
+            if breaker.contains_key("failures") {
+                breaker.entry("rate").or_insert(Value::Null);
+            }
+        }
+        let mut settings = Vec::new();
+        flatten(&format!("calls.{call}"), &policies, &mut settings);
+        Ok(settings)
+    }
+}
+
+/// Lists the values below a path. A limit and a failure rate stay whole, because their fields depend on each other.
+fn flatten(path: &str, value: &Value, into: &mut Vec<(String, String)>) {
+    let is_whole = matches!(path.rsplit('.').next(), Some("limit" | "rate"));
+    match value {
+        Value::Object(map) if !is_whole && !map.is_empty() => {
+            for (key, value) in map {
+                flatten(&format!("{path}.{key}"), value, into);
+            }
+        }
+        _ => into.push((path.to_owned(), typed(value))),
+    }
+}
+
+/// A value as `--set` takes it.
+fn typed(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Null => "none".to_owned(),
+        _ => value.to_string(),
     }
 }

@@ -1,0 +1,286 @@
+//! Envoy's clusters: load balancing, circuit breaker thresholds and outlier detection.
+
+use netsplit_base::params::Share;
+use netsplit_base::time::Span;
+use serde_json::Value;
+
+use super::route::is_high_priority;
+use crate::config_import::fields::{Fields, is_same};
+use crate::config_import::message::{NOT_MODELLED, get};
+use crate::config_import::proxy::{Policy, Pool};
+
+/// The keys of a cluster that hold call policies.
+pub(super) const KEYS: &str = "lb_policy load_balancing_policy circuit_breakers outlier_detection";
+
+const UNRELATED: &str = "type cluster_type eds_cluster_config load_assignment hosts alt_stat_name metadata filters \
+    transport_socket transport_socket_matches transport_socket_matcher tls_context per_connection_buffer_limit_bytes \
+    upstream_http_protocol_options common_http_protocol_options http_protocol_options http2_protocol_options \
+    typed_extension_protocol_options protocol_selection dns_refresh_rate dns_jitter dns_failure_refresh_rate \
+    respect_dns_ttl dns_lookup_family dns_resolvers use_tcp_for_dns_lookups dns_resolution_config \
+    typed_dns_resolver_config wait_for_warm_on_init cleanup_interval upstream_bind_config upstream_config \
+    upstream_connection_options close_connections_on_host_health_failure ignore_health_on_host_removal lrs_server \
+    lrs_report_endpoint_metrics track_timeout_budgets track_cluster_stats ring_hash_lb_config maglev_lb_config \
+    original_dst_lb_config";
+
+/// A cluster's call policies.
+pub(super) struct Cluster {
+    /// The settings that both priorities share.
+    shared: Policy,
+    /// The thresholds of the priorities `DEFAULT` and `HIGH`.
+    thresholds: [Thresholds; 2],
+    /// Whether the cluster sets any of [`KEYS`].
+    is_configured: bool,
+}
+
+#[derive(Default)]
+struct Thresholds {
+    policy: Policy,
+    is_configured: bool,
+    /// Whether Envoy's default limit on concurrent retries applies.
+    has_default_retry_limit: bool,
+}
+
+impl Cluster {
+    /// The policy for the calls of one priority.
+    pub(super) fn policy(&self, is_high_priority: bool, is_retried: bool) -> Policy {
+        let thresholds = &self.thresholds[usize::from(is_high_priority)];
+        let mut policy = self.shared.clone();
+        policy.merge(&thresholds.policy);
+        if is_retried && thresholds.has_default_retry_limit {
+            let max = policy.or(None, 3, "max_retries allows 3 concurrent retries");
+            policy.set_max_retries(max);
+        }
+        policy
+    }
+
+    /// Whether the file sets a policy for this priority.
+    pub(super) fn is_configured(&self, is_high_priority: bool) -> bool {
+        if is_high_priority {
+            self.thresholds[1].is_configured
+        } else {
+            self.is_configured
+        }
+    }
+
+    pub(super) fn differs_from(&self, other: &Self) -> bool {
+        let differs = |is_high| self.policy(is_high, true).call != other.policy(is_high, true).call;
+        differs(false) || differs(true)
+    }
+}
+
+/// Whether a message of unknown type is a cluster.
+pub(super) fn is_cluster(fields: &Fields<'_>) -> bool {
+    let url = fields.peek("@type").and_then(Value::as_str);
+    fields.has_any(KEYS)
+        || fields.has_any("load_assignment eds_cluster_config connect_timeout")
+        || url.is_some_and(|url| url.ends_with(".Cluster"))
+}
+
+/// Reads a `Cluster`. If it is not whole, the sections that it lacks get no defaults.
+pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
+    let is_configured = fields.has_any(KEYS);
+    let mut shared = Policy::default();
+    read_balance(&mut fields, &mut shared, is_whole);
+    let connect = fields.duration("connect_timeout");
+    shared.connect_timeout = connect.map(|time| (time, fields.path_of("connect_timeout")));
+    if let Some(outliers) = fields.message("outlier_detection") {
+        read_outliers(outliers, &mut shared);
+    }
+    let is_http2 = is_http2(&fields);
+    let mut configured = [None, None];
+    if let Some(mut breakers) = fields.message("circuit_breakers") {
+        for mut limits in breakers.messages("thresholds") {
+            let slot = &mut configured[usize::from(is_high_priority(&mut limits))];
+            if slot.is_some() {
+                limits.note(
+                    "priority",
+                    "repeated; Envoy uses the first thresholds of a priority",
+                );
+                continue;
+            }
+            *slot = Some(read_thresholds(&mut limits, is_http2, true));
+            limits.finish("track_remaining", "max_connection_pools");
+        }
+        breakers.finish("", "per_host_thresholds");
+    }
+    let empty = serde_json::Map::new();
+    let thresholds = configured.map(|thresholds| match thresholds {
+        Some(thresholds) => thresholds,
+        None if is_whole => {
+            let mut none = Fields::new(&empty, String::new(), fields.notes);
+            read_thresholds(&mut none, is_http2, false)
+        }
+        None => Thresholds::default(),
+    });
+    fields.finish(
+        UNRELATED,
+        "health_checks lb_subset_config round_robin_lb_config max_requests_per_connection preconnect_policy \
+         connection_pool_per_downstream_connection",
+    );
+    Cluster {
+        shared,
+        thresholds,
+        is_configured,
+    }
+}
+
+fn is_http2(cluster: &Fields<'_>) -> bool {
+    let options = cluster.peek("typed_extension_protocol_options");
+    let options = options.and_then(Value::as_object).into_iter().flatten();
+    let mut explicit = options.filter_map(|(_, options)| get(options, "explicit_http_config"));
+    cluster.has_any("http2_protocol_options")
+        || explicit.any(|config| {
+            let mut keys = config.as_object().into_iter().flatten();
+            keys.any(|(key, _)| is_same(key, "http2_protocol_options"))
+        })
+}
+
+fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
+    let name = cluster.string("lb_policy");
+    if let Some(mut extension) = cluster.message("load_balancing_policy") {
+        let first = extension.values("policies").first();
+        let config = first.and_then(|first| get(first, "typed_extension_config"));
+        let name = config.and_then(|config| config["name"].as_str());
+        let name = name.and_then(|name| name.rsplit('.').next());
+        policy.set_balance(&extension, "policies", name.unwrap_or("this policy"));
+    } else if name.is_some() || is_whole {
+        let name = policy.or(name, "ROUND_ROBIN".to_owned(), "lb_policy is ROUND_ROBIN");
+        policy.set_balance(cluster, "lb_policy", &name);
+    }
+    if let Some(mut config) = cluster.message("least_request_lb_config") {
+        if config.uint("choice_count").is_some_and(|count| count != 2) {
+            config.note("choice_count", "not modelled; two instances are compared");
+        }
+        config.finish("", "active_request_bias slow_start_config");
+    }
+    if let Some(mut config) = cluster.message("common_lb_config") {
+        let panic = config.percent("healthy_panic_threshold");
+        if panic.is_some_and(|share| share.0 > 0.01) {
+            config.note("healthy_panic_threshold", NOT_MODELLED);
+        }
+        config.finish(
+            "update_merge_window ignore_new_hosts_until_first_hc close_connections_on_host_set_change \
+             consistent_hashing_lb_config override_host_status",
+            "zone_aware_lb_config locality_weighted_lb_config",
+        );
+    }
+}
+
+fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool) -> Thresholds {
+    const PENDING: &str = "max_pending_requests";
+    let mut policy = Policy::default();
+    let (connections, pending) = (limits.uint("max_connections"), limits.uint(PENDING));
+    let requests = limits.uint("max_requests");
+    if is_http2 && connections.is_some() && requests.is_none() {
+        limits.note(
+            "max_connections",
+            "does not limit concurrent requests over HTTP/2",
+        );
+    }
+    let description = "max_connections, max_requests and max_pending_requests are 1024 unless set";
+    let pool = Pool {
+        connections: policy.or(connections, 1024, description),
+        requests: policy.or(requests, 1024, description),
+        pending: policy.or(pending, 1024, description),
+        is_http2,
+    };
+    policy.set_pool(&pool, limits, pending.map_or("", |_| PENDING));
+    let max_retries = limits.uint("max_retries");
+    let budget = limits.message("retry_budget");
+    let has_default_retry_limit = max_retries.is_none() && budget.is_none();
+    if let Some(mut budget) = budget {
+        let share = budget.percent("budget_percent");
+        policy.set_retry_budget(share, budget.uint("min_retry_concurrency"));
+        budget.finish("", "budget_interval");
+        if max_retries.is_some() {
+            limits.note(
+                "max_retries",
+                "has no effect, because retry_budget overrides it",
+            );
+        }
+    } else if let Some(max) = max_retries {
+        policy.set_max_retries(max);
+    }
+    Thresholds {
+        policy,
+        is_configured,
+        has_default_retry_limit,
+    }
+}
+
+/// Reads an `enforcing_*` percentage, and returns whether the detector ejects hosts.
+fn is_enforced(outliers: &mut Fields<'_>, key: &str, default: u32) -> bool {
+    let percent = outliers.uint(key).unwrap_or(default);
+    if (1..100).contains(&percent) {
+        outliers.note(key, "not modelled; every detected outlier is ejected");
+    }
+    percent > 0
+}
+
+fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
+    const GATEWAY: &str = "consecutive_gateway_failure";
+    let errors = outliers.uint("consecutive_5xx");
+    let errors = is_enforced(&mut outliers, "enforcing_consecutive_5xx", 100)
+        .then(|| policy.or(errors, 5, "5 consecutive errors eject a host"));
+    let gateway = outliers.uint(GATEWAY);
+    let counts_gateway = is_enforced(&mut outliers, "enforcing_consecutive_gateway_failure", 0);
+    if gateway.is_some() && !counts_gateway {
+        outliers.note(
+            GATEWAY,
+            "has no effect without enforcing_consecutive_gateway_failure",
+        );
+    }
+    let gateway = counts_gateway.then(|| gateway.unwrap_or(5));
+    let [errors, gateway] = [errors, gateway].map(|count| count.filter(|count| *count > 0));
+    let max_share = outliers.percent("max_ejection_percent");
+    let max_time = outliers.duration("max_ejection_time");
+    let ejects_one = outliers.flag("always_eject_one_host") == Some(true);
+    if policy.set_ejection_threshold(&outliers, errors, (GATEWAY, gateway)) {
+        policy.set_ejection_times(&mut outliers, max_time);
+        let max_share = policy.or(max_share, Share(0.1), "max_ejection_percent is 10");
+        policy.call.set("eject.most", Some(max_share));
+        if !ejects_one && max_share.0 < 0.5 {
+            let description = "without always_eject_one_host, Envoy ejects no host if one host exceeds max_ejection_percent; \
+                the simulation always allows one ejection";
+            policy.defaults.push(description);
+        }
+    } else if max_share.is_some_and(|share| share.0 >= 1.0) {
+        read_failure_percentage(&mut outliers, policy);
+    }
+    match outliers.uint("enforcing_success_rate") {
+        None => (policy.defaults).push("success rate ejection is on; it is not modelled"),
+        Some(0) => {}
+        Some(_) => outliers.note("enforcing_success_rate", NOT_MODELLED),
+    }
+    outliers.finish(
+        "interval base_ejection_time success_rate_minimum_hosts success_rate_request_volume success_rate_stdev_factor \
+         failure_percentage_minimum_hosts failure_percentage_request_volume successful_active_health_check_uneject_host",
+        "enforcing_failure_percentage failure_percentage_threshold enforcing_failure_percentage_local_origin \
+         split_external_local_origin_errors consecutive_local_origin_failure enforcing_consecutive_local_origin_failure \
+         enforcing_local_origin_success_rate max_ejection_time_jitter monitors",
+    );
+}
+
+/// Reads failure percentage ejection as a circuit breaker, if it can eject every host of a cluster of any size.
+fn read_failure_percentage(outliers: &mut Fields<'_>, policy: &mut Policy) {
+    let min_hosts = outliers.uint("failure_percentage_minimum_hosts");
+    if min_hosts.unwrap_or(5) > 1 || !is_enforced(outliers, "enforcing_failure_percentage", 0) {
+        return;
+    }
+    let share = outliers.percent("failure_percentage_threshold");
+    let share = policy.or(share, Share(0.85), "failure_percentage_threshold is 85");
+    let volume = outliers.uint("failure_percentage_request_volume");
+    let volume = policy.or(volume, 50, "failure_percentage_request_volume is 50");
+    let window = outliers.duration("interval");
+    let window = policy.or(
+        window,
+        Span::from_millis(10_000),
+        "the detection interval is 10s",
+    );
+    let open = outliers.duration("base_ejection_time");
+    let open = policy.or(open, Span::from_millis(30_000), "an ejection lasts 30s");
+    policy.call.set("breaker.rate.failures", Some(share));
+    policy.call.set("breaker.rate.minimum", Some(volume));
+    policy.call.set("breaker.rate.window", Some(window));
+    policy.call.set("breaker.open", Some(open));
+}

@@ -1,0 +1,272 @@
+//! Envoy: bootstrap files, xDS resources, config dumps, and fragments of them.
+//!
+//! Routes and clusters are collected separately, then joined by cluster name.
+
+mod cluster;
+mod rate_limit;
+mod route;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::params::shorten;
+use serde_json::Value;
+
+use super::ImportOptions;
+use super::fields::{Fields, Found, Notes};
+use super::message::{NOT_MODELLED, documents, get, has_any};
+use super::names::{Entry, assign, check_count};
+use super::proxy::Policy;
+use crate::input::Refusal;
+use cluster::Cluster;
+use rate_limit::RateLimit;
+use route::{Inherited, Route};
+
+/// Keys that lead to listeners, route configurations and clusters: in a bootstrap file, an xDS response, a config dump, a listener
+/// and an Istio `EnvoyFilter`.
+const CONTAINERS: &str = "static_resources listeners resources resource configs bootstrap \
+    static_listeners dynamic_listeners active_state listener static_clusters dynamic_active_clusters \
+    static_route_configs dynamic_route_configs filter_chains default_filter_chain api_listener \
+    typed_config config spec configPatches patch value";
+
+/// Keys that only Envoy configuration has at its top level.
+const MARKERS: &str = "static_resources filter_chains virtual_hosts route_config http_filters typed_config \
+    lb_policy circuit_breakers load_assignment connect_timeout token_bucket hedge_policy weighted_clusters \
+    num_retries typed_per_filter_config dynamic_active_clusters dynamic_route_configs dynamic_listeners";
+
+/// Parts of the names of filters that limit, delay or retry calls.
+const POLICY_FILTERS: &str = "ratelimit rate_limit adaptive_concurrency admission_control fault \
+    bandwidth_limit connection_limit redis_proxy thrift_proxy";
+
+/// Whether the text is Envoy configuration.
+pub(super) fn is_match(text: &str) -> bool {
+    documents(text).is_ok_and(|all| all.iter().any(is_envoy))
+}
+
+fn is_envoy(value: &Value) -> bool {
+    let lists = ["resources", "configs", "listeners", "clusters", "routes"];
+    let mut items = (lists.iter())
+        .filter_map(|key| value[key].as_array())
+        .flatten();
+    let retries = get(value, "retry_policy");
+    has_any(value, MARKERS)
+        || (value["@type"].as_str()).is_some_and(|url| url.contains("/envoy."))
+        || value["route"].is_object()
+        || value["outlier_detection"].is_object()
+        || has_any(value, "name") && has_any(value, "outlier_detection")
+        || retries.is_some_and(|policy| has_any(policy, "retry_on num_retries per_try_timeout"))
+        || items.any(is_envoy)
+}
+
+/// The call policies by cluster and route.
+pub(super) fn read(
+    text: &str,
+    _: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let mut config = Config::default();
+    for document in &documents(text)? {
+        if let Some(fields) = Fields::of(document, String::new(), notes) {
+            config.add(fields);
+        }
+    }
+    check_count(config.routes.len() + config.clusters.len())?;
+    Ok(assign(config.entries(notes), notes))
+}
+
+#[derive(Default)]
+struct Config {
+    routes: Vec<Route>,
+    clusters: BTreeMap<String, Cluster>,
+    /// The rate limits of connection managers without inline routes, by the name of their route configuration.
+    detached_limits: BTreeMap<String, RateLimit>,
+}
+
+impl Config {
+    /// Adds a message, whose type follows from its fields.
+    fn add(&mut self, mut fields: Fields<'_>) {
+        let is_object = |key| fields.peek(key).is_some_and(Value::is_object);
+        let is_cluster_dump = is_object("cluster");
+        if fields.has_any("route_config http_filters rds") {
+            self.add_connection_manager(fields);
+        } else if fields.has_any("virtual_hosts") {
+            route::read_configuration(fields, &Inherited::default(), &mut self.routes);
+        } else if fields.has_any("routes") && !fields.has_any("clusters") {
+            route::read_virtual_host(fields, &Inherited::default(), &mut self.routes);
+        } else if is_object("route") || fields.has_any("typed_per_filter_config") {
+            route::read_route(fields, &Inherited::default(), &mut self.routes);
+        } else if fields.has_any("token_bucket") {
+            let limit = rate_limit::read(fields);
+            self.detached_limits.insert(String::new(), limit);
+        } else if fields.has_any(route::FRAGMENT_KEYS) && !is_cluster_dump {
+            let cluster = route::read_fragment(&mut fields, &mut self.routes);
+            if fields.has_any(cluster::KEYS) {
+                self.add_cluster(fields, cluster);
+            } else {
+                route::finish_action(fields);
+            }
+        } else if cluster::is_cluster(&fields) {
+            self.add_cluster(fields, None);
+        } else {
+            self.add_children(fields);
+        }
+    }
+
+    fn add_children(&mut self, mut fields: Fields<'_>) {
+        if fields.peek("cluster").is_some_and(Value::is_object) {
+            for cluster in fields.messages("cluster") {
+                self.add_cluster(cluster, None);
+            }
+        }
+        for cluster in fields.messages("clusters") {
+            self.add_cluster(cluster, None);
+        }
+        for route in fields.messages("routes") {
+            route::read_route(route, &Inherited::default(), &mut self.routes);
+        }
+        for filter in fields.messages("filters") {
+            if !report_filter(&filter) {
+                self.add_children(filter);
+            }
+        }
+        if fields.has_any("max_connect_attempts") {
+            fields.note("max_connect_attempts", NOT_MODELLED);
+        }
+        // Other Kubernetes resources use the same keys for unrelated data.
+        if fields
+            .peek("kind")
+            .is_some_and(|kind| *kind != "EnvoyFilter")
+        {
+            return;
+        }
+        for key in CONTAINERS.split(' ') {
+            if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
+                for child in fields.messages(key) {
+                    self.add(child);
+                }
+            }
+        }
+    }
+
+    fn add_cluster(&mut self, mut fields: Fields<'_>, name: Option<String>) {
+        let name = fields.string("name").or(name).unwrap_or_default();
+        let (path, notes) = (fields.path_of("name"), fields.notes);
+        let cluster = cluster::read(fields, !name.is_empty());
+        match self.clusters.get(&name) {
+            Some(first) if first.differs_from(&cluster) => {
+                let name = shorten(&name);
+                let problem = format!("found two clusters named \"{name}\"; the first is used");
+                notes.add(&path, &problem);
+            }
+            Some(_) => {}
+            None => drop(self.clusters.insert(name, cluster)),
+        }
+    }
+
+    fn add_connection_manager(&mut self, mut manager: Fields<'_>) {
+        let mut inherited = Inherited::default();
+        for filter in manager.messages("http_filters") {
+            if rate_limit::is_filter(&filter) {
+                inherited.limit = rate_limit::read_filter(filter);
+            } else {
+                report_filter(&filter);
+            }
+        }
+        if manager.has_any("scoped_routes") {
+            manager.note("scoped_routes", NOT_MODELLED);
+        }
+        if let Some(routes) = manager.message("route_config") {
+            route::read_configuration(routes, &inherited, &mut self.routes);
+        } else if let Some(limit) = inherited.limit {
+            let rds = manager.message("rds");
+            let name = rds.and_then(|mut rds| rds.string("route_config_name"));
+            let name = shorten(&name.unwrap_or_default());
+            self.detached_limits.insert(name, limit);
+        }
+    }
+
+    /// Joins routes and clusters.
+    fn entries(self, notes: &Notes) -> Vec<Entry> {
+        let mut entries = Vec::new();
+        let mut routed = BTreeSet::new();
+        let mut limit_users = BTreeMap::<&str, usize>::new();
+        for route in &self.routes {
+            let mut policy = route.policy.clone();
+            if let Some(cluster) = self.clusters.get(&route.cluster) {
+                policy.merge(&cluster.policy(route.is_high_priority, route.is_retried));
+                routed.insert((&route.cluster, route.is_high_priority));
+            }
+            let detached = self.detached_limits.get(&route.configuration);
+            if let Some(limit) = route.limit.as_ref().or(detached) {
+                policy.call.set("limit", limit.policy.clone());
+                *limit_users.entry(&limit.path).or_default() += usize::from(limit.policy.is_some());
+            }
+            entries.push(Entry {
+                callee: route.cluster.clone(),
+                label: route.name.clone().unwrap_or_else(|| route.path.clone()),
+                scope: route.virtual_host.clone(),
+                aliases: vec![route.path.clone()],
+                policy: policy.completed(notes),
+            });
+        }
+        for (name, cluster) in &self.clusters {
+            for (is_high, label) in [(false, ""), (true, "HIGH")] {
+                let is_wanted =
+                    cluster.is_configured(is_high) || self.routes.is_empty() && !is_high;
+                let is_routed =
+                    routed.contains(&(name, is_high)) || !is_high && routed.contains(&(name, true));
+                if is_wanted && !is_routed {
+                    let policy = cluster.policy(is_high, true).completed(notes);
+                    entries.push(unrouted(name, label, policy));
+                }
+            }
+        }
+        for limit in self.detached_limits.values() {
+            if limit.policy.is_none() || limit_users.contains_key(limit.path.as_str()) {
+                continue;
+            }
+            if entries.is_empty() {
+                entries.push(unrouted("", "", Policy::default()));
+            }
+            match entries.as_mut_slice() {
+                [only] if !only.policy.call.0["limit"].is_object() => {
+                    only.policy.call.set("limit", limit.policy.clone());
+                }
+                _ => notes.add(
+                    &limit.path,
+                    "left out, because its routes are not in the file",
+                ),
+            }
+        }
+        for (path, users) in limit_users.into_iter().filter(|(_, users)| *users > 1) {
+            let problem =
+                format!("{users} routes share this bucket; each imported policy has its own");
+            notes.add(path, &problem);
+        }
+        entries
+    }
+}
+
+fn unrouted(cluster: &str, label: &str, policy: Policy) -> Entry {
+    Entry {
+        callee: cluster.to_owned(),
+        label: label.to_owned(),
+        scope: String::new(),
+        aliases: Vec::new(),
+        policy,
+    }
+}
+
+/// Whether a filter affects calls in a way that is not imported.
+fn is_policy_filter(name: &str) -> bool {
+    POLICY_FILTERS.split(' ').any(|word| name.contains(word)) && !name.contains("default")
+}
+
+/// Reports a filter that affects calls. Returns whether it did.
+fn report_filter(filter: &Fields<'_>) -> bool {
+    let name = filter.peek("name").and_then(Value::as_str);
+    let name = name.filter(|name| is_policy_filter(name));
+    if let Some(name) = name {
+        filter.note("name", &format!("{} is {NOT_MODELLED}", shorten(name)));
+    }
+    name.is_some()
+}

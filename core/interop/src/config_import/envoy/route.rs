@@ -1,0 +1,282 @@
+//! Envoy's route configurations, virtual hosts, routes and retry policies.
+
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+use serde_json::Value;
+
+use super::rate_limit::{RateLimit, read_override};
+use crate::config_import::fields::{Fields, number};
+use crate::config_import::message::{NOT_MODELLED, get};
+use crate::config_import::proxy::{Policy, Retries, split};
+
+/// Keys that identify a route action or a retry policy given by itself.
+pub(super) const FRAGMENT_KEYS: &str =
+    "timeout retry_policy hedge_policy weighted_clusters retry_on num_retries";
+
+/// Keys of route configurations, virtual hosts and routes that do not affect call policies.
+const UNRELATED: &str = "name domains metadata cors decorator tracing stat_prefix require_tls virtual_clusters \
+    request_headers_to_add request_headers_to_remove response_headers_to_add response_headers_to_remove \
+    include_request_attempt_count include_attempt_count_in_response include_is_timeout_retry_header \
+    per_request_buffer_limit_bytes request_body_buffer_limit per_filter_config validate_clusters \
+    internal_only_headers most_specific_header_mutations_wins max_direct_response_body_size_bytes \
+    ignore_port_in_host_matching ignore_path_parameters_in_path_matching cluster_specifier_plugins \
+    redirect direct_response non_forwarding_action filter_action";
+
+/// A route to one cluster.
+pub(super) struct Route {
+    /// Empty if the cluster is not named.
+    pub(super) cluster: String,
+    pub(super) name: Option<String>,
+    /// The path or prefix that the route matches.
+    pub(super) path: String,
+    pub(super) virtual_host: String,
+    /// Name of the route configuration.
+    pub(super) configuration: String,
+    pub(super) is_high_priority: bool,
+    pub(super) is_retried: bool,
+    pub(super) policy: Policy,
+    pub(super) limit: Option<RateLimit>,
+}
+
+/// The settings that a route takes from the messages around it.
+#[derive(Clone, Default)]
+pub(super) struct Inherited {
+    pub(super) limit: Option<RateLimit>,
+    configuration: String,
+    virtual_host: String,
+    name: Option<String>,
+    path: String,
+    retries: Option<Retries>,
+    is_hedged: bool,
+}
+
+impl Inherited {
+    /// These settings with the rate limit of a nested message.
+    fn entering(&self, fields: &mut Fields<'_>) -> Self {
+        let mut inner = self.clone();
+        inner.limit = read_override(fields).or(inner.limit);
+        inner
+    }
+
+    /// Reads the retry and hedge policies. Each replaces the inherited policy as a whole.
+    fn override_retries(&mut self, fields: &mut Fields<'_>) {
+        if let Some(mut policy) = fields.message("retry_policy") {
+            self.retries = Some(retries(&mut policy));
+            policy.finish("", "");
+        }
+        if let Some(mut hedge) = fields.message("hedge_policy") {
+            self.is_hedged = hedge.flag("hedge_on_per_try_timeout") == Some(true);
+            // Envoy does not implement these two.
+            hedge.finish("initial_requests additional_request_chance", "");
+        }
+    }
+}
+
+/// Reads a `RouteConfiguration`.
+pub(super) fn read_configuration(mut fields: Fields<'_>, outer: &Inherited, into: &mut Vec<Route>) {
+    let mut inherited = outer.entering(&mut fields);
+    inherited.configuration = shorten(&fields.string("name").unwrap_or_default());
+    for host in fields.messages("virtual_hosts") {
+        read_virtual_host(host, &inherited, into);
+    }
+    fields.finish(UNRELATED, "vhds request_mirror_policies");
+}
+
+/// Reads a `VirtualHost`.
+pub(super) fn read_virtual_host(mut fields: Fields<'_>, outer: &Inherited, into: &mut Vec<Route>) {
+    let mut inherited = outer.entering(&mut fields);
+    inherited.virtual_host = shorten(&fields.string("name").unwrap_or_default());
+    inherited.override_retries(&mut fields);
+    for route in fields.messages("routes") {
+        read_route(route, &inherited, into);
+    }
+    let not_modelled = "matcher rate_limits request_mirror_policies retry_policy_typed_config";
+    fields.finish(UNRELATED, not_modelled);
+}
+
+/// Reads a `Route`. Redirects and direct responses make no calls.
+pub(super) fn read_route(mut fields: Fields<'_>, outer: &Inherited, into: &mut Vec<Route>) {
+    let mut inherited = outer.entering(&mut fields);
+    let name = fields.string("name").filter(|name| !name.is_empty());
+    inherited.name = name.as_deref().map(shorten);
+    let matcher = fields.take("match");
+    inherited.path = shorten(matcher.and_then(matched_path).unwrap_or_default());
+    if let Some(mut action) = fields.message("route") {
+        read_action(&mut action, inherited, into);
+        finish_action(action);
+    } else if matcher.is_none() && inherited.limit.is_some() {
+        read_action(&mut fields, inherited, into);
+    }
+    fields.finish(UNRELATED, "");
+}
+
+fn matched_path(matcher: &Value) -> Option<&str> {
+    let keys = [
+        "prefix",
+        "path",
+        "path_separated_prefix",
+        "safe_regex",
+        "regex",
+    ];
+    let path = keys.iter().find_map(|key| get(matcher, key))?;
+    path.get("regex").unwrap_or(path).as_str()
+}
+
+/// Reads a route action or a retry policy given by itself, and returns the name of its cluster.
+pub(super) fn read_fragment(fields: &mut Fields<'_>, into: &mut Vec<Route>) -> Option<String> {
+    let inherited = Inherited {
+        retries: (fields.has_any("retry_on num_retries")).then(|| retries(fields)),
+        ..Inherited::default()
+    };
+    read_action(fields, inherited, into);
+    let route = into.last_mut()?;
+    if route.cluster.is_empty() {
+        route.cluster = fields.string("name").unwrap_or_default();
+    }
+    Some(route.cluster.clone())
+}
+
+fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec<Route>) {
+    inherited.override_retries(action);
+    let mut targets = Vec::new();
+    targets.extend(action.string("cluster").map(|name| (name, None)));
+    if let Some(mut weighted) = action.message("weighted_clusters") {
+        for mut cluster in weighted.messages("clusters") {
+            let name = cluster.string("name").unwrap_or_default();
+            targets.push((name, read_override(&mut cluster)));
+        }
+    }
+    let mut defaults = Policy::default();
+    let mut timeout = action.duration("timeout");
+    // Without a cluster this is a fragment, whose route may have its timeout elsewhere.
+    if !targets.is_empty() || action.has_any("cluster_header cluster_specifier_plugin") {
+        let description = "the route timeout is 15s";
+        timeout = Some(defaults.or(timeout, Span::from_millis(15_000), description));
+    }
+    if targets.is_empty() {
+        targets.push((String::new(), None));
+    }
+    let retries = inherited.retries.as_ref();
+    let mut policy = Policy::route(timeout, retries, inherited.is_hedged);
+    policy.merge(&defaults);
+    if inherited.is_hedged && !policy.call.0["hedge"].is_object() {
+        let problem = "has no effect without a per_try_timeout and at least one retry";
+        action.note("hedge_policy", problem);
+    }
+    let is_high_priority = is_high_priority(action);
+    into.extend(targets.into_iter().map(|(cluster, limit)| Route {
+        cluster,
+        name: inherited.name.clone(),
+        path: inherited.path.clone(),
+        virtual_host: inherited.virtual_host.clone(),
+        configuration: inherited.configuration.clone(),
+        is_high_priority,
+        is_retried: retries.is_some_and(|retries| retries.count > 0),
+        policy: policy.clone(),
+        limit: limit.or_else(|| inherited.limit.clone()),
+    }));
+}
+
+/// Reports the remaining fields of a `RouteAction`.
+pub(super) fn finish_action(action: Fields<'_>) {
+    action.finish(
+        "cluster_header cluster_specifier_plugin inline_cluster_specifier_plugin cluster_not_found_response_code \
+         metadata_match prefix_rewrite regex_rewrite path_rewrite path_rewrite_policy host_rewrite host_rewrite_literal \
+         auto_host_rewrite host_rewrite_header host_rewrite_path_regex append_x_forwarded_host early_data_policy \
+         include_vh_rate_limits cors upgrade_configs internal_redirect_policy internal_redirect_action \
+         max_internal_redirects flush_timeout domains",
+        "idle_timeout max_stream_duration max_grpc_timeout grpc_timeout_offset rate_limits hash_policy \
+         request_mirror_policies retry_policy_typed_config",
+    );
+}
+
+/// Reads the `priority` of a route or of circuit breaker thresholds.
+pub(super) fn is_high_priority(fields: &mut Fields<'_>) -> bool {
+    let is_high = fields.value("priority", "DEFAULT or HIGH", |value| {
+        match value.as_str().map(str::to_ascii_uppercase).as_deref() {
+            Some("HIGH") => Some(true),
+            Some("DEFAULT") => Some(false),
+            _ => value.as_u64().map(|number| number > 0),
+        }
+    });
+    is_high == Some(true)
+}
+
+/// Reads a `RetryPolicy`.
+fn retries(fields: &mut Fields<'_>) -> Retries {
+    let mut policy = Policy::default();
+    let count = policy.or(fields.uint("num_retries"), 1, "num_retries is 1");
+    read_conditions(fields, &mut policy, count);
+    let (mut base, mut cap) = (None, None);
+    if let Some(mut backoff) = fields.message("retry_back_off") {
+        base = backoff.duration("base_interval");
+        cap = backoff.duration("max_interval");
+        backoff.finish("", "");
+    }
+    policy.set_backoff(base, cap);
+    let retry_after = fields.take("rate_limited_retry_back_off").is_some();
+    policy.call.set("retry.retry_after", Some(retry_after));
+    let headers = fields.values("retriable_request_headers");
+    if !headers.iter().all(matches_reads) {
+        fields.note("retriable_request_headers", NOT_MODELLED);
+    } else if !headers.is_empty() {
+        policy.call.set("retry.idempotent_only", Some(true));
+    }
+    let mut predicates = fields.values("retry_host_predicate").iter();
+    if !predicates.any(|predicate| predicate.to_string().contains("previous_hosts")) {
+        let description = "without previous_hosts, Envoy may retry on the failed host; the simulation avoids that host";
+        policy.defaults.push(description);
+    }
+    fields.take("host_selection_retry_max_attempts");
+    for key in [
+        "per_try_idle_timeout",
+        "retry_priority",
+        "retry_options_predicates",
+        "retriable_headers",
+    ] {
+        if fields.take(key).is_some() {
+            fields.note(key, NOT_MODELLED);
+        }
+    }
+    Retries {
+        policy,
+        count,
+        per_try_timeout: fields.duration("per_try_timeout"),
+    }
+}
+
+fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retries: u32) {
+    const CODES: &str = "retriable_status_codes";
+    let list = fields.string("retry_on").unwrap_or_default();
+    let conditions = split(&list);
+    if conditions.is_empty() && retries > 0 {
+        fields.note("retry_on", "missing, so Envoy does not retry");
+    }
+    let mut statuses = Vec::new();
+    for code in fields.values(CODES) {
+        match number(code) {
+            Some(status) => statuses.push(status as u64),
+            None => fields.refuse(CODES, code, "an HTTP status"),
+        }
+    }
+    if !statuses.is_empty() && !conditions.contains(&"retriable-status-codes") {
+        fields.note(
+            CODES,
+            "has no effect unless retry_on includes retriable-status-codes",
+        );
+        statuses.clear();
+    }
+    policy.set_retry_on(fields, "retry_on", &conditions, &statuses);
+}
+
+/// Whether a `HeaderMatcher` selects a safe HTTP method.
+fn matches_reads(header: &Value) -> bool {
+    let exact = get(header, "string_match").and_then(|matcher| matcher.get("exact"));
+    let method = exact.or_else(|| get(header, "exact_match"));
+    header["name"] == ":method"
+        && get(header, "invert_match").is_none_or(|inverted| *inverted == false)
+        && matches!(
+            method.and_then(Value::as_str),
+            Some("GET" | "HEAD" | "OPTIONS")
+        )
+}

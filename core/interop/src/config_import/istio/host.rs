@@ -1,0 +1,80 @@
+//! Istio's host names. `reviews` in the namespace `prod` and `reviews.prod.svc.cluster.local` are the same service.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum length of a DNS name.
+const MAX_LENGTH: usize = 253;
+
+/// A Kubernetes service, or an external host or wildcard, which has no namespace.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub(super) struct Host {
+    name: String,
+    pub(super) namespace: Option<String>,
+}
+
+impl Host {
+    /// Parses a host that a resource in `namespace` names.
+    pub(super) fn parse(text: &str, namespace: Option<&str>) -> Self {
+        let text: String = text.chars().take(MAX_LENGTH).collect();
+        let (name, namespace) = match text.split('.').collect::<Vec<_>>()[..] {
+            [name] if name != "*" => (name, namespace),
+            [name, namespace, "svc", ..] if name != "*" => (name, Some(namespace)),
+            _ => (text.as_str(), None),
+        };
+        Self {
+            name: name.to_owned(),
+            namespace: namespace.map(str::to_owned),
+        }
+    }
+
+    /// This host, then the wildcards that match it, the most specific first.
+    pub(super) fn with_wildcards(&self) -> Vec<Self> {
+        let full = if self.name.contains('.') {
+            self.name.clone()
+        } else {
+            let namespace = self.namespace.as_deref().unwrap_or("default");
+            format!("{}.{namespace}.svc.cluster.local", self.name)
+        };
+        let suffixes = full.match_indices('.').map(|(at, _)| &full[at..]);
+        let wildcards = suffixes.chain([""]).map(|suffix| Self {
+            name: format!("*{suffix}"),
+            namespace: None,
+        });
+        [self.clone()].into_iter().chain(wildcards).collect()
+    }
+}
+
+/// The namespaces in which a file names each service.
+pub(super) struct Hosts(BTreeMap<String, BTreeSet<String>>);
+
+impl Hosts {
+    pub(super) fn new<'a>(hosts: impl Iterator<Item = &'a Host>) -> Self {
+        let mut all = BTreeMap::<_, BTreeSet<_>>::new();
+        for host in hosts {
+            let namespaces = all.entry(host.name.clone()).or_default();
+            namespaces.extend(host.namespace.clone());
+        }
+        Self(all)
+    }
+
+    /// Gives a service without a namespace the only namespace that the file has for it, or else `default`.
+    pub(super) fn resolve(&self, host: &Host) -> Host {
+        let mut host = host.clone();
+        if let (None, Some(namespaces)) = (&host.namespace, self.0.get(&host.name)) {
+            host.namespace = match namespaces.len() {
+                0 | 1 => namespaces.first().cloned(),
+                _ => Some("default".to_owned()),
+            };
+        }
+        host
+    }
+
+    /// The name of a host, with its namespace if the file has the service in several.
+    pub(super) fn name(&self, host: &Host) -> String {
+        let is_shared = self.0.get(&host.name).is_some_and(|all| all.len() > 1);
+        match &host.namespace {
+            Some(namespace) if is_shared => format!("{}.{namespace}", host.name),
+            _ => host.name.clone(),
+        }
+    }
+}

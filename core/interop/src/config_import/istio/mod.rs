@@ -1,0 +1,240 @@
+//! Istio: `VirtualService` and `DestinationRule` resources, and fragments of them.
+//!
+//! Routes and rules are collected separately, then joined by host, caller, subset and port.
+
+mod destination_rule;
+mod host;
+mod virtual_service;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::params::shorten;
+use serde_json::Value;
+
+use super::ImportOptions;
+use super::fields::{Fields, Found, Notes};
+use super::message::{NOT_MODELLED, documents, has_any};
+use super::names::{Entry, assign, check_count};
+use super::proxy::Policy;
+use crate::input::Refusal;
+use destination_rule::Rule;
+use host::{Host, Hosts};
+use virtual_service::Route;
+
+/// Whether the text is Istio configuration.
+pub(super) fn is_match(text: &str) -> bool {
+    documents(text).is_ok_and(|all| all.iter().any(is_istio))
+}
+
+fn is_istio(document: &Value) -> bool {
+    if document["kind"].is_string() {
+        return matches!(kind(document), "VirtualService" | "DestinationRule");
+    }
+    let spec = document.get("spec").unwrap_or(document);
+    let is_route = |route: &Value| route["route"].is_array() || route["retries"].is_object();
+    has_any(spec, "trafficPolicy connectionPool portLevelSettings")
+        || spec["loadBalancer"]["simple"].is_string()
+        || spec["outlierDetection"].is_object() && !has_any(spec, "name")
+        || is_route(spec)
+        || (spec["http"].as_array()).is_some_and(|routes| routes.iter().any(is_route))
+}
+
+/// The kind of a resource. Other service meshes have a `VirtualService` too.
+fn kind(document: &Value) -> &str {
+    let kind = document["kind"].as_str().unwrap_or_default();
+    let group = document["apiVersion"].as_str().unwrap_or("istio.io");
+    if kind == "VirtualService" && !group.contains("istio.io") {
+        return "foreign";
+    }
+    kind
+}
+
+/// The call policies by host and route.
+pub(super) fn read(
+    text: &str,
+    _: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let (mut routes, mut rules) = (Vec::new(), Vec::new());
+    for document in &documents(text)? {
+        let metadata = |key: &str| document["metadata"][key].as_str().map(shorten);
+        let resource = Resource {
+            name: metadata("name").unwrap_or_default(),
+            namespace: metadata("namespace"),
+        };
+        let kind = kind(document);
+        let path = match kind {
+            "" => String::new(),
+            _ => format!("{}[{}]", shorten(kind), resource.name),
+        };
+        let (spec, path) = match document.get("spec") {
+            Some(spec) if path.is_empty() => (spec, "spec".to_owned()),
+            Some(spec) => (spec, format!("{path}.spec")),
+            None if kind.is_empty() => (document, path),
+            None => continue,
+        };
+        let Some(mut spec) = Fields::of(spec, path, notes) else {
+            continue;
+        };
+        match kind {
+            "VirtualService" => virtual_service::read(spec, &resource, &mut routes),
+            "DestinationRule" => rules.push(destination_rule::read(spec, &resource)),
+            "EnvoyFilter" | "HTTPRoute" | "GRPCRoute" => notes.add(&spec.path, NOT_MODELLED),
+            "" if spec.has_any(destination_rule::KEYS) => {
+                virtual_service::read_fragment(&mut spec, &resource, &mut routes);
+                rules.push(destination_rule::read(spec, &resource));
+            }
+            "" if spec.has_any("http timeout retries route") => {
+                virtual_service::read(spec, &resource, &mut routes);
+            }
+            _ => {}
+        }
+    }
+    check_count(routes.len() + rules.len())?;
+    Ok(assign(
+        Mesh::new(routes, rules, notes).entries(notes)?,
+        notes,
+    ))
+}
+
+/// The identity of a Kubernetes resource.
+#[derive(Clone)]
+struct Resource {
+    name: String,
+    namespace: Option<String>,
+}
+
+/// The workload that a label selector stands for: its `app` label, or else all its values.
+fn caller(labels: &Value) -> Option<String> {
+    let app = labels["app"].as_str();
+    let values = labels.as_object()?.values().filter_map(Value::as_str);
+    let name = app.map_or_else(|| values.collect::<Vec<_>>().join("-"), str::to_owned);
+    (!name.is_empty()).then(|| shorten(&name))
+}
+
+/// A host, and the caller if a rule or route applies to only one.
+type Key = (Host, Option<String>);
+
+struct Mesh {
+    hosts: Hosts,
+    routes: Vec<Route>,
+    /// Rules by the namespace of their resource.
+    rules: BTreeMap<Key, BTreeMap<Option<String>, Rule>>,
+}
+
+impl Mesh {
+    fn new(mut routes: Vec<Route>, listed: Vec<Rule>, notes: &Notes) -> Self {
+        let named = routes.iter().map(|route| &route.host);
+        let hosts = Hosts::new(named.chain(listed.iter().map(|rule| &rule.host)));
+        for route in &mut routes {
+            route.host = hosts.resolve(&route.host);
+        }
+        let mut rules = BTreeMap::<Key, BTreeMap<_, Rule>>::new();
+        for rule in listed {
+            let key = (hosts.resolve(&rule.host), rule.caller.clone());
+            let namespaces = rules.entry(key).or_default();
+            match namespaces.get_mut(&rule.resource.namespace) {
+                Some(first) => first.absorb(rule, notes),
+                None => drop(namespaces.insert(rule.resource.namespace.clone(), rule)),
+            }
+        }
+        Self {
+            hosts,
+            routes,
+            rules,
+        }
+    }
+
+    /// The most specific rule for a route and a caller.
+    fn rule(&self, route: &Route, caller: Option<&String>) -> Option<(&Key, &Rule)> {
+        let hosts = route.host.with_wildcards();
+        let keys = hosts
+            .into_iter()
+            .flat_map(|host| [(host.clone(), caller.cloned()), (host, None)]);
+        let (key, rules) = keys
+            .into_iter()
+            .find_map(|key| self.rules.get_key_value(&key))?;
+        let rule = (rules.get(&route.resource.namespace))
+            .or_else(|| rules.get(&route.host.namespace))
+            .or_else(|| rules.values().next())?;
+        Some((key, rule))
+    }
+
+    fn callee(&self, host: &Host, caller: Option<&String>) -> String {
+        let host = self.hosts.name(host);
+        caller.map_or_else(|| host.clone(), |caller| format!("{caller}-to-{host}"))
+    }
+
+    /// The callers of each host that have their own rule but no route of their own.
+    fn callers_of_shared_routes(&self) -> BTreeMap<&Host, Vec<&String>> {
+        let routes = self.routes.iter();
+        let routed: BTreeSet<_> = routes.map(|route| (&route.host, &route.caller)).collect();
+        let mut callers = BTreeMap::<_, Vec<_>>::new();
+        for (host, caller) in self.rules.keys() {
+            if !routed.contains(&(host, caller)) {
+                callers.entry(host).or_default().extend(caller);
+            }
+        }
+        callers
+    }
+
+    /// Joins routes and rules.
+    fn entries(&self, notes: &Notes) -> Result<Vec<Entry>, Refusal> {
+        let shared = self.callers_of_shared_routes();
+        let mut entries = Vec::new();
+        let mut routed = BTreeMap::<_, BTreeSet<&str>>::new();
+        for route in &self.routes {
+            let others = shared.get(&route.host).filter(|_| route.caller.is_none());
+            let others = others.into_iter().flatten().map(|caller| Some(*caller));
+            for caller in others.chain([route.caller.as_ref()]) {
+                let mut variants = vec![(String::new(), Policy::default())];
+                if let Some((key, rule)) = self.rule(route, caller) {
+                    let subsets = routed.entry((key, &rule.resource.namespace)).or_default();
+                    subsets.insert(&route.subset);
+                    variants = rule.variants(&route.subset, route.port);
+                }
+                for (port, upstream) in variants {
+                    let mut policy = route.policy.clone();
+                    policy.merge(&upstream);
+                    entries.push(Entry {
+                        callee: self.callee(&route.host, caller),
+                        label: label(&[route.label(), &route.subset, &port]),
+                        scope: route.resource.name.clone(),
+                        aliases: route.aliases(),
+                        policy: policy.completed(notes),
+                    });
+                }
+                check_count(entries.len())?;
+            }
+        }
+        for (key, rules) in &self.rules {
+            for (namespace, rule) in rules {
+                let routed = routed.get(&(key, namespace));
+                let own = routed.is_none().then_some("");
+                let is_unrouted = |subset: &&str| routed.is_none_or(|all| !all.contains(subset));
+                for subset in own.into_iter().chain(rule.subsets().filter(is_unrouted)) {
+                    for (port, policy) in rule.variants(subset, None) {
+                        entries.push(Entry {
+                            callee: self.callee(&key.0, key.1.as_ref()),
+                            label: label(&[subset, &port]),
+                            scope: namespace.clone().unwrap_or_default(),
+                            aliases: vec![rule.resource.name.clone()],
+                            policy: policy.completed(notes),
+                        });
+                    }
+                    check_count(entries.len())?;
+                }
+            }
+        }
+        Ok(entries)
+    }
+}
+
+fn label(parts: &[&str]) -> String {
+    let parts: Vec<_> = parts
+        .iter()
+        .copied()
+        .filter(|part| !part.is_empty())
+        .collect();
+    parts.join(":")
+}

@@ -1,0 +1,211 @@
+//! Protocol Buffers messages in their JSON or YAML form, which Envoy, Istio and gRPC all use.
+//!
+//! A list of keys is one string with spaces between the keys.
+
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+use serde_json::Value;
+
+use super::fields::{Fields, Notes, is_same, number};
+use crate::input::{Refusal, yaml};
+
+/// The note on a valid setting that the simulation does not have.
+pub(super) const NOT_MODELLED: &str = "not modelled";
+
+/// Maximum number of configuration files inside the `ConfigMap`s of one input.
+const MAX_EMBEDDED: usize = 20;
+
+/// The top-level objects of a text, with lists, Kubernetes `List`s and the files in `ConfigMap`s unpacked.
+pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
+    let mut all = Vec::new();
+    let text = text.trim_start_matches('\u{feff}');
+    unpack(yaml::read(text)?, &mut all);
+    let maps = all.iter().filter(|one| one["kind"] == "ConfigMap");
+    let files = maps.filter_map(|map| map["data"].as_object()).flatten();
+    let markers = ["static_resources", "envoy.config.", "methodConfig"];
+    let files: Vec<_> = files
+        .filter_map(|(name, file)| Some((name, file.as_str()?)))
+        .filter(|(_, file)| markers.iter().any(|marker| file.contains(marker)))
+        .collect();
+    if files.len() > MAX_EMBEDDED {
+        let found = files.len();
+        let problem = format!("expected at most {MAX_EMBEDDED} files in ConfigMaps, found {found}");
+        return Err(problem.into());
+    }
+    let mut embedded = Vec::new();
+    for (name, file) in files {
+        let locate = |problem| format!("{} in a ConfigMap: {problem}", shorten(name));
+        unpack(yaml::read(file).map_err(locate)?, &mut embedded);
+    }
+    all.append(&mut embedded);
+    Ok(all)
+}
+
+fn unpack(values: Vec<Value>, into: &mut Vec<Value>) {
+    for mut value in values {
+        let kind = value["kind"].as_str();
+        if kind.is_some_and(|kind| kind.ends_with("List")) {
+            value = value["items"].take();
+        }
+        match value {
+            Value::Array(items) => unpack(items, into),
+            Value::Object(_) => into.push(value),
+            _ => {}
+        }
+    }
+}
+
+/// The value of a key in either spelling.
+pub(super) fn get<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
+    let mut entries = value.as_object()?.iter();
+    let found = entries.find(|(key, value)| is_same(key, name) && !value.is_null());
+    found.map(|(_, value)| value)
+}
+
+/// Whether an object has one of the keys.
+pub(super) fn has_any(value: &Value, names: &str) -> bool {
+    names.split(' ').any(|name| get(value, name).is_some())
+}
+
+fn is_listed(key: &str, names: &str) -> bool {
+    names.split(' ').any(|name| is_same(key, name))
+}
+
+impl<'a> Fields<'a> {
+    /// The fields of an object. A null field counts as absent.
+    pub(super) fn of(value: &'a Value, path: String, notes: &'a Notes) -> Option<Self> {
+        let mut fields = Self::new(value.as_object()?, path, notes);
+        fields.left.retain(|(_, value)| !value.is_null());
+        Some(fields)
+    }
+
+    pub(super) fn peek(&self, name: &str) -> Option<&'a Value> {
+        let found = self.left.iter().find(|(key, _)| is_same(key, name));
+        found.map(|(_, value)| *value)
+    }
+
+    pub(super) fn has_any(&self, names: &str) -> bool {
+        self.left.iter().any(|(key, _)| is_listed(key, names))
+    }
+
+    /// A nested message.
+    pub(super) fn message(&mut self, name: &str) -> Option<Self> {
+        let value = self.take(name)?;
+        let message = Self::of(value, self.path_of(name), self.notes);
+        if message.is_none() {
+            self.refuse(name, value, "an object");
+        }
+        message
+    }
+
+    /// The messages of a repeated field. A single message counts as a list of one.
+    pub(super) fn messages(&mut self, name: &str) -> Vec<Self> {
+        let Some(Value::Array(items)) = self.peek(name) else {
+            return self.message(name).into_iter().collect();
+        };
+        self.take(name);
+        let item = |(index, item): (usize, &'a Value)| {
+            let label = item["name"].as_str().filter(|name| !name.contains('.'));
+            let label = label.map_or_else(|| index.to_string(), shorten);
+            let path = format!("{}[{label}]", self.path_of(name));
+            let message = Self::of(item, path, self.notes);
+            if message.is_none() {
+                self.refuse(name, item, "an object");
+            }
+            message
+        };
+        items.iter().enumerate().filter_map(item).collect()
+    }
+
+    /// The values of a repeated field. A single value counts as a list of one.
+    pub(super) fn values(&mut self, name: &str) -> &'a [Value] {
+        match self.take(name) {
+            Some(Value::Array(items)) => items,
+            Some(value) => std::slice::from_ref(value),
+            None => &[],
+        }
+    }
+
+    /// A string, which YAML may have parsed as a number.
+    pub(super) fn string(&mut self, name: &str) -> Option<String> {
+        self.value(name, "a string", |value| match value {
+            Value::String(text) => Some(text.clone()),
+            Value::Number(number) => Some(number.to_string()),
+            _ => None,
+        })
+    }
+
+    /// An unsigned integer, bare or in its wrapper message. Larger values than `u32::MAX` saturate.
+    pub(super) fn uint(&mut self, name: &str) -> Option<u32> {
+        self.value(name, "a whole number", |value| {
+            let number = number(value.get("value").unwrap_or(value))?;
+            (number.fract() == 0.0).then_some(number as u32)
+        })
+    }
+
+    /// A duration: `0.25s`, `{ seconds: 1, nanos: 500 }`, or Go's `1m30s`.
+    pub(super) fn duration(&mut self, name: &str) -> Option<Span> {
+        self.value(name, "a duration such as 0.25s", |value| match value {
+            Value::String(text) => go_duration(text.trim()),
+            Value::Object(parts) => {
+                let seconds = parts.iter().map(|(unit, count)| match unit.as_str() {
+                    "seconds" => number(count),
+                    "nanos" => Some(number(count)? / 1e9),
+                    _ => None,
+                });
+                seconds.sum::<Option<f64>>().map(span)
+            }
+            _ => None,
+        })
+    }
+
+    /// Reports the remaining fields, except for the `unrelated` ones, which do not affect call policies.
+    pub(super) fn finish(self, unrelated: &str, not_modelled: &str) {
+        for (key, value) in &self.left {
+            if is_listed(key, not_modelled) {
+                if !is_off(value) {
+                    self.note(key, NOT_MODELLED);
+                }
+            } else if *key != "@type" && !is_listed(key, unrelated) {
+                self.note(key, "not understood");
+            }
+        }
+    }
+}
+
+/// Whether a value disables its setting.
+fn is_off(value: &Value) -> bool {
+    match value {
+        Value::Object(map) => map.values().all(is_off),
+        Value::Array(items) => items.is_empty(),
+        _ => *value == "0s" || *value == 0 || *value == false,
+    }
+}
+
+/// Seconds as a span, capped far above every allowed value so that multiples cannot overflow.
+fn span(seconds: f64) -> Span {
+    Span::nearest(seconds.min(1e8) * 1e9)
+}
+
+fn go_duration(text: &str) -> Option<Span> {
+    let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
+    let (mut rest, mut seconds) = (text, 0.0);
+    loop {
+        let (count, after) = rest.split_at(rest.find(|c| !is_numeric(c))?);
+        let (unit, after) = after.split_at(after.find(is_numeric).unwrap_or(after.len()));
+        let unit = match unit {
+            "h" => 3600.0,
+            "m" => 60.0,
+            "s" => 1.0,
+            "ms" => 1e-3,
+            "us" | "\u{b5}s" => 1e-6,
+            "ns" => 1e-9,
+            _ => return None,
+        };
+        seconds += count.parse::<f64>().ok()? * unit;
+        if after.is_empty() {
+            return Some(span(seconds));
+        }
+        rest = after;
+    }
+}

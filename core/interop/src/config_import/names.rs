@@ -1,0 +1,153 @@
+//! Names of imported policies, and selection by name.
+//!
+//! A policy is named after its callee. If the routes to a callee differ, their names add the route after a colon: `desk:/reports`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::params::shorten;
+use serde_json::Value;
+
+use super::fields::{Found, Notes};
+use super::proxy::Policy;
+use crate::input::Refusal;
+
+/// Maximum number of routes, clusters and methods in one input.
+const MAX_POLICIES: usize = 10_000;
+
+/// Refuses more than [`MAX_POLICIES`].
+pub(super) fn check_count(count: usize) -> Result<(), Refusal> {
+    if count > MAX_POLICIES {
+        let problem = format!(
+            "expected at most {MAX_POLICIES} routes, clusters or methods, found more; import a part of the file"
+        );
+        return Err(problem.into());
+    }
+    Ok(())
+}
+
+/// The policy of one route to a callee.
+pub(super) struct Entry {
+    pub(super) callee: String,
+    /// Tells the routes to a callee apart; empty for the callee's own settings.
+    pub(super) label: String,
+    /// Tells equal labels apart: the virtual host or the resource.
+    pub(super) scope: String,
+    /// Further names that select this route.
+    pub(super) aliases: Vec<String>,
+    pub(super) policy: Policy,
+}
+
+/// Gives each distinct policy the shortest name that identifies it.
+pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Found> {
+    let mut groups: BTreeMap<String, Vec<Entry>> = BTreeMap::new();
+    for entry in entries {
+        groups.entry(entry.callee.clone()).or_default().push(entry);
+    }
+    let mut found = BTreeMap::new();
+    let mut numbers = BTreeMap::<String, usize>::new();
+    for (callee, group) in &groups {
+        let is_uniform = (group.iter()).all(|one| one.policy.call == group[0].policy.call);
+        let mut first = BTreeMap::new();
+        let mut contested = BTreeSet::new();
+        for Entry { label, policy, .. } in group {
+            if *first.entry(label).or_insert(&policy.call) != &policy.call {
+                contested.insert(label);
+            }
+        }
+        for entry in group {
+            let mut name = if is_uniform {
+                callee.clone()
+            } else if contested.contains(&entry.label) {
+                qualified(callee, &[&entry.scope, &entry.label])
+            } else {
+                qualified(callee, &[&entry.label])
+            };
+            while (found.get(&name)).is_some_and(|other| *other != entry.policy.call) {
+                let number = numbers.entry(name.clone()).or_insert(1);
+                *number += 1;
+                name = format!("{name}:{number}");
+            }
+            for default in &entry.policy.defaults {
+                notes.add_default(&name, default);
+            }
+            for alias in entry.aliases.iter().chain([&entry.label, &entry.scope]) {
+                notes.add_alias(&name, alias);
+            }
+            found.insert(name, entry.policy.call.clone());
+        }
+    }
+    found
+}
+
+fn qualified(callee: &str, parts: &[&str]) -> String {
+    let callee = if callee.is_empty() { "route" } else { callee };
+    let parts = parts.iter().filter(|part| !part.is_empty());
+    parts.fold(callee.to_owned(), |name, part| format!("{name}:{part}"))
+}
+
+/// Keeps the policy with this name or, failing that, the policies of this callee, route or virtual host.
+pub(super) fn select(
+    found: &mut BTreeMap<String, Found>,
+    route: &str,
+    notes: &Notes,
+) -> Result<(), Refusal> {
+    let is_exact = found.contains_key(route);
+    let (aliased, prefix) = (notes.aliased(route), format!("{route}:"));
+    let is_selected = |name: &str| {
+        name == route || !is_exact && (aliased.contains(name) || name.starts_with(&prefix))
+    };
+    if !found.keys().any(|name| is_selected(name)) {
+        let route = shorten(route);
+        let problem = format!("expected a name from the configuration, found \"{route}\"");
+        if found.keys().all(String::is_empty) {
+            return Err(format!("{problem}; its only policy has no name, so omit --route").into());
+        }
+        let names = found.keys().cloned().collect();
+        return Err(Refusal::ambiguous(problem, "route", names));
+    }
+    found.retain(|name, _| is_selected(name));
+    notes.retain(is_selected);
+    Ok(())
+}
+
+/// The policy for a call: the one named after the call, else after its callee, else the only one.
+pub(super) fn for_call<'a>(
+    policies: &'a BTreeMap<String, Value>,
+    call: &str,
+) -> Result<&'a Value, Refusal> {
+    let (_, callee) = call.split_once("->").unwrap_or(("", call));
+    let plain = |name: &str| name.replace("->", "-to-").replace('_', "-");
+    let mut candidates = Vec::new();
+    for wanted in [call, callee] {
+        let host = plain(wanted);
+        if let Some(policy) = policies.get(wanted).or_else(|| policies.get(&host)) {
+            return Ok(policy);
+        }
+        candidates.extend((policies.iter()).filter(|(name, _)| plain(service(name)) == host));
+        if !candidates.is_empty() {
+            break;
+        }
+    }
+    if candidates.is_empty() {
+        candidates.extend(policies);
+    }
+    if let Some((_, first)) = candidates.first()
+        && candidates.iter().all(|(_, other)| other == first)
+    {
+        return Ok(first);
+    }
+    let names: Vec<_> = candidates.iter().map(|(name, _)| (*name).clone()).collect();
+    let (call, count) = (shorten(call), names.len());
+    let problem = format!("expected one policy for {call}, found {count}");
+    // Only gRPC methods have names that start with a slash.
+    let is_grpc = names.iter().all(|name| name.starts_with('/'));
+    let option = if is_grpc { "method" } else { "route" };
+    Err(Refusal::ambiguous(problem, option, names))
+}
+
+/// The service in a name such as `desk:/reports`, `desk.prod` or `outbound|80||desk.prod.svc.cluster.local`.
+fn service(name: &str) -> &str {
+    let callee = name.split(':').next().unwrap_or(name);
+    let host = callee.rsplit('|').next().unwrap_or(callee);
+    host.split('.').next().unwrap_or(host)
+}

@@ -1,0 +1,282 @@
+//! The behaviour of the Envoy proxy as call policies. Istio configures the same proxy, so both readers use this module.
+
+use netsplit_base::params::{Share, shorten};
+use netsplit_base::time::Span;
+use serde_json::Value;
+
+use super::fields::{Fields, Found, Notes, UNAVAILABLE, of_status};
+use super::message::NOT_MODELLED;
+
+/// Limits from this value up count as unlimited.
+const UNLIMITED: u32 = 100_000;
+
+/// The longest queue of a bulkhead.
+const MAX_QUEUE: u32 = 1_000_000;
+
+/// The longest wait of a bulkhead.
+const MAX_WAIT: Span = Span::from_millis(3_600_000);
+
+/// Call policies, with the product defaults that they contain.
+#[derive(Clone, PartialEq, Default)]
+pub(super) struct Policy {
+    pub(super) call: Found,
+    pub(super) defaults: Vec<&'static str>,
+    /// The connect timeout. It is reported only if it can expire before the attempt does.
+    pub(super) connect_timeout: Option<(Span, String)>,
+}
+
+/// The retry policy of a route.
+#[derive(Clone, Default)]
+pub(super) struct Retries {
+    /// The settings that do not depend on the route.
+    pub(super) policy: Policy,
+    /// Number of retries, excluding the first attempt.
+    pub(super) count: u32,
+    pub(super) per_try_timeout: Option<Span>,
+}
+
+/// The circuit breaker thresholds that limit concurrency.
+pub(super) struct Pool {
+    pub(super) connections: u32,
+    pub(super) requests: u32,
+    pub(super) pending: u32,
+    pub(super) is_http2: bool,
+}
+
+impl Policy {
+    /// The configured value, or else the product's default, which is then reported as `description`.
+    pub(super) fn or<T>(&mut self, value: Option<T>, default: T, description: &'static str) -> T {
+        if value.is_none() {
+            self.defaults.push(description);
+        }
+        value.unwrap_or(default)
+    }
+
+    /// Adds the settings of another policy.
+    pub(super) fn merge(&mut self, other: &Self) {
+        merge(&mut self.call.0, &other.call.0);
+        self.defaults.extend(&other.defaults);
+        if other.connect_timeout.is_some() {
+            self.connect_timeout.clone_from(&other.connect_timeout);
+        }
+    }
+
+    /// The policy of a route. A timeout of zero disables the timeout.
+    pub(super) fn route(timeout: Option<Span>, retries: Option<&Retries>, is_hedged: bool) -> Self {
+        let mut timeout = timeout;
+        let mut route = Self::default();
+        let mut key = "timeout";
+        if let Some(retries) = retries {
+            let mut count = retries.count;
+            let mut per_try = retries.per_try_timeout.filter(|time| *time > Span::ZERO);
+            // A hedged request uses up one retry.
+            if is_hedged && count > 0 && per_try.is_some() {
+                count -= 1;
+                route.call.set("hedge.after", per_try.take());
+                route.call.set("hedge.budget", Some(Share(1.0)));
+            }
+            if count > 0 {
+                route.merge(&retries.policy);
+                route.call.set("timeout", per_try);
+                key = "deadline";
+            } else if let Some(per_try) = per_try {
+                let whole = timeout.filter(|time| *time > Span::ZERO);
+                timeout = Some(whole.map_or(per_try, |whole| whole.min(per_try)));
+            }
+            route
+                .call
+                .set("retry.attempts", Some(count.saturating_add(1)));
+        }
+        match timeout {
+            Some(Span::ZERO) => route.call.set(key, Some(Value::Null)),
+            _ => route.call.set(key, timeout),
+        }
+        route
+    }
+
+    /// Fills in the settings that depend on both the route and the cluster.
+    pub(super) fn completed(mut self, notes: &Notes) -> Self {
+        let time = |key: &str| self.call.0[key].as_str()?.parse::<Span>().ok();
+        let (timeout, deadline) = (time("timeout"), time("deadline"));
+        if let Some((connect, path)) = self.connect_timeout.take()
+            && !(timeout.iter().chain(&deadline)).any(|limit| *limit <= connect)
+        {
+            notes.add(&path, NOT_MODELLED);
+        }
+        if self.call.0["bulkhead"]["queue"].as_u64() > Some(0) {
+            // A pending request waits until the route times out.
+            let is_retried = self.call.0["retry"]["attempts"].as_u64() > Some(1);
+            let whole = if is_retried { deadline } else { timeout };
+            let wait = whole.map_or(MAX_WAIT, |whole| whole.min(MAX_WAIT));
+            self.call.set("bulkhead.wait", Some(wait));
+        }
+        let budget = &self.call.0["retry"]["active"]["share"];
+        if self.call.0["hedge"].is_object() && budget.is_string() && *budget != "0%" {
+            let budget = budget.clone();
+            self.call.set("hedge.budget", Some(budget));
+        }
+        self
+    }
+
+    /// Sets the load-balancing algorithm from the enum value at `key`.
+    pub(super) fn set_balance(&mut self, fields: &Fields<'_>, key: &str, name: &str) {
+        let balance = match name.to_ascii_uppercase().as_str() {
+            "RANDOM" => "random",
+            "ROUND_ROBIN" => "round-robin",
+            "LEAST_REQUEST" | "LEAST_CONN" => "two-choices",
+            _ => return fields.note(key, &format!("{} is {NOT_MODELLED}", shorten(name))),
+        };
+        self.call.set("balance", Some(balance));
+    }
+
+    /// Sets exponential backoff with full jitter. The cap defaults to ten times the base.
+    pub(super) fn set_backoff(&mut self, base: Option<Span>, cap: Option<Span>) {
+        let description = "the retry backoff starts at 25ms";
+        let base = self.or(base, Span::from_millis(25), description);
+        self.call.set("retry.backoff", Some("exponential"));
+        self.call.set("retry.base", Some(base));
+        self.call.set("retry.cap", Some(cap.unwrap_or(base * 10)));
+        self.call.set("retry.factor", Some(2.0));
+        self.call.set("retry.jitter", Some("full"));
+    }
+
+    /// Sets the failures to retry from the `retry_on` conditions at `key` and from HTTP statuses.
+    pub(super) fn set_retry_on(
+        &mut self,
+        fields: &Fields<'_>,
+        key: &str,
+        conditions: &[&str],
+        statuses: &[u64],
+    ) {
+        let mut failures = Vec::new();
+        for status in statuses {
+            if of_status(*status).is_empty() {
+                fields.note(key, &format!("status {status} is {NOT_MODELLED}"));
+            }
+            failures.extend(of_status(*status));
+        }
+        for condition in conditions {
+            match failures_of(condition) {
+                Some(known) => failures.extend(known),
+                None if *condition == "retriable-headers" => {
+                    fields.note(key, &format!("{condition} is {NOT_MODELLED}"));
+                }
+                None => fields.note(key, &format!("{} not understood", shorten(condition))),
+            }
+        }
+        self.call.retry_on(&failures);
+    }
+
+    /// Sets the bulkhead. Only requests that wait for a connection are queued; the request limit rejects immediately.
+    pub(super) fn set_pool(&mut self, pool: &Pool, fields: &Fields<'_>, pending_key: &str) {
+        let is_queued = !pool.is_http2 && pool.connections <= pool.requests;
+        let (permits, queue) = if is_queued {
+            (pool.connections, pool.pending.min(MAX_QUEUE))
+        } else {
+            (pool.requests, 0)
+        };
+        let pending = pool.pending;
+        if permits < UNLIMITED {
+            self.call.set("bulkhead.permits", Some(permits));
+            self.call.set("bulkhead.queue", Some(queue));
+        }
+        if pending < UNLIMITED && !pending_key.is_empty() && (!is_queued || permits >= UNLIMITED) {
+            let problem = format!(
+                "{pending} is not used as a queue length, because requests queue only at the HTTP/1.1 connection limit"
+            );
+            fields.note(pending_key, &problem);
+        }
+    }
+
+    /// Limits concurrent retries to a fixed number.
+    pub(super) fn set_max_retries(&mut self, max: u32) {
+        if max < UNLIMITED {
+            self.call.set("retry.active.share", Some(Share(0.0)));
+            self.call.set("retry.active.minimum", Some(max));
+        }
+    }
+
+    /// Limits concurrent retries to a percentage of the requests in flight.
+    pub(super) fn set_retry_budget(&mut self, share: Option<Share>, minimum: Option<u32>) {
+        let share = self.or(share, Share(0.2), "the retry budget is 20%");
+        let minimum = self.or(minimum, 3, "the retry budget allows 3 concurrent retries");
+        self.call.set("retry.active.share", Some(share));
+        self.call.set("retry.active.minimum", Some(minimum));
+    }
+
+    /// Sets outlier detection from the enabled thresholds for consecutive 5xx and gateway errors. Returns whether it is on.
+    pub(super) fn set_ejection_threshold(
+        &mut self,
+        fields: &Fields<'_>,
+        errors: Option<u32>,
+        (gateway_key, gateway_errors): (&str, Option<u32>),
+    ) -> bool {
+        let lower = gateway_errors.filter(|gateway| errors.is_none_or(|all| *gateway < all));
+        if lower.is_some() {
+            let problem =
+                "used as eject.failures, which also counts errors other than 502, 503 and 504";
+            fields.note(gateway_key, problem);
+        }
+        let failures = lower.or(errors);
+        match failures {
+            Some(_) => self.call.set("eject.failures", failures),
+            None => self.call.set("eject", Some(Value::Null)),
+        }
+        failures.is_some()
+    }
+
+    /// Reads and sets the ejection times, which Envoy and Istio name alike.
+    pub(super) fn set_ejection_times(&mut self, outliers: &mut Fields<'_>, max: Option<Span>) {
+        let base = outliers.duration("base_ejection_time");
+        let base = self.or(base, Span::from_millis(30_000), "an ejection lasts 30s");
+        let max = max.unwrap_or(Span::from_millis(300_000)).max(base);
+        self.call.set("eject.lasts", Some(base));
+        self.call.set("eject.longest", Some(max));
+        let negligible = base.scaled(0.1).max(Span::from_millis(10));
+        if let Some(interval) = outliers
+            .duration("interval")
+            .filter(|time| *time > negligible)
+        {
+            let problem = format!("{NOT_MODELLED}; real ejections last up to {interval} longer");
+            outliers.note("interval", &problem);
+        }
+    }
+}
+
+fn merge(into: &mut Value, other: &Value) {
+    match (into, other) {
+        (Value::Object(into), Value::Object(other)) => {
+            for (key, value) in other {
+                merge(into.entry(key).or_insert(Value::Null), value);
+            }
+        }
+        (into, _) => into.clone_from(other),
+    }
+}
+
+/// The items of a comma-separated list.
+pub(super) fn split(list: &str) -> Vec<&str> {
+    let items = list.split(',').map(str::trim);
+    items.filter(|item| !item.is_empty()).collect()
+}
+
+/// The failures that a `retry_on` condition covers.
+fn failures_of(condition: &str) -> Option<Vec<&'static str>> {
+    const NO_RESPONSE: [&str; 2] = ["refused", "timeout"];
+    let gateway = [502, 503, 504].into_iter().flat_map(of_status).copied();
+    let gateway = gateway.chain(NO_RESPONSE);
+    Some(match condition {
+        "5xx" => gateway.chain(["error"]).collect(),
+        "gateway-error" => gateway.collect(),
+        "reset" => NO_RESPONSE.to_vec(),
+        "connect-failure" | "refused-stream" | "reset-before-request" => vec!["refused"],
+        "unavailable" => UNAVAILABLE.to_vec(),
+        "internal" => vec!["error"],
+        "resource-exhausted" | "envoy-ratelimited" => vec!["too many requests"],
+        "deadline-exceeded" => vec!["gateway timeout"],
+        "retriable-4xx" => vec!["conflict"],
+        // The statuses are listed separately, and the simulation has neither cancelled responses nor HTTP/3.
+        "retriable-status-codes" | "cancelled" | "http3-post-connect-failure" => Vec::new(),
+        _ => return None,
+    })
+}

@@ -1,0 +1,116 @@
+//! Envoy imports.
+
+use serde_json::json;
+
+use super::{assert_note, import_with, names, read, route};
+
+const FILE: &str = "
+admin: { address: { pipe: { path: /admin } } }
+static_resources:
+  listeners:
+  - filter_chains:
+    - filters:
+      - typed_config:
+          tracing: { provider: { timeout: 1ms } }
+          route_config:
+            virtual_hosts:
+            - name: site
+              retry_policy: { retry_on: gateway-error, num_retries: 4, per_try_timeout: 0.5s }
+              routes:
+              - { match: { prefix: /pay }, route: { cluster: shop, priority: HIGH, timeout: 8s, retry_policy: { retry_on: reset, num_retrys: 5 } } }
+              - { match: { prefix: /old }, redirect: { path_redirect: / } }
+              - { match: { prefix: / }, route: { weighted_clusters: { clusters: [{ name: shop }, { name: mail }] } } }
+  clusters:
+  - name: shop
+    lb_policy: MAGLEV
+    health_checks: [{ timeout: 0.1s }]
+    circuit_breakers:
+      thresholds: [{ priority: HIGH, max_connections: 500 }, { max_connections: 40, max_pending_requests: 6 }]
+  - name: mail
+  - name: tracer
+";
+
+#[test]
+fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
+    let found = read(FILE);
+    assert_eq!(names(&found), ["mail", "shop:/", "shop:/pay"]);
+    let (all, pay) = (&found.policies["shop:/"], &found.policies["shop:/pay"]);
+    assert_eq!([&all["timeout"], &all["deadline"]], ["500ms", "15s"]);
+    assert_eq!(all["retry"]["attempts"], 5);
+    assert_eq!(
+        all["retry"]["active"],
+        json!({ "share": "0%", "minimum": 3 })
+    );
+    assert_eq!(
+        all["bulkhead"],
+        json!({ "permits": 40, "queue": 6, "wait": "15s" })
+    );
+    assert_eq!(
+        pay["bulkhead"],
+        json!({ "permits": 500, "queue": 1024, "wait": "8s" })
+    );
+    assert_eq!(pay["retry"]["attempts"], 2);
+    assert_eq!(pay["retry"]["on"], json!(["refused", "timeout"]));
+    assert!(pay.get("timeout").is_none());
+    assert_note(&found, "retry_policy.num_retrys: not understood");
+    assert_note(&found, "clusters[shop].lb_policy: MAGLEV is not modelled");
+    assert_note(&found, "default: the route timeout is 15s (mail, shop:/)");
+    assert!(!found.notes.concat().contains("admin"));
+}
+
+#[test]
+fn a_choice_between_routes_is_offered_and_settled() {
+    let choice = read(FILE)
+        .settings_for("web->shop")
+        .unwrap_err()
+        .choice
+        .unwrap();
+    assert_eq!(choice.option, "route");
+    assert_eq!(choice.values, ["shop:/", "shop:/pay"]);
+    for wanted in ["shop:/pay", "/pay"] {
+        let found = import_with(FILE, &route(wanted)).unwrap();
+        assert_eq!(names(&found), ["shop:/pay"]);
+        assert!(found.settings_for("web->shop").is_ok());
+    }
+    assert!(
+        import_with(FILE, &route("/nope"))
+            .unwrap_err()
+            .choice
+            .is_some()
+    );
+}
+
+#[test]
+fn config_dumps_join_dynamic_resources() {
+    let always = json!({ "defaultValue": { "numerator": 100 } });
+    let limit = json!({ "name": "envoy.filters.http.local_ratelimit", "typedConfig": {
+        "tokenBucket": { "maxTokens": 30, "tokensPerFill": 10, "fillInterval": "2s" },
+        "filterEnabled": always, "filterEnforced": always
+    } });
+    let manager = json!({ "rds": { "routeConfigName": "80" }, "httpFilters": [limit] });
+    let listener = json!({ "filterChains": [{ "filters": [{ "typedConfig": manager }] }] });
+    let routes = json!([{ "route": { "cluster": "shop", "timeout": { "seconds": 1, "nanos": 500_000_000 } } }]);
+    let cluster = json!({ "name": "shop", "http2ProtocolOptions": {}, "circuitBreakers": { "thresholds": [{ "maxConnections": 1, "maxRequests": 70 }] } });
+    let dump = json!({ "configs": [
+        { "dynamicActiveClusters": [{ "cluster": cluster }] },
+        { "dynamicListeners": [{ "activeState": { "listener": listener } }] },
+        { "dynamicRouteConfigs": [{ "routeConfig": { "name": "80", "virtualHosts": [{ "routes": routes }] } }] }
+    ] });
+    let expected = json!({
+        "timeout": "1.5s", "balance": "round-robin", "bulkhead": { "permits": 70, "queue": 0 },
+        "limit": { "by": "token-bucket", "rate": "5/s", "burst": 30 }
+    });
+    assert_eq!(read(&dump.to_string()).policies["shop"], expected);
+}
+
+#[test]
+fn settings_without_effect_are_reported() {
+    let found = read(
+        "retry_policy: { retry_on: connect-failure, retriable_status_codes: [503] }
+outlier_detection: { consecutive_gateway_failure: 2 }",
+    );
+    assert_eq!(found.policies[""]["retry"]["on"], json!(["refused"]));
+    assert_eq!(found.policies[""]["eject"]["failures"], 5);
+    assert_note(&found, "retriable_status_codes: has no effect");
+    assert_note(&found, "consecutive_gateway_failure: has no effect");
+}

@@ -1,0 +1,53 @@
+//! gRPC imports.
+
+use serde_json::json;
+
+use super::{ImportOptions, assert_note, import_with, names, read};
+
+const CONFIG: &str = r#"{ "loadBalancingPolicy": "ROUND_ROBIN", "methodConfig": [
+    { "name": [{}], "timeout": "30s" },
+    { "name": [{ "service": "a.Shop" }], "hedgingPolicy": { "maxAttempts": 2, "hedgingDelay": "0.04s" } },
+    { "name": [{ "service": "a.Shop", "method": "List" }], "timeout": "2s", "retryPolicy": {
+        "maxAttempts": 7, "initialBackoff": "0.1s", "maxBackoff": "1s", "backoffMultiplier": 1.5,
+        "retryableStatusCodes": [10, "internal"] } }
+] }"#;
+
+#[test]
+fn each_method_has_its_own_policy() {
+    let found = read(CONFIG);
+    assert_eq!(names(&found), ["/*", "/a.Shop/*", "/a.Shop/List"]);
+    let hedged =
+        json!({ "balance": "round-robin", "hedge": { "after": "40ms", "budget": "100%" } });
+    assert_eq!(found.policies["/a.Shop/*"], hedged);
+    let list = &found.policies["/a.Shop/List"];
+    assert_eq!(list["deadline"], "2s");
+    assert_eq!(list["retry"]["attempts"], 5);
+    assert_eq!(list["retry"]["on"], json!(["error", "conflict"]));
+    assert_note(&found, "maxAttempts: found 7");
+    let choice = found.settings_for("web->shop").unwrap_err().choice.unwrap();
+    assert_eq!((choice.option, choice.values.len()), ("method", 3));
+}
+
+#[test]
+fn a_method_falls_back_to_its_service_and_then_to_the_default() {
+    for (wanted, name) in [
+        ("List", "/a.Shop/List"),
+        ("a.Shop.List", "/a.Shop/List"),
+        ("/a.Shop/List", "/a.Shop/List"),
+        ("a.Shop/Buy", "/a.Shop/*"),
+        ("a.Shop", "/a.Shop/*"),
+        ("/a.Shop/*", "/a.Shop/*"),
+        ("a.Mail/List", "/*"),
+        ("/*", "/*"),
+    ] {
+        let options = ImportOptions {
+            method: Some(wanted.to_owned()),
+            ..ImportOptions::default()
+        };
+        assert_eq!(
+            names(&import_with(CONFIG, &options).unwrap()),
+            [name],
+            "{wanted}"
+        );
+    }
+}

@@ -1,0 +1,82 @@
+//! Istio imports.
+
+use serde_json::json;
+
+use super::{assert_note, names, read};
+
+#[test]
+fn routes_join_the_subset_in_their_namespace() {
+    let found = read(
+        "
+kind: VirtualService
+metadata: { name: shop, namespace: eu }
+spec:
+  http:
+  - name: canary
+    timeout: 1m30s
+    retries: { retryOn: 5xx }
+    route: [{ destination: { host: shop, subset: v2 } }]
+  - route: [{ destination: { host: shop } }]
+---
+kind: DestinationRule
+metadata: { name: eu }
+spec:
+  host: shop.eu.svc.cluster.local
+  trafficPolicy:
+    connectionPool: { tcp: { maxConnections: 8 }, http: { http1MaxPendingRequests: 3 } }
+    outlierDetection: { consecutive5xxErrors: 0, consecutiveGatewayErrors: 6 }
+  subsets:
+  - { name: v2, trafficPolicy: { connectionPool: { http: { http2MaxRequests: 50 } } } }
+---
+kind: DestinationRule
+metadata: { name: us, namespace: us }
+spec:
+  host: shop
+  trafficPolicy:
+    outlierDetection: { consecutive5xxErrors: 9 }
+    portLevelSettings: [{ port: { number: 81 }, loadBalancer: { simple: RANDOM } }]
+",
+    );
+    let expected = [
+        "shop.eu:canary:v2",
+        "shop.eu:default",
+        "shop.us",
+        "shop.us:port-81",
+    ];
+    assert_eq!(names(&found), expected);
+    let [canary, rest, us, port] = expected.map(|name| &found.policies[name]);
+    assert_eq!(
+        canary["timeout"].as_str().unwrap().parse(),
+        "90s".parse::<netsplit_base::time::Span>()
+    );
+    assert_eq!(canary["retry"], json!({ "attempts": 1 }));
+    assert_eq!(canary["bulkhead"], json!({ "permits": 50, "queue": 0 }));
+    assert_eq!(canary["eject"]["failures"], 6);
+    assert_eq!(rest["retry"]["attempts"], 3);
+    assert_eq!(
+        [&rest["bulkhead"]["permits"], &rest["bulkhead"]["queue"]],
+        [8, 3]
+    );
+    assert_eq!(us["eject"]["failures"], 9);
+    assert_eq!(us["balance"], "two-choices");
+    assert_eq!(*port, json!({ "balance": "random" }));
+    assert_note(&found, "has 2 retries (shop.eu:default)");
+}
+
+#[test]
+fn a_rule_for_one_caller_uses_the_shared_route() {
+    let found = read(
+        "
+http: [{ retries: { attempts: 1, retryOn: '429' }, route: [{ destination: { host: shop } }] }]
+---
+host: shop
+workloadSelector: { matchLabels: { app: web } }
+trafficPolicy: { loadBalancer: { simple: RANDOM } }
+",
+    );
+    assert_eq!(names(&found), ["shop", "web-to-shop"]);
+    let call = &found.policies["web-to-shop"];
+    assert_eq!(call["retry"]["on"], json!(["too many requests"]));
+    assert_eq!(call["balance"], "random");
+    assert!(found.policies["shop"].get("balance").is_none());
+}

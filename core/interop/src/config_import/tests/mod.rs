@@ -1,0 +1,197 @@
+//! Imports of small configurations, with the expected policies derived by hand from each product's documentation.
+
+mod envoy;
+mod grpc;
+mod istio;
+
+use netsplit_model::presets;
+use netsplit_model::scenario::{Call, Document, change};
+use serde_json::{Value, json};
+
+use super::{Import, ImportOptions, detect, import, import_with};
+use crate::config_export::{Format, export, export_call};
+
+/// Imports with format detection.
+fn read(text: &str) -> Import {
+    import_with(text, &ImportOptions::default()).unwrap()
+}
+
+fn route(name: &str) -> ImportOptions {
+    ImportOptions {
+        route: Some(name.to_owned()),
+        ..ImportOptions::default()
+    }
+}
+
+fn names(import: &Import) -> Vec<&str> {
+    import.policies.keys().map(String::as_str).collect()
+}
+
+#[track_caller]
+fn assert_note(import: &Import, part: &str) {
+    let is_said = import.notes.iter().any(|note| note.contains(part));
+    assert!(is_said, "{part}: {:#?}", import.notes);
+}
+
+fn scenario(call: &Value) -> Document {
+    let value = json!({
+        "v": 1,
+        "nodes": {
+            "web": { "kind": "client" },
+            "shop": { "kind": "service", "replicas": 3 }
+        },
+        "calls": { "web->shop": call },
+        "workload": { "web": { "loop": "open", "to": "shop", "rate": "1/s" } }
+    });
+    Document::from_value(value).unwrap()
+}
+
+fn call_of(document: &Document) -> Call {
+    let scenario = document.scenario().unwrap();
+    scenario.calls.values().next().unwrap().clone()
+}
+
+/// The call after merging an import into it.
+fn merged(call: &Value, import: &Import) -> Call {
+    let mut document = scenario(call);
+    change(&mut document, &import.settings_for("web->shop").unwrap()).unwrap();
+    call_of(&document)
+}
+
+/// Exports and imports the settings that every product can express in the same sense.
+#[test]
+fn what_was_exported_comes_back() {
+    let own = call_of(&scenario(&json!({
+        "timeout": "250ms", "balance": "round-robin", "bulkhead": { "permits": 20, "queue": 0 },
+        "retry": {
+            "attempts": 3, "backoff": "exponential", "base": "50ms", "cap": "500ms", "jitter": "full",
+            "on": ["refused", "service unavailable"]
+        }
+    })));
+    for (name, format) in Format::ALL {
+        let made = export_call("web->shop", &own, format);
+        assert_eq!(detect(&made.text), Ok(format));
+        let back = import(&made.text, format).unwrap();
+        let settings = back.settings("web->shop").unwrap();
+        let mut paths = settings.iter().map(|(path, _)| path);
+        assert!(paths.any(|path| path == "calls.web->shop.retry"), "{name}");
+        let found = merged(&json!({}), &back);
+        assert_eq!(found.retry.attempts, 3, "{name}");
+        assert_eq!(found.retry.base, own.retry.base, "{name}");
+        if format != Format::Grpc {
+            assert_eq!(found.timeout.or(found.deadline), own.timeout, "{name}");
+            assert_eq!(found.bulkhead.map(|own| own.permits), Some(20), "{name}");
+        }
+    }
+}
+
+#[test]
+fn exports_import_without_notes() {
+    let calls = [
+        json!({ "eject": { "failures": 2, "lasts": "50ms" }, "connections": { "size": 4 } }),
+        json!({ "breaker": { "rate": { "calls": 30 } }, "hedge": {}, "timeout": "1s" }),
+        json!({ "breaker": {}, "hedge": {}, "timeout": "1s", "deadline": "3s", "retry": { "attempts": 3, "tokens": {} } }),
+        json!({ "limit": { "by": "token-bucket" }, "retry": { "attempts": 9, "idempotent_only": true, "budget": {} } }),
+    ];
+    let labs = presets::all().iter().map(|preset| preset.document());
+    for document in labs.chain(calls.iter().map(scenario)) {
+        for format in [Format::Envoy, Format::Istio, Format::Grpc] {
+            let text = export(&document, format).unwrap().text;
+            if text != "{}\n" && !text.starts_with("# This scenario has no policies") {
+                let back = read(&text);
+                assert!(back.notes.is_empty(), "{:#?}\n{text}", back.notes);
+            }
+        }
+    }
+}
+
+#[test]
+fn exports_eject_one_of_three_hosts() {
+    let document = scenario(&json!({ "eject": { "lasts": "20s" }, "retry": { "attempts": 2 } }));
+    let envoy = export(&document, Format::Envoy).unwrap().text;
+    for line in [
+        "always_eject_one_host: true",
+        " interval: 2s",
+        "update_merge_window: 0s",
+        "envoy.retry_host_predicates.previous_hosts",
+    ] {
+        assert!(envoy.contains(line), "{line}: {envoy}");
+    }
+    let istio = read(&export(&document, Format::Istio).unwrap().text);
+    assert_eq!(istio.policies["web-to-shop"]["eject"]["most"], "34%");
+}
+
+#[test]
+fn grpc_exports_warn_of_grpcio() {
+    let warns = |call: Value, part: &str| {
+        let notes = export(&scenario(&call), Format::Grpc).unwrap().notes;
+        notes.iter().any(|note| note.contains(part))
+    };
+    assert!(warns(json!({ "timeout": "1s" }), "fails every call"));
+    assert!(!warns(json!({ "timeout": "1001ms" }), "fails every call"));
+    assert!(warns(
+        json!({ "balance": "two-choices" }),
+        "fall back to round robin"
+    ));
+}
+
+#[test]
+fn merging_keeps_the_values_that_the_file_does_not_set() {
+    let before = json!({ "timeout": "2s", "retry": { "attempts": 4 }, "eject": {} });
+    let rule = "connectionPool: { http: { maxRetries: 7 } }\noutlierDetection: { consecutive5xxErrors: 0 }";
+    let after = merged(&before, &read(rule));
+    assert_eq!(after.retry.attempts, 4);
+    assert_eq!(after.retry.active.map(|own| own.minimum), Some(7));
+    assert!(after.timeout.is_some() && after.eject.is_none());
+}
+
+#[test]
+fn text_without_policies_is_refused_with_the_cause() {
+    let deep = "[".repeat(100_000);
+    for (text, part) in [
+        ("", "found no policies"),
+        ("hello", "found no policies"),
+        ("a: [", "invalid YAML"),
+        ("a: 1\na: 2\n", "duplicate key"),
+        ("timeout: soon", "timeout: expected a duration"),
+        (deep.as_str(), ""),
+        ("\u{0}\u{7}", ""),
+    ] {
+        for format in [Format::Envoy, Format::Istio] {
+            let said = import(text, format).unwrap_err();
+            assert!(
+                said.contains(part) && said.len() < 300,
+                "{text:.20}: {said}"
+            );
+        }
+        assert_eq!(detect(text).unwrap_err().choice.unwrap().option, "as");
+    }
+    let said = import(&" ".repeat(2_000_001), Format::Polly).unwrap_err();
+    assert!(said.contains("at most 2000000 bytes"), "{said}");
+    let routes = "- route: { cluster: a }\n".repeat(10_001);
+    let said = import(&routes, Format::Envoy).unwrap_err();
+    assert!(said.contains("at most 10000 routes"), "{said}");
+}
+
+#[test]
+fn options_of_other_products_are_refused() {
+    let options = ImportOptions {
+        method: Some("Buy".to_owned()),
+        ..ImportOptions::default()
+    };
+    let refusal = import_with("lb_policy: RANDOM", &options).unwrap_err();
+    assert_eq!(
+        refusal.problem,
+        "--method needs gRPC configuration, found Envoy"
+    );
+}
+
+#[test]
+fn values_that_a_call_cannot_have_are_left_out_and_reported() {
+    let found = read("retry_policy: { retry_on: 5xx, num_retries: 4000000000 }");
+    assert!(found.policies[""]["retry"].get("attempts").is_none());
+    assert_note(&found, "retry.attempts: expected");
+    let found = import("a->b: { timeout: 1s }\nc->d: { timeout: 2s }", Format::Grpc);
+    let error = found.unwrap().settings("x->y").unwrap_err();
+    assert!(error.contains("found policies for a->b, c->d"), "{error}");
+}
