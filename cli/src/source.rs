@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
+use netsplit_core::input::decode;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
@@ -182,10 +183,7 @@ fn sentence(problem: Unread, missing: String) -> String {
 
 fn read(input: impl Read) -> Result<String, String> {
     let bytes = read_bytes(input, LARGEST).map_err(unreadable)?;
-    String::from_utf8(bytes).map_err(|error| {
-        let at = error.utf8_error().valid_up_to();
-        format!("expected UTF-8 text, found invalid bytes at offset {at}")
-    })
+    decode(&bytes).map_err(|refusal| refusal.problem)
 }
 
 /// Everything there is, or the refusal of more than that many bytes.

@@ -5,6 +5,7 @@ use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
 use netsplit_core::history::{LARGEST, ReadOptions};
+use netsplit_core::input::decode;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::isolation::IsolationLevel;
@@ -84,10 +85,11 @@ fn checked(check: &Check) -> Result<Report, Issues> {
         },
     };
     let progress = Progress::spinner("reading the history");
-    let bytes = unpacked(&bytes).map_err(placed)?;
+    let text = decode(&unpacked(&bytes).map_err(placed)?);
+    let text = text.map_err(|refusal| placed(Issue::whole(refusal.problem)))?;
     let begins =
         |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
-    judge::check(&bytes, &question, check.consistency, begins).map_err(placed)
+    judge::check(text.as_bytes(), &question, check.consistency, begins).map_err(placed)
 }
 
 /// First bytes of a file compressed by gzip.

@@ -191,8 +191,8 @@ fn histories_that_are_refused() {
         ),
         (
             "bytes.edn",
-            b"{:process 0}\n\xff",
-            "line 2: expected UTF-8 text, found invalid bytes",
+            b"{:process 0}\n\x81",
+            "expected UTF-8 or UTF-16 text at line 2, column 1, found the byte 0x81",
         ),
         (
             "list.json",

@@ -95,8 +95,8 @@ fn files_that_are_no_scenario() {
         ("new.json", br#"{"v": 99}"#, "newer"),
         (
             "bytes.json",
-            b"{\"v\": 1, \xff}",
-            "expected UTF-8 text, found invalid bytes at offset 9",
+            b"{\"v\": 1, \x81}",
+            "expected UTF-8 or UTF-16 text at line 1, column 10, found the byte 0x81",
         ),
         ("deep.json", nested.as_bytes(), "invalid JSON"),
     ] {

@@ -1,0 +1,301 @@
+//! YAML as a tree with source positions. Aliases and merge keys are resolved within limits, because a few lines of aliases can
+//! expand to more than any memory holds.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::rc::Rc;
+
+use netsplit_base::params::shorten;
+use serde_json::Value;
+use yaml_rust2::parser::{Event, Parser, Tag};
+use yaml_rust2::scanner::{Marker, TScalarStyle};
+
+/// Maximum nesting of lists and maps, with aliases expanded.
+pub(super) const MAX_DEPTH: usize = 60;
+
+/// Maximum number of keys and values that all aliases of a file expand to.
+const MAX_ALIASED_VALUES: usize = 100_000;
+
+/// Maximum bytes of text that all aliases of a file expand to.
+const MAX_ALIASED_BYTES: usize = 2_000_000;
+
+/// A line and a column, both from 1.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Position {
+    pub(super) line: usize,
+    pub(super) column: usize,
+}
+
+impl From<Marker> for Position {
+    fn from(marker: Marker) -> Self {
+        let (line, column) = (marker.line(), marker.col() + 1);
+        Self { line, column }
+    }
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}, column {}", self.line, self.column)
+    }
+}
+
+/// A value. An alias shares the content of its anchor.
+#[derive(Clone)]
+pub(super) struct Node {
+    pub(super) position: Position,
+    pub(super) content: Rc<Content>,
+    size: Size,
+}
+
+pub(super) enum Content {
+    /// Its text, and whether it is plain: without quotes or a string tag.
+    Scalar(String, bool),
+    List(Vec<Node>),
+    /// In the order of the file.
+    Map(Vec<Entry>),
+}
+
+#[derive(Clone)]
+pub(super) struct Entry {
+    pub(super) key: String,
+    pub(super) position: Position,
+    pub(super) value: Node,
+}
+
+/// The size of a value with its aliases expanded.
+#[derive(Clone, Copy, Default)]
+struct Size {
+    values: usize,
+    bytes: usize,
+    depth: usize,
+}
+
+impl Size {
+    fn add(&mut self, other: Self) {
+        self.values += other.values;
+        self.bytes += other.bytes;
+        self.depth = self.depth.max(other.depth);
+    }
+}
+
+impl Node {
+    pub(super) fn to_value(&self) -> Value {
+        match &*self.content {
+            Content::Scalar(text, true) => plain_scalar(text),
+            Content::Scalar(text, false) => Value::from(text.as_str()),
+            Content::List(items) => items.iter().map(Self::to_value).collect(),
+            Content::Map(entries) => {
+                let pair = |entry: &Entry| (entry.key.clone(), entry.value.to_value());
+                Value::Object(entries.iter().map(pair).collect())
+            }
+        }
+    }
+}
+
+/// A scalar without quotes may be a number, a boolean or null.
+fn plain_scalar(text: &str) -> Value {
+    match text {
+        "" | "~" | "null" | "Null" | "NULL" => Value::Null,
+        "true" | "True" | "TRUE" => Value::Bool(true),
+        "false" | "False" | "FALSE" => Value::Bool(false),
+        _ => number(text).unwrap_or_else(|| Value::from(text)),
+    }
+}
+
+/// A JSON number, or `+1` or `.5`. `010` stays text, because YAML 1.1 reads it as 8 and YAML 1.2 as 10.
+fn number(text: &str) -> Option<Value> {
+    let number = match text.as_bytes() {
+        [b'+', b'0'..=b'9', ..] => text[1..].parse(),
+        [b'.', b'0'..=b'9', ..] => format!("0{text}").parse(),
+        [b'-' | b'0'..=b'9', ..] => text.parse(),
+        _ => return None,
+    };
+    number.ok().map(Value::Number)
+}
+
+/// A list or a map whose end is still to come. The children of a map are its keys and values in turn.
+struct Open {
+    position: Position,
+    anchor: usize,
+    children: Vec<Node>,
+}
+
+#[derive(Default)]
+struct Builder {
+    open: Vec<Open>,
+    anchors: BTreeMap<usize, Node>,
+    aliased: Size,
+    documents: Vec<Node>,
+}
+
+/// The documents of a text.
+///
+/// # Errors
+/// A sentence with the line and column, if the text is not YAML or exceeds a limit.
+pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
+    let mut parser = Parser::new_from_str(text.trim_start_matches('\u{feff}'));
+    let mut builder = Builder::default();
+    loop {
+        let (event, marker) = parser.next_token().map_err(|error| {
+            let position = Position::from(*error.marker());
+            format!("invalid YAML: {} at {position}", error.info())
+        })?;
+        if event == Event::StreamEnd {
+            return Ok(builder.documents);
+        }
+        builder.accept(event, marker.into())?;
+    }
+}
+
+impl Builder {
+    fn accept(&mut self, event: Event, position: Position) -> Result<(), String> {
+        match event {
+            Event::Alias(anchor) => self.alias(anchor, position)?,
+            Event::Scalar(text, style, anchor, tag) => {
+                let is_string = |tag: Tag| tag.suffix == "str";
+                let is_plain = style == TScalarStyle::Plain && !tag.is_some_and(is_string);
+                let size = Size {
+                    values: 1,
+                    bytes: text.len(),
+                    depth: 0,
+                };
+                let content = Rc::new(Content::Scalar(text, is_plain));
+                self.add(
+                    Node {
+                        position,
+                        content,
+                        size,
+                    },
+                    anchor,
+                );
+            }
+            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
+                self.check_depth(1, position)?;
+                self.open.push(Open {
+                    position,
+                    anchor,
+                    children: Vec::new(),
+                });
+            }
+            Event::SequenceEnd => self.close(|items| Ok(Content::List(items)))?,
+            Event::MappingEnd => self.close(|children| entries(&children).map(Content::Map))?,
+            Event::Nothing
+            | Event::StreamStart
+            | Event::StreamEnd
+            | Event::DocumentStart
+            | Event::DocumentEnd => {}
+        }
+        Ok(())
+    }
+
+    fn check_depth(&self, depth: usize, position: Position) -> Result<(), String> {
+        if self.open.len() + depth > MAX_DEPTH {
+            return Err(format!("{} at {position}", too_deep()));
+        }
+        Ok(())
+    }
+
+    fn alias(&mut self, anchor: usize, position: Position) -> Result<(), String> {
+        let Some(node) = self.anchors.get(&anchor).cloned() else {
+            return Err(format!(
+                "expected an alias of a complete value, found a recursive alias at {position}"
+            ));
+        };
+        self.check_depth(node.size.depth, position)?;
+        self.aliased.add(node.size);
+        if self.aliased.values > MAX_ALIASED_VALUES || self.aliased.bytes > MAX_ALIASED_BYTES {
+            return Err(format!(
+                "expected aliases that expand to at most {MAX_ALIASED_VALUES} values and {MAX_ALIASED_BYTES} bytes, found more at {position}"
+            ));
+        }
+        self.add(Node { position, ..node }, 0);
+        Ok(())
+    }
+
+    fn close(&mut self, content: fn(Vec<Node>) -> Result<Content, String>) -> Result<(), String> {
+        let Some(open) = self.open.pop() else {
+            return Ok(());
+        };
+        let mut size = Size {
+            values: 1,
+            ..Size::default()
+        };
+        for child in &open.children {
+            size.add(child.size);
+        }
+        size.depth += 1;
+        // The parser marks a block map at its first colon, which follows its first key.
+        let first = open
+            .children
+            .first()
+            .map_or(open.position, |child| child.position);
+        let position = open.position.min(first);
+        let content = Rc::new(content(open.children)?);
+        self.add(
+            Node {
+                position,
+                content,
+                size,
+            },
+            open.anchor,
+        );
+        Ok(())
+    }
+
+    /// Adds a complete value to its parent. Anchor 0 means none.
+    fn add(&mut self, node: Node, anchor: usize) {
+        if anchor != 0 {
+            self.anchors.insert(anchor, node.clone());
+        }
+        match self.open.last_mut() {
+            Some(parent) => parent.children.push(node),
+            None => self.documents.push(node),
+        }
+    }
+}
+
+pub(super) fn too_deep() -> String {
+    format!("nesting is too deep: expected at most {MAX_DEPTH} levels, found more")
+}
+
+/// The entries of a map. Its own keys override merged keys (`<<`), and an earlier merged map overrides a later one.
+fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
+    let (mut entries, mut merged, mut keys) = (Vec::new(), Vec::new(), BTreeSet::new());
+    for pair in children.chunks_exact(2) {
+        let (position, value) = (pair[0].position, &pair[1]);
+        let Content::Scalar(key, is_plain) = &*pair[0].content else {
+            return Err(format!(
+                "expected a key, found a list or a map at {position}; render a template before reading it"
+            ));
+        };
+        if *is_plain && key == "<<" {
+            match &*value.content {
+                Content::List(maps) => merged.extend(maps),
+                _ => merged.push(value),
+            }
+        } else if keys.insert(key.as_str()) {
+            let (key, value) = (key.clone(), value.clone());
+            entries.push(Entry {
+                key,
+                position,
+                value,
+            });
+        } else {
+            let key = shorten(key);
+            return Err(format!("duplicate key `{key}` at {position}"));
+        }
+    }
+    for map in merged {
+        let Content::Map(inherited) = &*map.content else {
+            return Err(format!(
+                "expected a map to merge (<<), found another value at {}",
+                map.position
+            ));
+        };
+        let is_new = inherited
+            .iter()
+            .filter(|entry| keys.insert(entry.key.as_str()));
+        entries.extend(is_new.cloned());
+    }
+    Ok(entries)
+}
