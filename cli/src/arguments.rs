@@ -127,8 +127,8 @@ Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is inval
 3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.";
 
 const SOURCES: &str = "\
-A lab (\"start\"), a file (\"mine.json\", or \"./start\" if it has a lab's name), \
-a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for JSON on standard input";
+A lab (\"start\"), a JSON or YAML file (\"mine.json\", or \"./start\" if it has a lab's name), \
+a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for standard input";
 
 /// Lists the labs.
 #[derive(Args)]

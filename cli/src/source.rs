@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
-use netsplit_core::input::decode;
+use netsplit_core::input::{decode, scenario_json};
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
@@ -17,7 +17,7 @@ use crate::output;
 const LARGEST: usize = 2_000_000;
 
 thread_local! {
-    /// The text of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
+    /// The JSON of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
     static SCENARIO_FILES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -101,6 +101,7 @@ pub(crate) fn name(text: &str) -> &str {
 /// A scenario that was read, as a link to itself, without a lab and without changes.
 fn document(name: &str, text: Result<String, String>) -> Result<Link, Issues> {
     let text = text.map_err(|problem| issue(name, &problem))?;
+    let text = scenario_json(&text).map_err(|refusal| issue(name, &refusal.problem))?;
     let document = Document::parse(&text);
     SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
     Ok(Link::to(document.map_err(|issues| named(name, issues))?))

@@ -74,3 +74,34 @@ fn a_wrong_value_that_set_replaces_lends_it_no_position() {
     let said = with_input(&arguments, text.as_bytes());
     assert_error(&said, "workload.users.to", "\"elsewhere\"");
 }
+
+const YAML: &str = "\
+v: 1
+duration: 3s
+nodes:
+  users: { kind: client }
+  app: { kind: service, replicas: 2 }
+workload:
+  users: { loop: open, rate: 50/s, to: app }
+";
+
+#[test]
+fn every_format_and_encoding_gives_the_same_run() {
+    let expected = with_input(&["digest", "-"], SCENARIO.as_bytes());
+    assert_eq!(expected.code, 0, "{}", expected.err);
+    let commented = SCENARIO.replace("2 }", "2, }, // two instances");
+    for text in [YAML, &commented] {
+        let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        let wide: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [text.as_bytes(), windows.as_bytes(), &wide] {
+            assert_eq!(with_input(&["digest", "-"], bytes).out, expected.out);
+        }
+    }
+}
+
+#[test]
+fn an_error_in_yaml_has_the_position_of_its_key() {
+    let text = YAML.replace("to: app", "to: nowhere");
+    let said = with_input(&["run", "-"], text.as_bytes());
+    assert_error(&said, "workload.users.to", "(line 7, column 36)");
+}

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use netsplit_base::params::shorten;
+use netsplit_model::scenario::strict_json;
 use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 
-use super::jsonc;
 use super::tree::{self, MAX_DEPTH, Node};
 
 /// Maximum size of a text, in bytes.
@@ -18,15 +18,10 @@ const MAX_BYTES: usize = 2_000_000;
 /// # Errors
 /// A sentence with the line and column, if the text is neither YAML nor JSON, or exceeds a limit.
 pub(crate) fn read(text: &str) -> Result<Vec<Value>, String> {
-    if text.len() > MAX_BYTES {
-        return Err(format!(
-            "expected at most {MAX_BYTES} bytes, found {}",
-            text.len()
-        ));
-    }
+    check_size(text)?;
     let text = text.trim_start_matches('\u{feff}');
     let yaml = || tree::parse(text).map(|documents| documents.iter().map(Node::to_value).collect());
-    let json = jsonc::strict(text);
+    let json = strict_json(text);
     let Some(inside) = json.trim_start().strip_prefix(['{', '[']) else {
         return yaml();
     };
@@ -37,6 +32,16 @@ pub(crate) fn read(text: &str) -> Result<Vec<Value>, String> {
         Err(problem) if json.matches('/').count() < text.matches('/').count() => Err(problem),
         Err(problem) => yaml().map_err(|_| problem),
     }
+}
+
+pub(super) fn check_size(text: &str) -> Result<(), String> {
+    if text.len() > MAX_BYTES {
+        return Err(format!(
+            "expected at most {MAX_BYTES} bytes, found {}",
+            text.len()
+        ));
+    }
+    Ok(())
 }
 
 fn read_json(json: &str) -> Result<Value, String> {

@@ -36,7 +36,7 @@ pub(crate) struct Origin {
 pub const LONGEST: usize = 2_000_000;
 
 impl Document {
-    /// Reads JSON text.
+    /// Reads JSON text, which may have comments, trailing commas and a byte order mark. For YAML, see `input::scenario`.
     ///
     /// # Errors
     /// If it is too long, not JSON, has a key twice, is not an object, or is of a version that this engine does not know.
@@ -48,7 +48,11 @@ impl Document {
             );
             return Err(Issue::whole(problem).into());
         }
-        Self::from_value(super::read_json(text.as_bytes())?)
+        let text = text.trim_start_matches('\u{feff}');
+        // Links and labs are strict JSON, and need no copy.
+        let value = super::read_json(text.as_bytes())
+            .or_else(|_| super::read_json(super::strict_json(text).as_bytes()));
+        Self::from_value(value?)
     }
 
     /// Takes a JSON value, migrating older versions.

@@ -20,18 +20,31 @@ pub fn located(text: &str, mut issues: Issues) -> Issues {
 }
 
 /// The line of [`line_of`], and the column in characters, both counted from 1.
+///
+/// A comment `/*@12:5*/` directly before a key or an item overrides its position. JSON converted from YAML has these comments.
 pub fn position_of(text: &str, path: &str) -> (usize, usize) {
-    let (mut place, mut rest) = (0, text);
+    let text = text.trim_start_matches('\u{feff}');
+    let json = super::strict_json(text);
+    let (mut place, mut rest) = (0, json.as_str());
     for part in path.split('.') {
         let Some((entry, value)) = inside(rest, part) else {
             break;
         };
-        place = text.len() - rest.len() + entry;
+        place = json.len() - rest.len() + entry;
         rest = &rest[value..];
     }
     let before = &text[..place];
-    let column = before.chars().rev().take_while(|c| *c != '\n').count();
-    (before.matches('\n').count() + 1, column + 1)
+    source_position(before).unwrap_or_else(|| {
+        let column = before.chars().rev().take_while(|c| *c != '\n').count();
+        (before.matches('\n').count() + 1, column + 1)
+    })
+}
+
+/// The position in the comment that ends `before`.
+fn source_position(before: &str) -> Option<(usize, usize)> {
+    let (_, position) = before.strip_suffix("*/")?.rsplit_once('@')?;
+    let (line, column) = position.split_once(':')?;
+    Some((line.parse().ok()?, column.parse().ok()?))
 }
 
 /// Where an entry of an object or an item of a list begins, and where its value does, in text that begins with the object or the list.

@@ -14,6 +14,7 @@ mod fault;
 mod fault_sentence;
 mod global;
 mod json;
+mod jsonc;
 mod lab;
 mod labels;
 mod limit;
@@ -46,6 +47,7 @@ pub use fault::{
 };
 pub use global::{Global, StandardSlider};
 pub use json::read as read_json;
+pub use jsonc::{is_yaml, strict_json};
 pub use lab::{
     Choice, Claim, Control, Cue, Objective, Shown, SourceColumn, SourceRow, SourceTable, Story,
     Tab, Tries, Try,
