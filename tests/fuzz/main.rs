@@ -1,21 +1,26 @@
-//! Fuzz targets: whatever the contents of a link, a scenario or a history, it is refused in sentences or run to its end.
+//! Fuzz targets: whatever the contents of a link, scenario, history, latency file or configuration,
+//! it is refused in sentences or run to its end.
 //!
 //! `cargo xtask test` fuzzes each for a second, `cargo xtask fuzz [target] --seconds N` for as long as wanted. Input that
-//! once broke something is kept in `found/` as text, and is tried each time.
+//! once broke something is kept in `found/` as text, and is tried each time. `seeds/` has a valid file of each imported format.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod choices;
+mod configurations;
 mod histories;
+mod latency;
 mod links;
 mod mutation;
 mod patience;
 mod scenarios;
+mod text_mutation;
 
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
 use choices::Choices;
+use netsplit_core::input::Refusal;
 
 /// Duration of a target in the test command. `cargo xtask fuzz` sets another one by bolero's own variable.
 const SHORT: Duration = Duration::from_secs(1);
@@ -34,13 +39,31 @@ fn fuzz(make: fn(&mut Choices<'_>) -> String, judge: fn(&str)) {
 
 /// Tries again the inputs that once broke something.
 fn try_found(target: &str, judge: fn(&str)) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("fuzz/found")
-        .join(target);
-    let files = fs::read_dir(folder).expect("each target has its folder");
-    for file in files.map(|file| file.expect("it can be listed").path()) {
-        let text = fs::read(&file).expect("it can be read");
-        let text = String::from_utf8_lossy(&text);
+    for text in files(&format!("found/{target}")) {
         patience::told(&text, || judge(text.trim_end_matches('\n')));
     }
+}
+
+/// The texts of the files in a folder below `fuzz/`, in the order of their names.
+fn files(folder: &str) -> Vec<String> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("fuzz")
+        .join(folder);
+    let entries = fs::read_dir(folder).expect("each target has its folder");
+    let mut paths: Vec<_> = entries
+        .map(|entry| entry.expect("it can be listed").path())
+        .collect();
+    paths.sort();
+    let contents = paths
+        .iter()
+        .map(|path| fs::read(path).expect("it can be read"));
+    contents
+        .map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
+        .collect()
+}
+
+/// Checks that a refusal gives a reason that is short enough to read.
+fn check_refusal(refusal: &Refusal) {
+    let length = refusal.problem.trim().chars().count();
+    assert!((1..1000).contains(&length), "{refusal:?}");
 }

@@ -1,37 +1,96 @@
-//! Scenarios: JSON text to a plan to a short run, judged and viewed.
+//! Scenarios: JSON or YAML in any encoding to a plan to a short run, judged and viewed.
 
 use std::sync::Arc;
 
 use netsplit_core::experiment;
+use netsplit_core::input::{self, decode};
 use netsplit_core::luck::Seed;
 use netsplit_core::nodes::Simulation;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
 use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, Scenario, controls};
+use netsplit_core::scenario::{Scenario, controls};
 use netsplit_core::summary::Holds;
 use netsplit_core::time::Instant;
 use netsplit_tests::sentence;
+use serde_json::Value;
 
 use crate::choices::Choices;
-use crate::{fuzz, mutation, try_found};
+use crate::{fuzz, mutation, text_mutation, try_found};
 
 /// Maximum number of events: most failures happen early.
 const EVENTS: u64 = 5000;
 
 fn make(choices: &mut Choices<'_>) -> String {
-    let garble = choices.once_in(8);
-    let text = mutation::document(choices).to_string();
-    if garble {
-        mutation::garbled(&text, choices)
-    } else {
-        text
+    let (garble, is_yaml) = (choices.once_in(8), choices.once_in(3));
+    let document = mutation::document(choices);
+    if is_yaml {
+        let text = yaml(&document, 0);
+        return if choices.once_in(2) {
+            text_mutation::edited(&text, choices)
+        } else {
+            text
+        };
+    }
+    let text = document.to_string();
+    match (garble, choices.once_in(8)) {
+        (true, _) => mutation::garbled(&text, choices),
+        (false, true) => text_mutation::edited(
+            &format!("// JSONC\n{document:#}").replace("\n}", ",\n}"),
+            choices,
+        ),
+        (false, false) => text,
+    }
+}
+
+/// A value in YAML's block style. Every map has the anchor `a`, so that a mutation can add an alias.
+fn yaml(value: &Value, depth: usize) -> String {
+    let line = |start: &str, value: &Value| {
+        format!("\n{}{start} {}", "  ".repeat(depth), yaml(value, depth + 1))
+    };
+    match value {
+        Value::Object(map) if !map.is_empty() => {
+            let entries = map
+                .iter()
+                .map(|(key, value)| line(&format!("{}:", Value::from(key.as_str())), value));
+            format!("&a{}", entries.collect::<String>())
+        }
+        Value::Array(items) if !items.is_empty() => {
+            items.iter().map(|item| line("-", item)).collect()
+        }
+        Value::String(text) if text.ends_with('s') && text.chars().all(char::is_alphanumeric) => {
+            text.clone()
+        }
+        _ => value.to_string(),
+    }
+}
+
+/// UTF-16 decodes as UTF-8 does, and the same text as arbitrary bytes is decoded or refused.
+fn check_decoding(text: &str) {
+    let marked = format!("\u{feff}{text}");
+    let units = || marked.encode_utf16();
+    let little: Vec<u8> = units().flat_map(u16::to_le_bytes).collect();
+    let big: Vec<u8> = units().flat_map(u16::to_be_bytes).collect();
+    if !text.contains('\0') {
+        let expected = decode(marked.as_bytes()).expect("it is UTF-8");
+        assert!(!expected.contains('\r'));
+        assert_eq!(decode(&little).as_ref(), Ok(&expected));
+        assert_eq!(decode(&big).as_ref(), Ok(&expected));
+    }
+    let narrow: Vec<u8> = text
+        .encode_utf16()
+        .map(|unit| unit.to_le_bytes()[0])
+        .collect();
+    for bytes in [&narrow[..], &little[1..], &big[..big.len() - 1]] {
+        if let Err(refusal) = decode(bytes) {
+            assert!(refusal.problem.contains(" at line "), "{refusal}");
+        }
     }
 }
 
 /// From text to plan: every step that can refuse.
 fn open(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
-    let document = Document::parse(text)?;
+    let document = input::scenario(text)?;
     let scenario = document.scenario()?;
     let plan = Plan::new(&scenario, &experiment::catalogue())?;
     controls(&document, &document);
@@ -39,6 +98,7 @@ fn open(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
 }
 
 pub(crate) fn judge(text: &str) {
+    check_decoding(text);
     match open(text) {
         Ok((scenario, plan)) => run(&scenario, plan),
         Err(issues) => {

@@ -9,10 +9,14 @@ use clap::ValueEnum;
 pub(crate) enum Target {
     /// Queries and fragments of links.
     Links,
-    /// Scenarios, to the end of a short run.
+    /// Scenarios in JSON and YAML, from decoding to the end of a short run.
     Scenarios,
     /// Histories from elsewhere.
     Histories,
+    /// Measured latencies in every format.
+    Latency,
+    /// Configuration of every product.
+    Configurations,
 }
 
 impl Target {
@@ -22,6 +26,8 @@ impl Target {
             Self::Links => "links::",
             Self::Scenarios => "scenarios::",
             Self::Histories => "histories::",
+            Self::Latency => "latency::",
+            Self::Configurations => "configurations::",
         }
     }
 }

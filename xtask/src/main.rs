@@ -68,7 +68,7 @@ enum Verb {
     Lint,
     /// Checks the rules of the code base only.
     Tidy,
-    /// Fuzzes links, scenarios and histories.
+    /// Fuzzes links, scenarios, histories, latency files and configurations.
     Fuzz {
         /// The target; without it, all three at once.
         target: Option<fuzz::Target>,

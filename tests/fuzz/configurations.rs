@@ -1,0 +1,84 @@
+//! Configuration of every product: read as valid call policies, or refused with a reason.
+
+use std::sync::LazyLock;
+
+use netsplit_core::config_export::Format;
+use netsplit_core::config_import::{Import, ImportOptions, import_with};
+use netsplit_core::input::Refusal;
+use netsplit_core::params::{Field, Issues, Path};
+use netsplit_core::scenario::Call;
+
+use crate::choices::Choices;
+use crate::{check_refusal, files, fuzz, text_mutation, try_found};
+
+static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/configurations"));
+
+fn make(choices: &mut Choices<'_>) -> String {
+    let seed = choices.pick(SEEDS.as_slice());
+    text_mutation::edited(seed, choices)
+}
+
+/// Imports a text, and takes the first value of each choice that it is offered.
+fn import_choosing(text: &str, format: Option<Format>) -> Result<Import, Refusal> {
+    let mut options = ImportOptions::default();
+    options.format = format;
+    loop {
+        let refusal = match import_with(text, &options) {
+            Ok(import) => return Ok(import),
+            Err(refusal) => refusal,
+        };
+        let Some(choice) = &refusal.choice else {
+            return Err(refusal);
+        };
+        let option = match choice.option {
+            "route" => &mut options.route,
+            "method" => &mut options.method,
+            "profile" => &mut options.profile,
+            // `judge` tries every format.
+            "as" => return Err(refusal),
+            other => panic!("`netsplit import` has no option {other}"),
+        };
+        if option.is_some() || choice.values.is_empty() {
+            return Err(refusal);
+        }
+        *option = choice.values.first().cloned();
+    }
+}
+
+fn judge(text: &str) {
+    let formats = Format::ALL.into_iter().map(|(_, format)| Some(format));
+    for format in formats.chain([None]) {
+        match import_choosing(text, format) {
+            Ok(import) => check(&import),
+            Err(refusal) => check_refusal(&refusal),
+        }
+    }
+}
+
+fn check(import: &Import) {
+    for policies in import.policies.values() {
+        let mut issues = Issues::default();
+        let _ = Call::read(policies, &Path::root(), &mut issues);
+        assert!(issues.is_empty(), "a scenario refuses {policies}: {issues}");
+    }
+    if let Err(refusal) = import.settings_for("shop->cart") {
+        check_refusal(&refusal);
+    }
+}
+
+#[test]
+fn configurations_are_refused_or_read() {
+    fuzz(make, judge);
+}
+
+#[test]
+fn every_seed_is_detected_and_read() {
+    for seed in SEEDS.iter() {
+        assert_eq!(import_choosing(seed, None).err(), None, "{seed}");
+    }
+}
+
+#[test]
+fn configurations_that_broke_something() {
+    try_found("configurations", judge);
+}

@@ -1,0 +1,83 @@
+//! Measured latencies in every format: read as a valid distribution, or refused with a reason.
+
+use std::sync::LazyLock;
+
+use netsplit_core::input::Refusal;
+use netsplit_core::latency_import::{LatencyOptions, Reading, read};
+use netsplit_core::luck::Distribution;
+
+use crate::choices::Choices;
+use crate::{check_refusal, files, fuzz, text_mutation, try_found};
+
+static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/latency"));
+
+fn make(choices: &mut Choices<'_>) -> String {
+    let seed = choices.pick(SEEDS.as_slice());
+    text_mutation::edited(seed, choices)
+}
+
+/// Reads a text, and takes the first value of each choice that it is offered.
+fn read_choosing(text: &str) -> Result<Reading, Refusal> {
+    let mut options = LatencyOptions::default();
+    loop {
+        let refusal = match read(text.as_bytes(), &options) {
+            Ok(reading) => return Ok(reading),
+            Err(refusal) => refusal,
+        };
+        let Some(choice) = &refusal.choice else {
+            return Err(refusal);
+        };
+        let value = choice.values.first().cloned();
+        let is_new = match (choice.option, value) {
+            (_, None) => false,
+            ("column", Some(value)) => options.column.replace(value).is_none(),
+            ("series", Some(value)) => options.series.replace(value).is_none(),
+            ("unit", Some(_)) => options
+                .unit
+                .replace("1ms".parse().expect("it is a span"))
+                .is_none(),
+            (other, _) => panic!("`netsplit latency` has no option {other}"),
+        };
+        if !is_new {
+            return Err(refusal);
+        }
+    }
+}
+
+fn judge(text: &str) {
+    let reading = match read_choosing(text) {
+        Ok(reading) => reading,
+        Err(refusal) => return check_refusal(&refusal),
+    };
+    assert!(!reading.summary.is_empty());
+    let points = &reading.measured.points;
+    assert!(
+        points.iter().all(|point| (0.0..=1.0).contains(&point.0)),
+        "{points:?}"
+    );
+    let is_rising = points
+        .windows(2)
+        .all(|pair| pair[0].0 <= pair[1].0 && pair[0].1 <= pair[1].1);
+    assert!(is_rising, "{points:?}");
+    let printed = reading.measured.distribution().to_string();
+    if let Err(problem) = printed.parse::<Distribution>() {
+        panic!("a scenario refuses {printed}: {problem}");
+    }
+}
+
+#[test]
+fn latencies_are_refused_or_read() {
+    fuzz(make, judge);
+}
+
+#[test]
+fn every_seed_is_read() {
+    for seed in SEEDS.iter() {
+        assert_eq!(read_choosing(seed).err(), None, "{seed}");
+    }
+}
+
+#[test]
+fn latencies_that_broke_something() {
+    try_found("latency", judge);
+}
