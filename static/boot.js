@@ -106,7 +106,7 @@
     if (!serviceWorker || framed || self !== top) return;
     await serviceWorker.register(address("./offline.js"));
     const { active } = await serviceWorker.ready;
-    const files = ["./", `./worker-boot.js?${pageJs.split("/").pop()}`, versioned("products"), `./${tools}.js`, `./${tools}_bg.wasm`];
+    const files = ["./", `./worker-boot.js?${pageJs.split("/").pop()}`, versioned("products"), `./import-form.js?${tools}`, `./${tools}.js`, `./${tools}_bg.wasm`];
     const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
     active.postMessage([...files.map((file) => address(file).href), ...loaded]);
   };

@@ -9,7 +9,9 @@
  *
  * The same scenario and seed give a bit-identical summary on every platform; compare `digest`.
  *
- * @param scenario a scenario as an object or as JSON, the name of a lab (`"start"`), or a link (`"?lab=start&rate=300/s"`)
+ * YAML text must be awaited, because its parser loads on first use.
+ *
+ * @param scenario a scenario as an object or as JSON or YAML text, the name of a lab (`"start"`), or a link (`"?lab=start&rate=300/s"`)
  * @returns a promise that rejects with a {@link ScenarioError}, and has no fields, if the scenario or an option is invalid
  */
 export function run(scenario: Scenario | string, options?: Options): Promise<Summary> & Summary;

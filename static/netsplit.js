@@ -1,6 +1,6 @@
 // Netsplit for other pages and for workers: import { run, parse, References } from ".../netsplit.js". netsplit.d.ts has the types.
 // publish.mjs writes the name of the program, which changes with each build.
-import load, { References, parse as read, run as start } from "./PROGRAM.js";
+import load, { References, isYaml, parse as read, run as start } from "./PROGRAM.js";
 
 /** Every lab and lab revision. With these loaded at import, `run` and `parse` need no I/O. */
 async function loadLabs() {
@@ -41,6 +41,30 @@ function withDeprecatedFields(summary) {
   return summary;
 }
 
-export const run = (scenario, options) => promiseWithFields(() => withDeprecatedFields(start(scenario, options, labs, revisions)));
+let loadingTools;
+
+/**
+ * Converts a scenario from YAML in the tools binary, which loads on first use.
+ * @param {string} yaml
+ */
+async function yamlToJson(yaml) {
+  const tools = await import("./TOOLS.js");
+  loadingTools ??= tools.default({ module_or_path: new URL("./TOOLS_bg.wasm", import.meta.url) }).catch((error) => {
+    loadingTools = undefined;
+    throw error;
+  });
+  await loadingTools;
+  try {
+    return tools.convertScenario(new TextEncoder().encode(yaml));
+  } catch (problem) {
+    if (typeof problem !== "string") throw problem;
+    throw Object.assign(new Error(problem), { name: "ScenarioError", issues: [{ path: "", problem }] });
+  }
+}
+
+export const run = (scenario, options) =>
+  typeof scenario === "string" && isYaml(scenario)
+    ? yamlToJson(scenario).then((json) => run(json, options))
+    : promiseWithFields(() => withDeprecatedFields(start(scenario, options, labs, revisions)));
 export const parse = (link) => promiseWithFields(() => read(link, labs, revisions));
 export { References };

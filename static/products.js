@@ -1,14 +1,16 @@
-// The policies of a call as configuration of products. The page loads this when a call is selected.
+// The policies of a call as configuration of products. The page loads this when a call is selected,
+// when latencies are imported, and for a scenario in YAML.
 // publish.mjs writes the name of the tools binary, which changes with each build.
-import load, { defaults, exported, formats, imported } from "./TOOLS.js";
-
-const element = (tag, properties = {}, ...children) => {
-  const made = Object.assign(document.createElement(tag), properties);
-  made.append(...children);
-  return made;
-};
+import load, { convertScenario, defaults, exported, formats, readConfiguration, readLatencies } from "./TOOLS.js";
+import { ImportForm, element } from "./import-form.js?TOOLS";
 
 const pairs = (list) => Array.from({ length: list.length / 2 }, (_, pair) => list.slice(2 * pair, 2 * pair + 2));
+
+/** Passes paths and values to the page. */
+function announce(source, settings) {
+  source.settings = settings;
+  source.dispatchEvent(new Event("change", { bubbles: true }));
+}
 
 /**
  * The policies of a call, going out as configuration and coming in. `call` is its name, `policies` are its policies as JSON. What came in is told
@@ -21,21 +23,29 @@ class Configuration extends HTMLElement {
   #out = element("pre", { tabIndex: 0, ariaLabel: "Configuration" });
   #remarks = element("ul", { className: "remarks" });
   #copy = element("button", { type: "button", textContent: "Copy", onclick: () => this.#toClipboard() });
-  #in = element("textarea", { rows: 4, spellcheck: false, ariaLabel: "Configuration to import", placeholder: "Paste this product's configuration" });
-  #said = element("div", { role: "status" });
   #details = element("details", { className: "configuration", ontoggle: () => this.#write() });
 
   connectedCallback() {
     if (this.#details.isConnected) return;
-    const use = element("button", { type: "button", textContent: "Apply to this call", onclick: () => this.#read() });
+    const form = new ImportForm({
+      subject: "Configuration",
+      placeholder: "Paste Envoy, Istio, gRPC, resilience4j or Polly configuration, or choose a file",
+      action: "Apply to this call",
+      options: [
+        { name: "as", label: "Format", values: pairs(formats()) },
+        { name: "route", label: "Route or instance" },
+        { name: "method", label: "Method" },
+        { name: "profile", label: "Profile" },
+      ],
+      read: (bytes, options) => readConfiguration(this.getAttribute("call"), bytes, options),
+      apply: (settings) => announce(this, settings),
+    });
     this.#details.append(
       element("summary", { textContent: "Export or import configuration" }),
       element("div", { className: "row" }, this.#product, element("span", { className: "gap" }), this.#copy),
       this.#out,
       this.#remarks,
-      this.#in,
-      element("div", { className: "buttons" }, use),
-      this.#said,
+      form.root,
     );
     this.append(this.#details);
     // Only what this element says itself concerns the page.
@@ -58,20 +68,6 @@ class Configuration extends HTMLElement {
     this.#remarks.replaceChildren(...remarks.map((textContent) => element("li", { textContent })));
   }
 
-  #read() {
-    try {
-      const read = imported(this.getAttribute("call"), this.#in.value, this.#product.value);
-      const end = read.indexOf("");
-      this.settings = read.slice(0, end);
-      this.dispatchEvent(new Event("change", { bubbles: true }));
-      const lost = read.slice(end + 1).map((textContent) => element("li", { textContent }));
-      const says = lost.length ? "Imported, with these exceptions:" : "All settings were imported.";
-      this.#said.replaceChildren(element("p", { textContent: says }), element("ul", { className: "remarks" }, ...lost));
-    } catch (reason) {
-      this.#said.replaceChildren(element("p", { className: "refusal", textContent: String(reason) }));
-    }
-  }
-
   async #toClipboard() {
     try {
       await navigator.clipboard.writeText(this.#out.textContent);
@@ -83,21 +79,57 @@ class Configuration extends HTMLElement {
   }
 }
 
+/** Imports measured latencies into the distribution at `path`. It reports settings as `Configuration` does. */
+class Latencies extends HTMLElement {
+  connectedCallback() {
+    if (this.firstChild) return;
+    const form = new ImportForm({
+      subject: "Latencies",
+      placeholder: "Paste percentiles (p50=20ms p99=180ms), a CSV table, load test output or Prometheus metrics, or choose a file",
+      action: "Apply to this parameter",
+      options: [
+        { name: "column", label: "Column" },
+        { name: "unit", label: "Unit", values: ["ns", "us", "ms", "s"].map((unit) => [unit, unit]) },
+        { name: "series", label: "Series" },
+      ],
+      read: (bytes, options) => readLatencies(this.getAttribute("path"), bytes, options),
+      apply: (settings) => announce(this, settings),
+    });
+    this.append(form.root);
+  }
+}
+
 let loading;
 
-/**
- * The products' default policies for a call, as JSON. The first call loads the tools binary and defines the element;
- * if the download fails, the next call retries.
- * @param {string} call
- */
-export async function loadDefaults(call) {
+/** The first call loads the tools binary and defines the elements; if the download fails, the next call retries. */
+export function loadTools() {
   loading ??= load({ module_or_path: new URL("./TOOLS_bg.wasm", import.meta.url) }).then(
-    () => customElements.define("netsplit-configuration", Configuration),
+    () => {
+      customElements.define("netsplit-configuration", Configuration);
+      customElements.define("netsplit-latencies", Latencies);
+    },
     (error) => {
       loading = undefined;
       throw error;
     },
   );
-  await loading;
+  return loading;
+}
+
+/**
+ * The products' default policies for a call, as JSON.
+ * @param {string} call
+ */
+export async function loadDefaults(call) {
+  await loadTools();
   return defaults(call);
+}
+
+/**
+ * A scenario in any format and encoding, as JSON. An invalid one rejects with a sentence.
+ * @param {Blob | string} source
+ */
+export async function scenarioJson(source) {
+  await loadTools();
+  return convertScenario(new Uint8Array(await new Blob([source]).arrayBuffer()));
 }

@@ -31,7 +31,15 @@ pub fn run(
     revisions: &Map,
 ) -> Result<JsValue, JsValue> {
     let summary = summary(scenario, options, Catalog { labs, revisions });
+    let summary = summary.map_err(|issues| positioned(scenario, issues));
     Ok(shown(&summary.map_err(|issues| thrown(&issues))?))
+}
+
+/// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.
+#[wasm_bindgen(js_name = isYaml, skip_typescript)]
+pub fn is_yaml(text: &str) -> bool {
+    // Lab ids and links are one line, but may end with a line break.
+    (text.trim().contains('\n') || text.starts_with('{')) && scenario::is_yaml(text)
 }
 
 /// Reads a link: its scenario, seed, lab, moment and view. `labs` and `revisions` are as for [`run`].
@@ -123,12 +131,23 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
     Ok(summary)
 }
 
+/// Adds the line and column to the issues that a scenario text has by itself, whatever the options.
+fn positioned(scenario: &JsValue, issues: Issues) -> Issues {
+    let Some(text) = scenario.as_string().filter(|text| is_json(text)) else {
+        return issues;
+    };
+    match Document::parse(&text).and_then(|document| experiment::plan(&document)) {
+        Err(own) if own == issues => scenario::located(&text, issues),
+        _ => issues,
+    }
+}
+
 /// The scenario that is meant.
 fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let Some(text) = scenario.as_string() else {
         return Document::parse(&json(scenario)?).map(Link::to);
     };
-    if text.trim_start().starts_with('{') {
+    if is_json(&text) {
         Document::parse(&text).map(Link::to)
     } else if Link::is_meant(&text) {
         follow(&text, catalog)
@@ -137,6 +156,12 @@ fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
         let query = format!("lab={text}");
         Ok(Link::open_with(&query, "", |_| Ok(found)))
     }
+}
+
+/// True for an object or a comment. A link may also start with `//`, but has only one line.
+fn is_json(text: &str) -> bool {
+    let text = text.trim_start_matches('\u{feff}').trim();
+    text.starts_with('{') || text.starts_with("/*") || text.starts_with("//") && text.contains('\n')
 }
 
 /// A whole link, with its lab and the revisions that it may need.

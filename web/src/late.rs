@@ -27,6 +27,36 @@ pub(crate) async fn import(script: &str) -> Option<JsValue> {
     module.dyn_into::<Promise>().ok()?.await.ok()
 }
 
+/// Calls an asynchronous function of `static/products.js`, which loads the tools binary. Returns its text, if it has one.
+///
+/// # Errors
+/// The sentence that it rejects with, or else a failed download.
+pub(crate) async fn call_tools(name: &str, argument: &JsValue) -> Result<String, String> {
+    let module = import("products").await.unwrap_or_default();
+    let promise = Reflect::get(&module, &name.into())
+        .and_then(JsCast::dyn_into::<Function>)
+        .and_then(|function| function.call1(&JsValue::NULL, argument));
+    let result = match promise {
+        Ok(promise) => promise.unchecked_into::<Promise>().await,
+        Err(error) => Err(error),
+    };
+    let offline =
+        "The importer could not be downloaded. Check your network connection and try again.";
+    match result {
+        Ok(text) => Ok(text.as_string().unwrap_or_default()),
+        Err(error) => Err(error.as_string().unwrap_or_else(|| offline.to_owned())),
+    }
+}
+
+/// The settings that an element of `static/products.js` reports with a `change` event: paths and values.
+pub(crate) fn settings_of(event: &web_sys::Event) -> Vec<(String, String)> {
+    let texts = texts_of(event, "settings");
+    let pairs = texts.chunks_exact(2);
+    pairs
+        .map(|pair| (pair[0].clone(), pair[1].clone()))
+        .collect()
+}
+
 /// The texts in a property of the element that an event comes from.
 pub fn texts_of(event: &web_sys::Event, property: &str) -> Vec<String> {
     let found = event

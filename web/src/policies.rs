@@ -1,8 +1,6 @@
 //! Default call policies of products. `static/products.js` gets them from the tools binary.
 
-use js_sys::{Function, Promise, Reflect};
 use serde::Deserialize;
-use wasm_bindgen::{JsCast, JsValue};
 
 use crate::late;
 
@@ -21,10 +19,6 @@ pub struct Usual {
 
 /// Loads the products' default policies for a call; `None` if the download fails.
 pub(crate) async fn load_defaults(call: &str) -> Option<Vec<Usual>> {
-    let module = late::import("products").await?;
-    let defaults = Reflect::get(&module, &"loadDefaults".into()).ok()?;
-    let defaults: Function = defaults.dyn_into().ok()?;
-    let json = defaults.call1(&JsValue::NULL, &call.into()).ok()?;
-    let json = json.dyn_into::<Promise>().ok()?.await.ok()?;
-    serde_json::from_str(&json.as_string()?).ok()
+    let json = late::call_tools("loadDefaults", &call.into()).await.ok()?;
+    serde_json::from_str(&json).ok()
 }

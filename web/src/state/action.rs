@@ -43,6 +43,8 @@ pub enum Action {
     Edit(Redesign),
     /// The scenario was typed.
     Write(String),
+    /// The typed YAML, and its JSON or its syntax error.
+    Converted(String, Result<String, String>),
     /// A try of the story is done, by its place.
     Try(u32),
     /// Something goes wrong at the cursor: a fault as JSON, without `at`.
@@ -125,6 +127,7 @@ impl Reducible for State {
             Action::Editor(open) => state.edit_design(open),
             Action::Edit(edit) => state.intend(Intention::Edit(edit)),
             Action::Write(text) => state.write(text),
+            Action::Converted(yaml, json) => state.converted(&yaml, json),
             Action::Try(place) => state.intend(Intention::Try(place)),
             Action::Intervene(fault) => state.intend(Intention::Intervene(fault, self.cursor)),
             Action::Remove(place) => state.intend(Intention::Remove(place)),

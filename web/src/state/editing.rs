@@ -2,7 +2,8 @@
 
 use netsplit_core::editor::Edit;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::params::Issues;
+use netsplit_core::params::{Issue, Issues};
+use netsplit_core::scenario::is_yaml;
 use netsplit_core::session::{Design, Intention};
 
 use super::{Selection, State};
@@ -16,6 +17,10 @@ pub(super) const TEXT: &str = "";
 pub struct Typed {
     /// The text.
     pub text: String,
+    /// The text as JSON, if it is YAML and has been converted.
+    pub json: Option<String>,
+    /// True while the text waits for its conversion from YAML.
+    is_converting: bool,
     /// Reasons why it cannot be run.
     pub issues: Issues,
 }
@@ -53,9 +58,29 @@ impl State {
     }
 
     pub(super) fn write(&mut self, text: String) {
-        let draft = self.draft.get_or_insert_default();
-        draft.change().text.clone_from(&text);
-        self.intend(Intention::Write(text));
+        let draft = self.draft.get_or_insert_default().change();
+        draft.text.clone_from(&text);
+        draft.is_converting = is_yaml(&text);
+        if !draft.is_converting {
+            draft.json = None;
+            self.intend(Intention::Write(text));
+        }
+    }
+
+    /// Runs converted YAML, unless the text has changed since.
+    pub(super) fn converted(&mut self, yaml: &str, json: Result<String, String>) {
+        let Some(draft) = self.draft.as_mut().filter(|draft| draft.text == yaml) else {
+            return;
+        };
+        let draft = draft.change();
+        draft.is_converting = false;
+        match json {
+            Ok(json) => {
+                draft.json = Some(json.clone());
+                self.intend(Intention::Write(json));
+            }
+            Err(problem) => draft.issues = Issue::whole(problem).into(),
+        }
     }
 
     pub(super) fn written(&mut self, design: Shared<Design>) {
@@ -74,6 +99,6 @@ impl State {
         self.history.settle();
         let goes_on = self.steps.iter().any(|step| step.gesture() == Some(TEXT));
         self.draft
-            .take_if(|draft| !goes_on && draft.issues.0.is_empty());
+            .take_if(|draft| !goes_on && !draft.is_converting && draft.issues.0.is_empty());
     }
 }

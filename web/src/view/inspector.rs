@@ -336,10 +336,7 @@ fn Configuration(props: &ConfigurationProps) -> Html {
     }
     let dispatch = props.dispatch.clone();
     let read = Callback::from(move |event: Event| {
-        let texts = late::texts_of(&event, "settings");
-        let pairs = texts.chunks_exact(2);
-        let pairs = pairs.map(|pair| (pair[0].clone(), pair[1].clone()));
-        dispatch.dispatch(Action::Change(pairs.collect()));
+        dispatch.dispatch(Action::Change(late::settings_of(&event)));
     });
     html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} onchange={read} /> }
 }

@@ -1,14 +1,18 @@
 //! All parameters at a path, in their groups. Groups that may be left out can be added and taken away.
 
+use js_sys::futures::spawn_local;
 use netsplit_core::editor::Edit;
+use netsplit_core::luck::Distribution;
 use netsplit_core::scenario::{ControlState, Editor};
 use netsplit_core::session::Design;
+use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use super::Dispatch;
 use super::answer::use_answer;
 use super::controls::Control;
 use super::icon::Icon;
+use crate::late;
 use crate::policies::Usual;
 use crate::reader::queries;
 use crate::shared::Shared;
@@ -132,7 +136,32 @@ fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
             if form.props.editing { { in_front(form, state) } }
             <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
             <div class="usual">{ usual(form, state) }{ about(form, state) }</div>
+            { latency_import(form, state) }
         </div>
+    }
+}
+
+/// Below a distribution, the import of measured latencies: an element of `static/products.js`, which loads when it is opened.
+fn latency_import(form: &Form<'_>, state: &ControlState) -> Html {
+    if state.editor != Editor::Text || state.text.parse::<Distribution>().is_err() {
+        return Html::default();
+    }
+    let dispatch = form.props.dispatch.clone();
+    let onclick = move |_: MouseEvent| {
+        let dispatch = dispatch.clone();
+        spawn_local(async move {
+            if let Err(problem) = late::call_tools("loadTools", &JsValue::NULL).await {
+                dispatch.dispatch(Action::Problem(problem));
+            }
+        });
+    };
+    let dispatch = form.props.dispatch.clone();
+    let onchange = move |event: Event| dispatch.dispatch(Action::Change(late::settings_of(&event)));
+    html! {
+        <details class="latency-import">
+            <summary {onclick}>{ "Import measured latencies" }</summary>
+            <netsplit-latencies path={state.name.clone()} {onchange} />
+        </details>
     }
 }
 

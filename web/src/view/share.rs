@@ -158,8 +158,8 @@ fn open(props: &ShareProps) -> Html {
     });
     html! {
         <label class="file">
-            { "Open a .json file" }
-            <input type="file" accept=".json,application/json" onchange={chosen} />
+            { "Open a JSON or YAML file" }
+            <input type="file" accept=".json,.jsonc,.yaml,.yml,application/json" onchange={chosen} />
         </label>
     }
 }

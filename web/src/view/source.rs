@@ -1,12 +1,15 @@
 //! The scenario as text. What is typed runs as soon as it can; until then its problems stand below, each with its line.
 
+use js_sys::futures::spawn_local;
 use netsplit_core::params::Issues;
+use netsplit_core::scenario::is_yaml;
 use netsplit_core::session::Design;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use super::Dispatch;
 use super::answer::use_answer;
+use crate::file;
 use crate::reader::queries;
 use crate::shared::Shared;
 use crate::state::{Action, Typed};
@@ -30,7 +33,7 @@ pub fn Source(props: &SourceProps) -> Html {
     let draft = props.draft.as_deref();
     let printed = use_answer(Some(queries::Print {
         scenario: props.design.text().to_owned(),
-        draft: draft.map(|draft| draft.text.clone()),
+        draft: draft.map(|draft| draft.json.as_ref().unwrap_or(&draft.text).clone()),
         issues: draft.map_or(&*props.issues, |draft| &draft.issues).clone(),
     }));
     let (text, problems) = &*printed.value;
@@ -43,7 +46,7 @@ pub fn Source(props: &SourceProps) -> Html {
     let dispatch = props.dispatch.clone();
     let oninput = move |event: InputEvent| {
         if let Some(field) = event.target_dyn_into::<HtmlTextAreaElement>() {
-            dispatch.dispatch(Action::Write(field.value()));
+            write(field.value(), dispatch.clone());
         }
     };
     let dispatch = props.dispatch.clone();
@@ -55,5 +58,16 @@ pub fn Source(props: &SourceProps) -> Html {
                 <ul class="refused" role="status">{ for problems.iter().map(|says| html! { <li key={says.clone()}>{ says }</li> }) }</ul>
             }
         </>
+    }
+}
+
+/// Takes the typed text. YAML runs once the tools binary has converted it.
+fn write(text: String, dispatch: Dispatch) {
+    dispatch.dispatch(Action::Write(text.clone()));
+    if is_yaml(&text) {
+        spawn_local(async move {
+            let json = file::to_json(&text.as_str().into()).await;
+            dispatch.dispatch(Action::Converted(text, json));
+        });
     }
 }

@@ -368,7 +368,7 @@ pub(super) fn use_root(state: &Handle, drawn: bool) {
     });
 }
 
-/// A file that is dropped anywhere on the page is opened.
+/// Opens a file that is dropped anywhere on the page, or a scenario that is pasted outside a text field.
 #[hook]
 pub(super) fn use_drop(state: &Handle) {
     // An attribute with a plain name can always be set; it is gone if the file leaves the window.
@@ -387,6 +387,14 @@ pub(super) fn use_drop(state: &Handle) {
         let files = event.data_transfer().and_then(|data| data.files());
         if let Some(file) = files.and_then(|files| files.get(0)) {
             file::open(&file, dispatch.clone());
+        }
+    });
+    let dispatch = state.dispatcher();
+    use_listener("paste", move |event: &Event| {
+        let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
+        let field = browser::document().query_selector("input:read-write:focus, textarea:focus");
+        if let (Ok(None), Ok(data)) = (field, data.dyn_into::<web_sys::DataTransfer>()) {
+            file::paste(data.get_data("text").unwrap_or_default(), dispatch.clone());
         }
     });
 }

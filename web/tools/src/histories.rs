@@ -9,6 +9,7 @@ use std::str::FromStr;
 use js_sys::{Function, Uint8Array};
 use netsplit_core::history::workload::{End, Tree};
 use netsplit_core::history::{Completion, History, ReadOptions, Value};
+use netsplit_core::input;
 use netsplit_core::params::capital;
 use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::evidence::{self, HEADINGS};
@@ -50,8 +51,9 @@ pub fn draw_history(part: &str, width: f64) -> Result<String, String> {
 
 fn answer(bytes: &[u8], question: &str, begins: impl FnOnce(usize)) -> Result<Json, String> {
     let asked = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
+    let text = input::decode(bytes).map_err(|refusal| refusal.problem)?;
     let report = judge::check(
-        bytes,
+        text.as_bytes(),
         &read(&asked)?,
         option(&asked, "consistency")?,
         begins,

@@ -1,7 +1,6 @@
 //! Policies of products: their defaults, and their configuration, which `static/products.js` shows.
 
 use netsplit_core::exports::{Format, export_call};
-use netsplit_core::imports::import;
 use netsplit_core::params::{Field, Issues, Path};
 use netsplit_core::products;
 use netsplit_core::scenario::Call;
@@ -45,17 +44,4 @@ pub fn exported(name: &str, policies: &str, format: &str) -> Result<Vec<String>,
     let call = Call::read(&value, &Path::root(), &mut Issues::default());
     let made = export_call(name, &call.unwrap_or_default(), format.parse()?);
     Ok([vec![made.text], made.notes].concat())
-}
-
-/// Configuration as settings for a call, each a path and a value; behind an empty text what was not understood.
-///
-/// # Errors
-/// A sentence, if it cannot be read.
-#[wasm_bindgen(skip_typescript)]
-pub fn imported(name: &str, text: &str, format: &str) -> Result<Vec<String>, String> {
-    let read = import(text, format.parse()?)?;
-    let settings = read.settings(name)?.into_iter();
-    let settings = settings.flat_map(|(path, value)| [path, value]);
-    let end = std::iter::once(String::new());
-    Ok(settings.chain(end).chain(read.notes).collect())
 }

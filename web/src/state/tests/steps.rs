@@ -80,3 +80,17 @@ fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
         assert_eq!(read(&came.original), preset.document());
     }
 }
+
+#[test]
+fn typed_yaml_runs_after_its_conversion_unless_it_has_changed() {
+    let state = opened()
+        .reduce(Action::Write("v: 1".to_owned()))
+        .after(Action::Settle);
+    let json = state.design().text().replace("150/s", "20/s");
+    let converted = |yaml: &str| Action::Converted(yaml.to_owned(), Ok(json.clone()));
+    let state = state.after(converted("v:"));
+    assert!(state.draft.is_some() && !state.is_changed());
+    let state = state.after(converted("v: 1"));
+    assert_eq!(value(&state, "rate"), "20/s");
+    assert_eq!(state.draft.as_ref().unwrap().text, "v: 1");
+}

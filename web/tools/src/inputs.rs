@@ -1,0 +1,121 @@
+//! Files from elsewhere: scenarios in YAML, product configuration and measured latencies. `static/import-form.js` shows the readings.
+//!
+//! Options are a JSON object with the flags of the CLI as keys. An empty option counts as absent.
+
+use std::io::BufReader;
+
+use netsplit_core::config_import::{self, ImportOptions};
+use netsplit_core::input::{self, Decoder, Refusal};
+use netsplit_core::latency_import::{self, LatencyOptions};
+use serde_json::{Value, json};
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// A scenario file in any encoding and format, as the JSON that the page's own binary reads.
+///
+/// # Errors
+/// A sentence with the line and column, if the file is not text or not valid YAML.
+#[wasm_bindgen(js_name = convertScenario, skip_typescript)]
+pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
+    let json = input::decode(bytes).and_then(|text| input::scenario_json(&text));
+    json.map_err(|refusal| refusal.problem)
+}
+
+/// Reads product configuration into the policies of a call. Returns the JSON of a `Reading` of `static/import-form.js`.
+#[wasm_bindgen(js_name = readConfiguration, skip_typescript)]
+pub fn read_configuration(call: &str, bytes: &[u8], options: &str) -> String {
+    reading(configuration(call, bytes, &Options::parse(options)))
+}
+
+/// Reads measured latencies into the distribution at a path. Returns the JSON of a `Reading` of `static/import-form.js`.
+#[wasm_bindgen(js_name = readLatencies, skip_typescript)]
+pub fn read_latencies(path: &str, bytes: &[u8], options: &str) -> String {
+    reading(latencies(path, bytes, &Options::parse(options)))
+}
+
+struct Options(Value);
+
+impl Options {
+    fn parse(json: &str) -> Self {
+        Self(serde_json::from_str(json).unwrap_or_default())
+    }
+
+    fn get(&self, name: &str) -> Option<String> {
+        let text = self.0[name].as_str().filter(|text| !text.is_empty());
+        text.map(str::to_owned)
+    }
+}
+
+fn configuration(call: &str, bytes: &[u8], chosen: &Options) -> Result<Value, Refusal> {
+    let text = input::decode(bytes)?;
+    let format = match chosen.get("as") {
+        Some(product) => product.parse()?,
+        None => config_import::detect(&text)?,
+    };
+    let mut options = ImportOptions::default();
+    options.format = Some(format);
+    options.route = chosen.get("route");
+    options.method = chosen.get("method");
+    options.profile = chosen.get("profile");
+    let import = config_import::import_with(&text, &options)?;
+    Ok(json!({
+        "summary": format!("Read {} configuration.", format.name()),
+        "settings": import.settings_for(call)?,
+        "notes": import.notes,
+    }))
+}
+
+fn latencies(path: &str, bytes: &[u8], chosen: &Options) -> Result<Value, Refusal> {
+    let mut options = LatencyOptions::default();
+    options.column = chosen.get("column");
+    options.series = chosen.get("series");
+    let unit = chosen.get("unit").map(|unit| format!("1{unit}").parse());
+    options.unit = unit.transpose()?;
+    let read = latency_import::read(BufReader::new(Decoder::new(bytes)), &options)?;
+    Ok(json!({
+        "summary": read.summary.to_string(),
+        "settings": [[path, read.measured.distribution().to_string()]],
+        "notes": read.measured.notes,
+    }))
+}
+
+fn reading(result: Result<Value, Refusal>) -> String {
+    let refused = |refusal: Refusal| {
+        let choice = refusal.choice;
+        let choice =
+            choice.map(|choice| json!({ "option": choice.option, "values": choice.values }));
+        json!({ "problem": refusal.problem, "choice": choice })
+    };
+    result.unwrap_or_else(refused).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parsed(reading: &str) -> Value {
+        serde_json::from_str(reading).unwrap()
+    }
+
+    #[test]
+    fn the_product_is_detected_and_an_ambiguous_method_is_a_choice() {
+        let config = br#"{"methodConfig": [
+            {"name": [{"service": "shop.Cart", "method": "Get"}], "timeout": "2s"},
+            {"name": [{"service": "shop.Cart", "method": "Put"}], "timeout": "7s"}]}"#;
+        let refused = parsed(&read_configuration("lb->app", config, r#"{"as": ""}"#));
+        assert_eq!(refused["choice"]["option"], "method", "{refused}");
+        let options = json!({ "method": refused["choice"]["values"][1] }).to_string();
+        let read = parsed(&read_configuration("lb->app", config, &options));
+        assert_eq!(read["summary"], "Read gRPC configuration.");
+        assert!(read["settings"].to_string().contains("\"7s\""), "{read}");
+    }
+
+    #[test]
+    fn the_chosen_column_and_unit_scale_the_distribution() {
+        let table = b"first,second\r\n1,30\r\n2,40\r\n3,50\r\n";
+        let options = r#"{"column": "second", "unit": "s"}"#;
+        let read = parsed(&read_latencies("nodes.db.read", table, options));
+        assert_eq!(read["settings"][0][0], "nodes.db.read");
+        let distribution = read["settings"][0][1].as_str().unwrap();
+        assert!(distribution.contains("50s"), "{distribution}");
+    }
+}
