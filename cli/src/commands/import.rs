@@ -31,8 +31,11 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
         None => format!("{:#}\n", json!(read.policies)),
         Some((scenario, call)) => {
             let mut document = source::open(scenario)?.document;
-            let settings = read.settings_for(call).map_err(refuse)?;
+            let mut settings = read.settings_for(call).map_err(refuse)?;
             let prefix = format!("calls.{call}");
+            if document.get(&format!("{prefix}.connections")).is_some() {
+                use_pool(&mut settings, &prefix);
+            }
             if let Some(before) = document.get(&prefix) {
                 let is_set = |key: &str| {
                     let path = format!("{prefix}.{key}");
@@ -58,6 +61,20 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
         output::note(&format!("Kept from the scenario: {}.", kept.join(", ")));
     }
     Ok(true)
+}
+
+/// A call cannot have both a bulkhead and a connection pool, so the imported concurrency limit becomes the pool size.
+fn use_pool(settings: &mut Vec<(String, String)>, prefix: &str) {
+    let bulkhead = format!("{prefix}.bulkhead.");
+    for (path, _) in settings.iter_mut() {
+        if path.strip_prefix(&bulkhead) == Some("permits") {
+            *path = format!("{prefix}.connections.size");
+            output::note(
+                "The call has a connection pool, so bulkhead.permits sets connections.size and the bulkhead's queue is left out.",
+            );
+        }
+    }
+    settings.retain(|(path, _)| !path.starts_with(&bulkhead));
 }
 
 /// The paths of the values in a group that the import does not set.

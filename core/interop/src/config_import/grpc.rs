@@ -344,7 +344,7 @@ fn read_retries(mut policy: Fields<'_>, call: &mut Found) {
     call.set("retry.cap", policy.duration("maxBackoff"));
     call.set("retry.factor", policy.number("backoffMultiplier"));
     call.set("retry.jitter", Some("none"));
-    let mut failures = Vec::new();
+    let mut failures: Vec<&str> = Vec::new();
     for value in policy.values(STATUSES) {
         match status_code(value).map(|code| (code, failures_of(code))) {
             None => policy.refuse(STATUSES, value, "a gRPC status code"),

@@ -176,7 +176,7 @@ impl<'a> Fields<'a> {
 /// Whether a value disables its setting.
 fn is_off(value: &Value) -> bool {
     match value {
-        Value::Object(map) => map.values().all(is_off),
+        Value::Object(map) => !map.is_empty() && map.values().all(is_off),
         Value::Array(items) => items.is_empty(),
         _ => *value == "0s" || *value == 0 || *value == false,
     }

@@ -117,7 +117,7 @@ pub(super) fn for_call<'a>(
 ) -> Result<&'a Value, Refusal> {
     let (_, callee) = call.split_once("->").unwrap_or(("", call));
     let plain = |name: &str| name.replace("->", "-to-").replace('_', "-");
-    let mut candidates = Vec::new();
+    let mut candidates: Vec<(&String, &Value)> = Vec::new();
     for wanted in [call, callee] {
         let host = plain(wanted);
         if let Some(policy) = policies.get(wanted).or_else(|| policies.get(&host)) {

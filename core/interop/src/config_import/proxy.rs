@@ -148,7 +148,7 @@ impl Policy {
         conditions: &[&str],
         statuses: &[u64],
     ) {
-        let mut failures = Vec::new();
+        let mut failures: Vec<&str> = Vec::new();
         for status in statuses {
             if of_status(*status).is_empty() {
                 fields.note(key, &format!("status {status} is {NOT_MODELLED}"));

@@ -84,19 +84,32 @@ struct Config {
 impl Config {
     /// Adds a message, whose type follows from its fields.
     fn add(&mut self, mut fields: Fields<'_>) {
+        for cluster in fields.messages("clusters") {
+            self.add_cluster(cluster, None);
+        }
+        let url = fields.peek("type_url").or_else(|| fields.peek("@type"));
+        let url = url.and_then(Value::as_str).unwrap_or_default();
+        let is_filter = url.contains(".filter") && !fields.has_any("value");
         let is_object = |key| fields.peek(key).is_some_and(Value::is_object);
         let is_cluster_dump = is_object("cluster");
         if fields.has_any("route_config http_filters rds") {
             self.add_connection_manager(fields);
         } else if fields.has_any("virtual_hosts") {
             route::read_configuration(fields, &Inherited::default(), &mut self.routes);
-        } else if fields.has_any("routes") && !fields.has_any("clusters") {
+        } else if fields.has_any("routes") {
             route::read_virtual_host(fields, &Inherited::default(), &mut self.routes);
         } else if is_object("route") || fields.has_any("typed_per_filter_config") {
             route::read_route(fields, &Inherited::default(), &mut self.routes);
         } else if fields.has_any("token_bucket") {
             let limit = rate_limit::read(fields);
             self.detached_limits.insert(String::new(), limit);
+        } else if is_filter || fields.has_any("stat_prefix domain") {
+            // The timeouts and clusters of other filters are not those of HTTP routes.
+            if is_policy_filter(url) {
+                fields.note("@type", "this filter is not modelled");
+            } else if fields.has_any("max_connect_attempts") {
+                fields.note("max_connect_attempts", NOT_MODELLED);
+            }
         } else if fields.has_any(route::FRAGMENT_KEYS) && !is_cluster_dump {
             let cluster = route::read_fragment(&mut fields, &mut self.routes);
             if fields.has_any(cluster::KEYS) {
@@ -117,19 +130,10 @@ impl Config {
                 self.add_cluster(cluster, None);
             }
         }
-        for cluster in fields.messages("clusters") {
-            self.add_cluster(cluster, None);
-        }
-        for route in fields.messages("routes") {
-            route::read_route(route, &Inherited::default(), &mut self.routes);
-        }
         for filter in fields.messages("filters") {
             if !report_filter(&filter) {
                 self.add_children(filter);
             }
-        }
-        if fields.has_any("max_connect_attempts") {
-            fields.note("max_connect_attempts", NOT_MODELLED);
         }
         // Other Kubernetes resources use the same keys for unrelated data.
         if fields

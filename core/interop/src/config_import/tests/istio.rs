@@ -1,5 +1,6 @@
 //! Istio imports.
 
+use netsplit_base::time::Span;
 use serde_json::json;
 
 use super::{assert_note, names, read};
@@ -47,7 +48,7 @@ spec:
     let [canary, rest, us, port] = expected.map(|name| &found.policies[name]);
     assert_eq!(
         canary["timeout"].as_str().unwrap().parse(),
-        "90s".parse::<netsplit_base::time::Span>()
+        "90s".parse::<Span>()
     );
     assert_eq!(canary["retry"], json!({ "attempts": 1 }));
     assert_eq!(canary["bulkhead"], json!({ "permits": 50, "queue": 0 }));
