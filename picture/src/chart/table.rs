@@ -26,7 +26,7 @@ pub fn table(chart: &Chart) -> Vec<Vec<String>> {
 pub fn csv(chart: &Chart) -> String {
     let unit = unit_name(chart.unit);
     let names = chart.lines.iter();
-    let names = names.map(|line| quoted(&format!("{} ({unit})", line.name)));
+    let names = names.map(|line| cell(&format!("{} ({unit})", line.name)));
     let mut text = ["at (s)".to_owned()]
         .into_iter()
         .chain(names)
@@ -59,16 +59,6 @@ fn unit_name(unit: Unit) -> &'static str {
         Unit::Count => "count",
         Unit::Times => "ratio",
         Unit::Dollars => "USD",
-    }
-}
-
-/// A field in quotes where it needs them; a leading sign of a formula is disarmed for spreadsheets.
-fn quoted(text: &str) -> String {
-    let armed = text.starts_with(['=', '+', '-', '@', '\t', '\r']);
-    if armed {
-        cell(&format!("'{text}"))
-    } else {
-        cell(text)
     }
 }
 

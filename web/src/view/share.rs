@@ -52,7 +52,7 @@ pub fn Share(props: &ShareProps) -> Html {
     };
     let link = address::link(&props.state, *moment, &[]);
     let length = link.chars().count();
-    let title = props.state.outline.title.replace(['[', ']'], "");
+    let title = formats::markdown_text(&props.state.outline.title);
     html! {
         <Modal title="Share" on_close={close}>
             <label class="check">

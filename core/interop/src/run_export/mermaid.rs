@@ -9,11 +9,7 @@ pub(super) fn flowchart(topology: &Topology) -> String {
     let mut text = "flowchart LR\n".to_owned();
     for (index, node) in topology.nodes.iter().enumerate() {
         let (open, close) = form(node);
-        let words = format!(
-            "{}<br/><small>{}</small>",
-            quoted(&node.label),
-            quoted(&node.detail)
-        );
+        let words = format!("{}<br/>{}", quoted(&node.label), quoted(&node.detail));
         // Writing to a text never fails.
         let _ = writeln!(text, "  n{index}{open}\"{words}\"{close}");
     }
@@ -32,8 +28,33 @@ fn form(node: &NodeShape) -> (&'static str, &'static str) {
     }
 }
 
+/// Text for a quoted label. Characters that Mermaid reads as HTML, Markdown, maths, an icon or a directive become entity codes.
 fn quoted(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('"', "&quot;")
-        .replace('<', "&lt;")
+    let mut label = String::new();
+    for (index, letter) in text.char_indices() {
+        let starts_directive = letter == '%' && text[index + 1..].starts_with('%');
+        if letter.is_control() {
+            label.push(' ');
+        } else if starts_directive || "\"#&<>`*_~$\\:[]".contains(letter) {
+            let _ = write!(label, "#{};", u32::from(letter));
+        } else {
+            label.push(letter);
+        }
+    }
+    label
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn labels_stay_text() {
+        assert_eq!(
+            super::quoted("`a` #7; <b>\n\"%%{"),
+            "#96;a#96; #35;7; #60;b#62; #34;#37;%{"
+        );
+        assert_eq!(
+            super::quoted("3 replicas, 50% (east)"),
+            "3 replicas, 50% (east)"
+        );
+    }
 }

@@ -10,7 +10,7 @@ mod series;
 mod tests;
 
 pub use account::account;
-pub use report::report;
+pub use report::{markdown_text, report};
 pub use series::cell;
 
 use std::str::FromStr;

@@ -6,31 +6,35 @@ use netsplit_base::summary::{Holds, Summary};
 
 use super::account;
 
-/// Characters that would begin something in a table of Markdown.
-const SPECIAL: [char; 8] = ['\\', '|', '*', '_', '`', '<', '[', '#'];
+/// Characters that are markup inside a line of GitHub Flavored Markdown.
+const SPECIAL: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', '#', '~', '&', '$'];
 
 /// The report: objectives, metrics, and what happened.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
-    let mut text = format!("## {}\n\n", plain(title));
+    let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(why) = &summary.truncated {
-        let _ = writeln!(text, "{}\n", plain(why));
+        let _ = writeln!(text, "{}\n", markdown_text(why));
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for one in &summary.objectives {
-        let (mark, want, says) = (mark(one.holds), plain(&one.want), plain(&one.says));
+        let (mark, want, says) = (
+            mark(one.holds),
+            markdown_text(&one.want),
+            markdown_text(&one.says),
+        );
         let _ = writeln!(text, "| {mark} | {want} | {says} |");
     }
     text += "\n| Metric | Value |\n|---|---|\n";
     for metric in &summary.metrics {
         let value = metric.value.map(|value| metric.unit.print(value));
         let value = value.unwrap_or_else(|| "no data".to_owned());
-        let _ = writeln!(text, "| {} | {value} |", plain(&metric.name));
+        let _ = writeln!(text, "| {} | {value} |", markdown_text(&metric.name));
     }
     for (index, (at, says)) in account(summary).into_iter().enumerate() {
         if index == 0 {
             text += "\nTimeline:\n\n";
         }
-        let _ = writeln!(text, "- {at:.3} s: {}", plain(&says));
+        let _ = writeln!(text, "- {at:.3} s: {}", markdown_text(&says));
     }
     let _ = writeln!(text, "\nSeed {seed}, engine {}.", summary.engine);
     text
@@ -44,8 +48,8 @@ fn mark(holds: Holds) -> &'static str {
     }
 }
 
-/// Text of a scenario, which must not become markup.
-fn plain(text: &str) -> String {
+/// Escapes text for use inside a Markdown heading, table cell or link label.
+pub fn markdown_text(text: &str) -> String {
     let one_line = text.replace(['\n', '\r'], " ");
     let escaped = one_line.chars().flat_map(|letter| {
         let escape = SPECIAL.contains(&letter).then_some('\\');

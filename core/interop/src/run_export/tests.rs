@@ -69,3 +69,24 @@ fn an_architecture_is_a_flowchart() {
     assert_eq!(text.matches(" --> ").count(), 3);
     assert!(text.contains("[(\""), "{text}");
 }
+
+#[test]
+fn cells_are_not_formulas() {
+    for (text, expected) in [
+        ("=SUM(A1)", "'=SUM(A1)"),
+        (" @x", "' @x"),
+        ("-1+A1", "'-1+A1"),
+        ("+a,b", "\"'+a,b\""),
+        ("a;=b", "\"a;=b\""),
+        ("-1.5", "-1.5"),
+        ("shop->db", "shop->db"),
+    ] {
+        assert_eq!(cell(text), expected);
+    }
+}
+
+#[test]
+fn markdown_text_is_not_markup() {
+    let escaped = markdown_text("~~a~~ &copy; $x$\n[b](c)");
+    assert_eq!(escaped, r"\~\~a\~\~ \&copy; \$x\$ \[b\](c)");
+}
