@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter};
+use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
 
 use super::policies::{
     Policies, backs_off, breaks_when_slow, bucket, heeds_retry_after, is_adaptive, is_retried,
@@ -32,8 +32,8 @@ const DIFFERENCES: &[Difference] = &[
         "retry.jitter: Polly uses its own jitter algorithm, centred on the full backoff delay",
     ),
     (
-        |call| backs_off(call) && call.retry.factor != 2.0,
-        "retry.factor: the backoff multiplier is always 2",
+        |call| backs_off(call) && call.retry.factor != 1.0 && call.retry.factor != 2.0,
+        "retry.factor: exported as 2, the only multiplier of Polly's exponential backoff",
     ),
     (
         |call| is_retried(call) && call.retry.idempotent_only,
@@ -52,6 +52,27 @@ const DIFFERENCES: &[Difference] = &[
         "retry.active: no equivalent",
     ),
     TIED,
+    (
+        |call| {
+            call.breaker
+                .as_ref()
+                .and_then(|own| own.rate.as_ref())
+                .is_some_and(|rate| rate.calls.is_some())
+        },
+        "breaker.rate.calls: no equivalent for a count-based window; exported as the time window breaker.rate.window",
+    ),
+    (
+        is_below_minimum,
+        "timeout, deadline, breaker: raised to Polly's minimums of 10 ms for a timeout, 500 ms for a breaker's durations and 2 calls",
+    ),
+    (
+        |call| matches!(call.limit, Some(Limit::LeakyBucket(_))),
+        "limit: exported as a token bucket instead of a leaky bucket",
+    ),
+    (
+        |call| is_retried(call) && call.retry.on.contains(&Failed::NoConnection),
+        "retry.on: no equivalent for \"no connection\"",
+    ),
     (
         |call| call.hedge.is_some(),
         "hedge.quantile, hedge.budget: no equivalent; the fixed delay hedge.after is used",
@@ -82,6 +103,20 @@ const DIFFERENCES: &[Difference] = &[
         "balance: no equivalent",
     ),
 ];
+
+/// Whether a value is below the range that Polly accepts.
+fn is_below_minimum(call: &Call) -> bool {
+    let mut timeouts = call.timeout.into_iter().chain(call.deadline);
+    timeouts.any(|time| time < MIN_TIMEOUT)
+        || call.breaker.as_ref().is_some_and(|own| {
+            let rate = own.rate.as_ref();
+            own.open < MIN_BREAK
+                || rate.is_some_and(|rate| rate.window < MIN_BREAK || rate.minimum < 2)
+        })
+}
+
+const MIN_TIMEOUT: Span = Span::from_millis(10);
+const MIN_BREAK: Span = Span::from_millis(500);
 
 const BEGINNING: &str = "\
 using System;
@@ -156,7 +191,7 @@ fn time(span: Span) -> String {
 
 /// A limit of time; less than ten milliseconds are refused.
 fn limited(span: Option<Span>, why: &str) -> Option<String> {
-    let time = time(span?.max(Span::from_millis(10)));
+    let time = time(span?.max(MIN_TIMEOUT));
     Some(format!("    .AddTimeout({time}) // {why}\n"))
 }
 
@@ -197,11 +232,16 @@ fn waits(options: Properties, call: &Call) -> Properties {
     let retry = &call.retry;
     let options = if backs_off(call) {
         let is_spread = retry.jitter != Jitter::None;
+        let growth = if retry.factor == 1.0 {
+            "Constant"
+        } else {
+            "Exponential"
+        };
         options
             .with(
                 "BackoffType",
-                "DelayBackoffType.Exponential",
-                "retry.backoff",
+                format!("DelayBackoffType.{growth}"),
+                "retry.backoff, retry.factor",
             )
             .with("Delay", time(retry.base), "retry.base")
             .with("MaxDelay", time(retry.cap), "retry.cap")
@@ -269,7 +309,7 @@ fn bulkhead(call: &Call) -> Option<String> {
 fn breaker(call: &Call) -> Option<String> {
     let own = call.breaker.as_ref()?;
     // Less than half a second is refused, and so is a single call.
-    let time = |span: Span| time(span.max(Span::from_millis(500)));
+    let time = |span: Span| time(span.max(MIN_BREAK));
     let options = Properties::default()
         .with("ShouldHandle", "failed", "any failure")
         .with("BreakDuration", time(own.open), "breaker.open");

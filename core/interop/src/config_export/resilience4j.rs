@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Share;
 use netsplit_base::time::{SECOND, Span};
-use netsplit_model::scenario::{Balance, Call, Fallback, Jitter, Retry};
+use netsplit_model::scenario::{Balance, Call, Fallback, Jitter, Limit, Retry};
 
 use super::envoy::percent;
 use super::policies::{
@@ -10,7 +10,7 @@ use super::policies::{
     is_retried, probes_more, queues, slides,
 };
 use super::yaml::Map;
-use super::{BREAKERS, Difference, Export, INSIDE, Product};
+use super::{Difference, Export, INSIDE, Product};
 
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
@@ -18,7 +18,7 @@ pub(super) const PRODUCT: Product = Product {
         "For resilience4j 2.4 with Spring Boot (application.yaml). Omitted settings use the resilience4j defaults.",
         "Refer to an instance by name in an annotation: @Retry(name = \"shop-to-db\").",
     ],
-    differences: &[DIFFERENCES, BREAKERS, INSIDE],
+    differences: &[DIFFERENCES, INSIDE],
     write,
 };
 
@@ -67,8 +67,39 @@ const DIFFERENCES: &[Difference] = &[
         "bulkhead.queue: no equivalent; the number of waiting calls is unbounded",
     ),
     (
-        probes_more,
-        "breaker.probes: all half-open probes can be in flight at the same time",
+        |call| {
+            probes_more(call)
+                || call
+                    .breaker
+                    .as_ref()
+                    .is_some_and(|own| own.failed_probes > 1)
+        },
+        "breaker.probes, breaker.successes, breaker.failed_probes: all half-open probes can be in flight at the same time, and failureRateThreshold decides on their results",
+    ),
+    (
+        |call| {
+            failure_rate(call).is_some_and(|(window, _)| {
+                window.is_some_and(|window| !window.0.is_multiple_of(SECOND))
+            })
+        },
+        "breaker.rate.window: rounded up to whole seconds",
+    ),
+    (
+        |call| failure_rate(call).is_some_and(|(_, lowest)| lowest < 0.01),
+        "breaker.rate.failures, breaker.rate.slow: raised to the minimum threshold of 1 %",
+    ),
+    (
+        |call| backs_off(call) && call.retry.factor > 1.0 && call.retry.jitter != Jitter::None,
+        "retry.cap: limits the delay after jitter is applied, not before",
+    ),
+    (
+        |call| {
+            matches!(
+                call.limit,
+                Some(Limit::TokenBucket(_) | Limit::LeakyBucket(_))
+            )
+        },
+        "limit: exported as a fixed window with the same average rate",
     ),
     (
         breaks_when_slow,
@@ -83,6 +114,13 @@ const DIFFERENCES: &[Difference] = &[
         "balance: no equivalent",
     ),
 ];
+
+/// For a breaker with a failure rate: its window, unless it counts calls, and its lowest threshold.
+fn failure_rate(call: &Call) -> Option<(Option<Span>, f64)> {
+    let rate = call.breaker.as_ref()?.rate.as_ref()?;
+    let lowest = rate.failures.0.min(rate.slow.map_or(1.0, |slow| slow.0));
+    Some((rate.calls.is_none().then_some(rate.window), lowest))
+}
 
 /// Writes the settings of a module for a call; none if it has no such policy.
 type Module = fn(&Call) -> Map;
@@ -137,7 +175,8 @@ fn breaker(call: &Call) -> Map {
     let slow = rate.map_or(Share(1.0), |rate| rate.slow.unwrap_or(rate.failures));
     let slow = own.slow.map(|_| threshold(slow));
     let longest = own.slow.map(written);
-    let probes = own.successes;
+    let probes = own.successes + own.failed_probes - 1;
+    let growth = Some(own.growth).filter(|growth| *growth > 1.0);
     opening(call)
         .because("slowCallDurationThreshold", longest, "breaker.slow")
         .because(
@@ -149,7 +188,18 @@ fn breaker(call: &Call) -> Map {
         .because(
             "permittedNumberOfCallsInHalfOpenState",
             probes,
-            "breaker.successes",
+            "breaker.successes + breaker.failed_probes - 1",
+        )
+        .because(
+            "enableExponentialBackoff",
+            growth.map(|_| true),
+            "breaker.growth",
+        )
+        .because("exponentialBackoffMultiplier", growth, "breaker.growth")
+        .because(
+            "exponentialMaxWaitDurationInOpenState",
+            growth.map(|_| millis(own.longest)),
+            "breaker.longest",
         )
 }
 
@@ -160,14 +210,14 @@ fn opening(call: &Call) -> Map {
         return in_a_row(breaker.map_or(1, |own| own.failures));
     };
     let share = threshold(rate.failures);
-    let window = rate.window.as_secs().ceil() as u32;
+    let seconds = rate.window.as_secs().ceil() as u32;
+    let (kind, size, why) = match rate.calls {
+        Some(calls) => ("COUNT_BASED", calls, "breaker.rate.calls"),
+        None => ("TIME_BASED", seconds, "breaker.rate.window, in seconds"),
+    };
     Map::default()
-        .with("slidingWindowType", "TIME_BASED")
-        .because(
-            "slidingWindowSize",
-            window,
-            "breaker.rate.window, in seconds",
-        )
+        .with("slidingWindowType", kind)
+        .because("slidingWindowSize", size, why)
         .because("minimumNumberOfCalls", rate.minimum, "breaker.rate.minimum")
         .because("failureRateThreshold", share, "breaker.rate.failures")
 }
@@ -196,8 +246,9 @@ fn retry(call: &Call) -> Map {
 
 fn waits(retry: &Retry) -> Map {
     let (middle, spread) = spread(retry.jitter);
-    let first = millis(retry.base.scaled(middle));
-    let cap = millis(retry.cap);
+    let first = millis(retry.base.min(retry.cap).scaled(middle));
+    let factor = Some(retry.factor).filter(|factor| *factor > 1.0);
+    let cap = factor.map(|_| millis(retry.cap));
     let spread = Some(spread).filter(|spread| *spread > 0.0);
     Map::default()
         .because(
@@ -205,8 +256,12 @@ fn waits(retry: &Retry) -> Map {
             first,
             "retry.base, as the midpoint of the retry.jitter range",
         )
-        .because("enableExponentialBackoff", true, "retry.backoff")
-        .because("exponentialBackoffMultiplier", retry.factor, "retry.factor")
+        .because(
+            "enableExponentialBackoff",
+            factor.is_some(),
+            "retry.backoff, retry.factor",
+        )
+        .because("exponentialBackoffMultiplier", factor, "retry.factor")
         .because("exponentialMaxWaitDuration", cap, "retry.cap")
         .because("enableRandomizedWait", spread.is_some(), "retry.jitter")
         .because(
