@@ -6,6 +6,8 @@
 mod envoy;
 mod grpc;
 mod istio;
+#[cfg(test)]
+mod library_tests;
 mod policies;
 mod polly;
 mod resilience4j;

@@ -2,12 +2,14 @@
 //!
 //! The input is a whole file or a fragment, such as a single `retry_policy`. Each unsupported setting is reported with its path.
 
+mod backoff;
 mod envoy;
 mod fields;
 mod grpc;
 mod istio;
 mod polly;
 mod resilience4j;
+mod statuses;
 #[cfg(test)]
 mod tests;
 

@@ -1,0 +1,49 @@
+//! The retry delays of a client library, as a backoff policy.
+
+use netsplit_base::time::Span;
+
+use super::fields::Found;
+
+/// The longest delay that a scenario allows. It stands for "no limit".
+pub(super) const UNLIMITED: Span = Span::from_millis(3_600_000);
+
+/// Delays that grow by a factor.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Backoff {
+    /// The mean of the first delay.
+    pub(super) first: Span,
+    pub(super) factor: f64,
+    pub(super) cap: Option<Span>,
+    /// The largest random deviation from the mean, as a ratio of the mean.
+    pub(super) spread: f64,
+}
+
+impl Backoff {
+    /// The nearest jitter of the simulation: its name, its mean as a ratio of the delay, and its spread.
+    pub(super) fn jitter(self) -> (&'static str, f64, f64) {
+        match self.spread {
+            spread if spread <= 0.0 => ("none", 1.0, 0.0),
+            spread if spread < 0.27 => ("additive", 1.25, 0.2),
+            spread if spread < 0.67 => ("equal", 0.75, 1.0 / 3.0),
+            _ => ("full", 0.5, 1.0),
+        }
+    }
+
+    /// Sets the backoff of a call, preserving the mean delay.
+    pub(super) fn apply(self, call: &mut Found) {
+        if self.first == Span::ZERO {
+            return call.set("retry.backoff", Some("none"));
+        }
+        let (jitter, mean, _) = self.jitter();
+        let base = self.first.scaled(1.0 / mean);
+        let uncapped = if self.factor > 1.0 { UNLIMITED } else { base };
+        call.set("retry.backoff", Some("exponential"));
+        call.set("retry.base", Some(base));
+        call.set("retry.factor", Some(self.factor));
+        call.set(
+            "retry.cap",
+            Some(self.cap.unwrap_or(uncapped).min(UNLIMITED)),
+        );
+        call.set("retry.jitter", Some(jitter));
+    }
+}

@@ -1,0 +1,327 @@
+//! Parses C# expressions and patterns by precedence climbing.
+
+use super::syntax::{self, Arguments, Expression, MAX_DEPTH, Pattern, Statement, Step};
+use super::tokens::Token::{self, Group, Name, Number, Symbol, Text};
+
+/// Binary operators, from the loosest to the tightest.
+const LEVELS: [&[&str]; 10] = [
+    &["=", "+=", "-=", "*=", "/="],
+    &["?"],
+    &["??"],
+    &["||", "|"],
+    &["&&", "&"],
+    &["==", "!="],
+    &["<", ">", "<=", ">=", "is", "as"],
+    &["<<"],
+    &["+", "-"],
+    &["*", "/", "%"],
+];
+/// The index in [`LEVELS`] at which a constant in a pattern starts.
+const CONSTANT: usize = 7;
+
+/// The expression that spans all the tokens, or [`Expression::Unknown`].
+pub(super) fn parse<'a>(tokens: &[Token<'a>], depth: usize) -> Expression<'a> {
+    let mut parser = Parser {
+        rest: tokens,
+        depth,
+    };
+    let expression = parser.binary(0).filter(|_| parser.rest.is_empty());
+    expression.unwrap_or(Expression::Unknown)
+}
+
+/// If the tokens start with type arguments: the first type's name, and the tokens after them.
+pub(super) fn type_arguments<'t, 'a>(
+    tokens: &'t [Token<'a>],
+) -> Option<(&'a str, &'t [Token<'a>])> {
+    const MAX_TOKENS: usize = 40;
+    let (mut depth, mut first, mut is_first) = (0, "", true);
+    for (at, token) in tokens.iter().enumerate().take(MAX_TOKENS) {
+        match token {
+            Symbol("<") => depth += 1,
+            _ if depth == 0 => return None,
+            Symbol(">") if depth == 1 => return Some((first, &tokens[at + 1..])),
+            Symbol(">") => depth -= 1,
+            Symbol(",") => is_first = false,
+            Name(name) if is_first && depth == 1 => first = name,
+            Name(_) | Symbol("." | "?") | Group('[' | '(', _) => {}
+            _ => return None,
+        }
+    }
+    None
+}
+
+/// Splits a list at its commas, except those between type arguments.
+pub(super) fn items<'t, 'a>(tokens: &'t [Token<'a>]) -> Vec<&'t [Token<'a>]> {
+    let (mut items, mut start, mut at) = (Vec::new(), 0, 0);
+    while at < tokens.len() {
+        if tokens[at] == Symbol(",") {
+            items.push(&tokens[start..at]);
+            start = at + 1;
+        }
+        at = type_arguments(&tokens[at..]).map_or(at + 1, |(_, rest)| tokens.len() - rest.len());
+    }
+    items.extend(Some(&tokens[start..]).filter(|last| !last.is_empty()));
+    items
+}
+
+struct Parser<'t, 'a> {
+    rest: &'t [Token<'a>],
+    depth: usize,
+}
+
+impl<'t, 'a> Parser<'t, 'a> {
+    fn eat(&mut self, word: &str) -> bool {
+        let is_next = matches!(self.rest, [Symbol(next) | Name(next), ..] if *next == word);
+        self.rest = &self.rest[usize::from(is_next)..];
+        is_next
+    }
+
+    fn group(&mut self, bracket: char) -> Option<&'t [Token<'a>]> {
+        match self.rest {
+            [Group(own, inner), rest @ ..] if *own == bracket => {
+                self.rest = rest;
+                Some(inner)
+            }
+            _ => None,
+        }
+    }
+
+    fn descend(&mut self) -> Option<()> {
+        self.depth += 1;
+        (self.depth <= MAX_DEPTH).then_some(())
+    }
+
+    fn binary(&mut self, min_level: usize) -> Option<Expression<'a>> {
+        let depth = self.depth;
+        let mut left = self.unary()?;
+        while let [Symbol(operator) | Name(operator), rest @ ..] = self.rest
+            && let Some(level) = LEVELS.iter().position(|level| level.contains(operator))
+            && level >= min_level
+        {
+            self.rest = rest;
+            self.descend()?;
+            left = match *operator {
+                "is" => Expression::Is(Box::new(left), self.pattern()?),
+                "?" => {
+                    let then = self.binary(0)?;
+                    self.eat(":").then_some(())?;
+                    Expression::Conditional(Box::new([left, then, self.binary(0)?]))
+                }
+                _ => {
+                    let right = self.binary(if level == 0 { 0 } else { level + 1 })?;
+                    Expression::Binary(operator, Box::new(left), Box::new(right))
+                }
+            };
+        }
+        self.depth = depth;
+        Some(left)
+    }
+
+    fn unary(&mut self) -> Option<Expression<'a>> {
+        self.descend()?;
+        while self.eat("await") || self.eat("async") || self.eat("static") {}
+        let (operator, rest) = match self.rest {
+            [Symbol(operator @ ("!" | "-" | "++" | "--")), rest @ ..] => (*operator, rest),
+            [Group('(', cast), rest @ ..] if starts_operand(rest) => match cast[..] {
+                [.., Name(name)] | [.., Name(name), Symbol("?")] => (name, rest),
+                _ => ("", rest),
+            },
+            [Name(_), Symbol("=>"), rest @ ..] => return Some(self.lambda(&self.rest[..1], rest)),
+            [Group('(', list), Symbol("=>"), rest @ ..] => return Some(self.lambda(list, rest)),
+            _ => return self.postfix(),
+        };
+        self.rest = rest;
+        Some(Expression::Unary(operator, Box::new(self.unary()?)))
+    }
+
+    /// A body that cannot be parsed is unknown, but does not spoil the enclosing expression.
+    fn lambda(&mut self, parameters: &[Token<'a>], rest: &[Token<'a>]) -> Expression<'a> {
+        let body = match rest {
+            [Group('{', block)] => syntax::statements(block, self.depth),
+            _ => vec![Statement::Return(parse(rest, self.depth))],
+        };
+        self.rest = &[];
+        Expression::Lambda(syntax::function("", parameters, body, self.depth))
+    }
+
+    fn postfix(&mut self) -> Option<Expression<'a>> {
+        let mut steps = Vec::new();
+        let head = match self.rest {
+            [Name(name), ..] if *name != "new" => {
+                steps.push(self.step()?);
+                None
+            }
+            // A fragment may start in the middle of a chain.
+            [Symbol("."), ..] => Some(Box::new(Expression::Unknown)),
+            _ => Some(Box::new(self.primary()?)),
+        };
+        loop {
+            if self.eat(".") || self.eat("?.") || self.eat("::") {
+                steps.push(self.step()?);
+            } else if self.group('[').is_some() {
+                steps.push(Step {
+                    name: "[]",
+                    ..Step::default()
+                });
+            } else if !self.eat("!") {
+                break;
+            }
+        }
+        let operand = Expression::Chain(head, steps);
+        if self.eat("++") || self.eat("--") {
+            return Some(Expression::Unary("++", Box::new(operand)));
+        }
+        if !self.eat("switch") {
+            return Some(operand);
+        }
+        let arms = items(self.group('{')?).into_iter().map(|rest| {
+            Parser {
+                rest,
+                depth: self.depth,
+            }
+            .arm()
+        });
+        Some(Expression::Switch(
+            Box::new(operand),
+            arms.collect::<Option<_>>()?,
+        ))
+    }
+
+    fn arm(mut self) -> Option<(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)> {
+        let arrow = self.rest.iter().position(|token| *token == Symbol("=>"))?;
+        let result = parse(&self.rest[arrow + 1..], self.depth);
+        self.rest = &self.rest[..arrow];
+        let pattern = self.pattern()?;
+        let guard = self.eat("when").then(|| parse(self.rest, self.depth));
+        (guard.is_some() || self.rest.is_empty()).then_some((pattern, guard, result))
+    }
+
+    fn primary(&mut self) -> Option<Expression<'a>> {
+        let (first, rest) = self.rest.split_first()?;
+        self.rest = rest;
+        let collection = Step {
+            name: "[]",
+            ..Step::default()
+        };
+        Some(match first {
+            Number(number, is_integral) => Expression::Number(*number, *is_integral),
+            Text(text) => Expression::Text(text),
+            Group('(', inner) => parse(inner, self.depth),
+            Group(_, inner) => Expression::New(collection, self.arguments(inner, "=")),
+            Name(_) => {
+                let mut class = self.step().unwrap_or_default();
+                while class.arguments.is_none() && self.eat(".") {
+                    class = self.step()?;
+                }
+                if let Some(inner) = self.group('(') {
+                    class.arguments = Some(self.arguments(inner, ":"));
+                }
+                if self.group('[').is_some() || matches!(class.name, "List" | "HashSet") {
+                    class = collection;
+                }
+                let initialisers = self.group('{').unwrap_or_default();
+                Expression::New(class, self.arguments(initialisers, "="))
+            }
+            Symbol(_) => return None,
+        })
+    }
+
+    fn step(&mut self) -> Option<Step<'a>> {
+        let [Name(name), rest @ ..] = self.rest else {
+            return None;
+        };
+        let generic;
+        (generic, self.rest) = type_arguments(rest).unwrap_or(("", rest));
+        let arguments = self.group('(').map(|inner| self.arguments(inner, ":"));
+        Some(Step {
+            name,
+            generic,
+            arguments,
+        })
+    }
+
+    fn arguments(&self, tokens: &[Token<'a>], separator: &str) -> Arguments<'a> {
+        let argument = |item: &[Token<'a>]| match item {
+            [Name(name), Symbol(symbol), value @ ..] if *symbol == separator => {
+                (Some(*name), parse(value, self.depth))
+            }
+            _ => (None, parse(item, self.depth)),
+        };
+        items(tokens).into_iter().map(argument).collect()
+    }
+
+    fn pattern(&mut self) -> Option<Pattern<'a>> {
+        self.descend()?;
+        let mut any = Vec::new();
+        while any.is_empty() || self.eat("or") {
+            let mut all = vec![self.simple_pattern()?];
+            while self.eat("and") {
+                all.push(self.simple_pattern()?);
+            }
+            any.push(Pattern::All(all));
+        }
+        Some(Pattern::Any(any))
+    }
+
+    fn whole_pattern(&self, rest: &[Token<'a>]) -> Option<Pattern<'a>> {
+        let mut parser = Parser {
+            rest,
+            depth: self.depth,
+        };
+        parser.pattern().filter(|_| parser.rest.is_empty())
+    }
+
+    fn simple_pattern(&mut self) -> Option<Pattern<'a>> {
+        if self.eat("not") {
+            self.descend()?;
+            return Some(Pattern::Not(Box::new(self.simple_pattern()?)));
+        }
+        if let Some(inner) = self.group('(') {
+            return self.whole_pattern(inner);
+        }
+        let mut all = Vec::new();
+        if !self.eat("_") && !self.eat("var") && !matches!(self.rest, [Group('{', _), ..]) {
+            let operator = ["<", ">", "<=", ">="]
+                .into_iter()
+                .find(|operator| self.eat(operator));
+            all.push(Pattern::Compare(
+                operator.unwrap_or("=="),
+                Box::new(self.binary(CONSTANT)?),
+            ));
+        }
+        if let Some(members) = self.group('{') {
+            all.push(Pattern::Member(
+                Vec::new(),
+                Box::new(Pattern::All(Vec::new())),
+            ));
+            for member in items(members) {
+                let colon = member.iter().position(|token| *token == Symbol(":"))?;
+                let path = member[..colon].iter().filter_map(|token| match token {
+                    Name(name) => Some(*name),
+                    _ => None,
+                });
+                let pattern = self.whole_pattern(&member[colon + 1..])?;
+                all.push(Pattern::Member(path.collect(), Box::new(pattern)));
+            }
+        }
+        if let [Name(name), rest @ ..] = self.rest
+            && !matches!(*name, "or" | "and" | "when")
+        {
+            self.rest = rest;
+            all.push(Pattern::Bind(name));
+        }
+        Some(Pattern::All(all))
+    }
+}
+
+/// Whether parentheses before these tokens are a cast.
+fn starts_operand(tokens: &[Token<'_>]) -> bool {
+    match tokens.first() {
+        Some(Name(name)) => !matches!(
+            *name,
+            "is" | "as" | "switch" | "or" | "and" | "when" | "with"
+        ),
+        Some(Number(..) | Text(_) | Group('(', _)) => true,
+        _ => false,
+    }
+}

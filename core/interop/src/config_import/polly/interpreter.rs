@@ -1,0 +1,467 @@
+//! Runs C# as far as the file determines its values, and collects the pipelines that it builds.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::builders::Pipeline;
+use super::syntax::{self, Expression, Function, Pattern, Statement, Step};
+use super::value::{Arguments, Object, Value, all, any, not};
+
+/// The most evaluation steps for one file.
+const MAX_STEPS: usize = 2_000_000;
+/// The deepest nesting of calls, blocks and expressions.
+const MAX_DEPTH: usize = 100;
+
+#[derive(Default)]
+struct Scope<'a> {
+    variables: BTreeMap<&'a str, Value<'a>>,
+    parent: Option<usize>,
+    /// The number of unknown conditions around the scope when it was created.
+    conditions: usize,
+}
+
+/// How a block ended.
+enum Flow<'a> {
+    Next,
+    Return(Value<'a>),
+    /// It may have returned, depending on an unknown condition.
+    Uncertain,
+}
+
+#[derive(Default)]
+pub(super) struct Interpreter<'a> {
+    pub(super) objects: Vec<Object<'a>>,
+    pub(super) pipelines: Vec<Pipeline<'a>>,
+    /// The number of unknown conditions around the running code.
+    pub(super) conditions: usize,
+    scopes: Vec<Scope<'a>>,
+    /// All methods, each with the scope of its class.
+    methods: Vec<(&'a Function<'a>, usize)>,
+    extensions: BTreeMap<&'a str, Value<'a>>,
+    called: BTreeSet<*const Function<'a>>,
+    steps: usize,
+    depth: usize,
+}
+
+impl<'a> Interpreter<'a> {
+    /// Runs the top-level statements, then the methods that nothing else refers to, then all methods that have not run yet.
+    pub(super) fn run(&mut self, program: &'a [Statement<'a>], mentions: &BTreeMap<&str, usize>) {
+        let scope = self.scope(None);
+        self.block(program, scope);
+        let mut methods = self.methods.clone();
+        methods
+            .sort_by_key(|(method, _)| mentions.get(method.name).is_some_and(|count| *count > 1));
+        for (method, scope) in methods {
+            if !self.called.contains(&std::ptr::from_ref(method)) {
+                self.invoke(method, scope, None);
+            }
+        }
+    }
+
+    /// Counts work towards [`MAX_STEPS`], and returns whether the limit allows it.
+    pub(super) fn spend(&mut self, steps: usize) -> bool {
+        self.steps = self.steps.saturating_add(steps);
+        self.steps <= MAX_STEPS
+    }
+
+    pub(super) fn check_limit(&self) -> Result<(), String> {
+        if self.steps <= MAX_STEPS {
+            return Ok(());
+        }
+        Err(format!(
+            "expected code that evaluates in at most {MAX_STEPS} steps, found more; import only the pipeline definitions"
+        ))
+    }
+
+    fn scope(&mut self, parent: Option<usize>) -> usize {
+        self.scopes.push(Scope {
+            parent,
+            conditions: self.conditions,
+            ..Scope::default()
+        });
+        self.scopes.len() - 1
+    }
+
+    /// The innermost scope that declares a name.
+    fn owner(&self, name: &str, scope: usize) -> Option<usize> {
+        let mut chain = std::iter::successors(Some(scope), |scope| self.scopes[*scope].parent);
+        chain.find(|scope| self.scopes[*scope].variables.contains_key(name))
+    }
+
+    pub(super) fn declare(&mut self, name: &'a str, value: Value<'a>, scope: usize) {
+        self.name_pipeline(&value, name);
+        let value = if matches!(value, Value::Unknown | Value::Name(_)) {
+            Value::Name(name)
+        } else {
+            value
+        };
+        self.scopes[scope].variables.insert(name, value);
+    }
+
+    fn block(&mut self, statements: &'a [Statement<'a>], scope: usize) -> Flow<'a> {
+        if !self.spend(statements.len()) || self.depth >= MAX_DEPTH {
+            return Flow::Uncertain;
+        }
+        self.depth += 1;
+        self.hoist(statements, scope);
+        let mut flow = Flow::Next;
+        for statement in statements {
+            match (self.statement(statement, scope), &flow) {
+                (Flow::Next, _) => {}
+                (Flow::Return(value), Flow::Next) => {
+                    flow = Flow::Return(value);
+                    break;
+                }
+                _ => flow = Flow::Uncertain,
+            }
+        }
+        self.depth -= 1;
+        flow
+    }
+
+    /// Declares the methods and classes of a block, which are visible before their declaration.
+    fn hoist(&mut self, statements: &'a [Statement<'a>], scope: usize) {
+        for statement in statements {
+            if let Statement::Function(method) = statement {
+                // Overloads are not resolved.
+                let is_overload = self.scopes[scope].variables.contains_key(method.name);
+                let value = if is_overload {
+                    Value::Unknown
+                } else {
+                    Value::Closure(method, scope)
+                };
+                if method.is_extension {
+                    self.extensions.insert(method.name, value.clone());
+                }
+                self.declare(method.name, value, scope);
+                self.methods.push((method, scope));
+            }
+        }
+        for statement in statements {
+            if let Statement::Class(name, members) = statement {
+                let inner = self.scope(Some(scope));
+                self.declare(name, Value::Class(inner), scope);
+                self.block(members, inner);
+            }
+        }
+    }
+
+    fn statement(&mut self, statement: &'a Statement<'a>, scope: usize) -> Flow<'a> {
+        match statement {
+            Statement::Declare(name, value) => {
+                let value = self.evaluate(value, scope);
+                self.declare(name, value, scope);
+            }
+            Statement::Evaluate(expression) => drop(self.evaluate(expression, scope)),
+            Statement::Return(value) => return Flow::Return(self.evaluate(value, scope)),
+            Statement::Function(_) | Statement::Class(..) => {}
+            Statement::Block(inner) => {
+                let scope = self.scope(Some(scope));
+                return self.block(inner, scope);
+            }
+            Statement::If(condition, then, otherwise) => {
+                if let Some(truth) = self.evaluate(condition, scope).truth() {
+                    return self.block(if truth { then } else { otherwise }, scope);
+                }
+                self.conditions += 1;
+                let flows = [self.block(then, scope), self.block(otherwise, scope)];
+                self.conditions -= 1;
+                if !matches!(flows, [Flow::Next, Flow::Next]) {
+                    return Flow::Uncertain;
+                }
+            }
+        }
+        Flow::Next
+    }
+
+    /// Calls a callback; any other value gives an unknown result.
+    pub(super) fn apply(
+        &mut self,
+        callback: &Value<'a>,
+        arguments: impl IntoIterator<Item = Value<'a>>,
+    ) -> Value<'a> {
+        match callback {
+            Value::Closure(function, scope) => {
+                self.invoke(function, *scope, Some(&arguments.into_iter().collect()))
+            }
+            _ => Value::Unknown,
+        }
+    }
+
+    /// Without arguments the caller is unknown, so default values do not apply.
+    fn invoke(
+        &mut self,
+        function: &'a Function<'a>,
+        scope: usize,
+        arguments: Option<&Arguments<'a>>,
+    ) -> Value<'a> {
+        let count = arguments.map_or(0, |arguments| arguments.0.len());
+        if !self.spend(function.parameters.len().saturating_mul(count + 1))
+            || self.depth >= MAX_DEPTH
+        {
+            return Value::Unknown;
+        }
+        self.called.insert(std::ptr::from_ref(function));
+        let scope = self.scope(Some(scope));
+        for (index, (name, default)) in function.parameters.iter().enumerate() {
+            let value = arguments.and_then(|arguments| {
+                arguments
+                    .get(index, name)
+                    .or_else(|| Some(self.evaluate(default.as_ref()?, scope)))
+            });
+            let value = value.filter(|value| !matches!(value, Value::Unknown));
+            self.scopes[scope]
+                .variables
+                .insert(name, value.unwrap_or(Value::Name(name)));
+        }
+        let Flow::Return(value) = self.block(&function.body, scope) else {
+            return Value::Unknown;
+        };
+        self.name_pipeline(&value, function.name);
+        value
+    }
+
+    fn evaluate(&mut self, expression: &'a Expression<'a>, scope: usize) -> Value<'a> {
+        if !self.spend(1) || self.depth >= MAX_DEPTH {
+            return Value::Unknown;
+        }
+        self.depth += 1;
+        let value = match expression {
+            Expression::Number(number, is_integral) => Value::Number(*number, *is_integral),
+            Expression::Text(text) => Value::Text(text),
+            Expression::Chain(head, steps) => self.chain(head.as_deref(), steps, scope),
+            Expression::New(class, initialisers) => {
+                let arguments = self.arguments(class.arguments.as_ref(), scope);
+                let initialisers = self.arguments(Some(initialisers), scope);
+                self.create(class, &arguments, initialisers)
+            }
+            Expression::Lambda(function) => Value::Closure(function, scope),
+            Expression::Unary("++" | "--", target)
+            | Expression::Binary("+=" | "-=" | "*=" | "/=", target, _) => {
+                self.assign(target, Value::Unknown, scope)
+            }
+            Expression::Unary(operator, operand) => self.evaluate(operand, scope).unary(operator),
+            Expression::Binary("=", target, value) => {
+                let value = self.evaluate(value, scope);
+                self.assign(target, value, scope)
+            }
+            Expression::Binary(operator, left, right) => {
+                let left = self.evaluate(left, scope);
+                left.binary(operator, &self.evaluate(right, scope))
+            }
+            Expression::Conditional(parts) => {
+                let [condition, then, otherwise] = &**parts;
+                if let Some(truth) = self.evaluate(condition, scope).truth() {
+                    self.evaluate(if truth { then } else { otherwise }, scope)
+                } else {
+                    self.conditions += 1;
+                    self.evaluate(then, scope);
+                    self.evaluate(otherwise, scope);
+                    self.conditions -= 1;
+                    Value::Unknown
+                }
+            }
+            Expression::Is(subject, pattern) => {
+                let subject = self.evaluate(subject, scope);
+                self.matches(&subject, pattern, scope).into()
+            }
+            Expression::Switch(subject, arms) => self.switch(subject, arms, scope),
+            Expression::Unknown => Value::Unknown,
+        };
+        self.depth -= 1;
+        value
+    }
+
+    fn switch(
+        &mut self,
+        subject: &'a Expression<'a>,
+        arms: &'a [(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)],
+        scope: usize,
+    ) -> Value<'a> {
+        let subject = self.evaluate(subject, scope);
+        for (pattern, guard, result) in arms {
+            let is_match = self.matches(&subject, pattern, scope);
+            let guard = guard
+                .as_ref()
+                .map(|guard| self.evaluate(guard, scope).truth());
+            match all([is_match, guard.unwrap_or(Some(true))]) {
+                Some(true) => return self.evaluate(result, scope),
+                Some(false) => {}
+                None => break,
+            }
+        }
+        Value::Unknown
+    }
+
+    fn matches(
+        &mut self,
+        subject: &Value<'a>,
+        pattern: &'a Pattern<'a>,
+        scope: usize,
+    ) -> Option<bool> {
+        self.spend(1).then_some(())?;
+        self.depth += 1;
+        let result = match pattern {
+            Pattern::Compare(operator, operand) => {
+                subject.compare(operator, &self.evaluate(operand, scope))
+            }
+            Pattern::Not(inner) => not(self.matches(subject, inner, scope)),
+            Pattern::Any(inner) => any(inner.iter().map(|one| self.matches(subject, one, scope))),
+            Pattern::All(inner) => all(inner.iter().map(|one| self.matches(subject, one, scope))),
+            Pattern::Member(path, _) if path.is_empty() => not(subject.is_null()),
+            Pattern::Member(path, inner) => {
+                self.spend(path.len());
+                let member = path
+                    .iter()
+                    .fold(subject.clone(), |value, name| value.member(name));
+                self.matches(&member, inner, scope)
+            }
+            Pattern::Bind(name) => {
+                self.declare(name, subject.clone(), scope);
+                Some(true)
+            }
+        };
+        self.depth -= 1;
+        result
+    }
+
+    /// An assignment under an unknown condition makes its target unknown.
+    fn assign(&mut self, target: &'a Expression<'a>, value: Value<'a>, scope: usize) -> Value<'a> {
+        let Expression::Chain(None, steps) = target else {
+            return value;
+        };
+        let Some((last, path)) = steps.split_last() else {
+            return value;
+        };
+        if matches!(path, [] | [Step { name: "this", .. }]) {
+            let owner = self.owner(last.name, scope).unwrap_or(scope);
+            let is_certain = self.conditions <= self.scopes[owner].conditions;
+            self.name_pipeline(&value, last.name);
+            self.declare(
+                last.name,
+                if is_certain {
+                    value.clone()
+                } else {
+                    Value::Unknown
+                },
+                owner,
+            );
+        } else if let Value::Object(object) = self.chain(None, path, scope) {
+            let is_certain = self.conditions == 0;
+            self.objects[object].set(
+                last.name,
+                if is_certain {
+                    value.clone()
+                } else {
+                    Value::Unknown
+                },
+            );
+        } else {
+            self.name_pipeline(&value, last.name);
+        }
+        value
+    }
+
+    fn arguments(
+        &mut self,
+        list: Option<&'a syntax::Arguments<'a>>,
+        scope: usize,
+    ) -> Arguments<'a> {
+        let evaluated = list
+            .into_iter()
+            .flatten()
+            .map(|(name, value)| (*name, self.evaluate(value, scope)));
+        Arguments(evaluated.collect())
+    }
+
+    fn chain(
+        &mut self,
+        head: Option<&'a Expression<'a>>,
+        steps: &'a [Step<'a>],
+        scope: usize,
+    ) -> Value<'a> {
+        let mut receiver = head.map(|head| self.evaluate(head, scope));
+        for step in steps {
+            if !self.spend(1) {
+                return Value::Unknown;
+            }
+            if receiver.is_none() && step.name == "this" {
+                continue;
+            }
+            let member = match &receiver {
+                None => self.variable(step.name, scope),
+                Some(Value::Class(class)) => self.scopes[*class]
+                    .variables
+                    .get(step.name)
+                    .cloned()
+                    .unwrap_or(Value::Unknown),
+                Some(Value::Object(object)) => self.objects[*object]
+                    .get(step.name)
+                    .cloned()
+                    .unwrap_or(Value::Unknown),
+                Some(other) => other.member(step.name),
+            };
+            receiver = Some(match &step.arguments {
+                None => member,
+                Some(list) => {
+                    let arguments = self.arguments(Some(list), scope);
+                    self.call(
+                        receiver.unwrap_or(Value::Unknown),
+                        &member,
+                        step,
+                        arguments,
+                        scope,
+                    )
+                }
+            });
+        }
+        receiver.unwrap_or(Value::Unknown)
+    }
+
+    fn variable(&self, name: &'a str, scope: usize) -> Value<'a> {
+        match (name, self.owner(name, scope)) {
+            ("true" | "false", _) => Value::Bool(name == "true"),
+            ("null", _) => Value::Null,
+            (_, Some(owner)) => self.scopes[owner].variables[name].clone(),
+            (_, None) => Value::Name(name),
+        }
+    }
+
+    fn call(
+        &mut self,
+        receiver: Value<'a>,
+        member: &Value<'a>,
+        step: &'a Step<'a>,
+        mut arguments: Arguments<'a>,
+        scope: usize,
+    ) -> Value<'a> {
+        if let Value::Closure(function, scope) = member {
+            return self.invoke(function, *scope, Some(&arguments));
+        }
+        if let Value::List(items) = &receiver {
+            self.spend(items.len());
+        }
+        let known = receiver.method(step.name, &arguments);
+        if let Some(value) = known.or_else(|| self.polly_method(&receiver, step, &arguments, scope))
+        {
+            return value;
+        }
+        if let Some(&Value::Closure(function, scope)) = self.extensions.get(step.name) {
+            arguments.0.insert(0, (None, receiver));
+            return self.invoke(function, scope, Some(&arguments));
+        }
+        self.unknown_method(receiver, step.name, &arguments)
+    }
+
+    /// Runs a callback that unknown code receives, because it may build pipelines.
+    pub(super) fn explore(&mut self, callback: &Value<'a>) {
+        if let Value::Closure(function, scope) = callback {
+            self.invoke(function, *scope, None);
+        }
+    }
+
+    /// Makes later uses of a variable with an unknown value refer to a pipeline.
+    pub(super) fn bind(&mut self, name: &'a str, pipeline: usize, scope: usize) {
+        let owner = self.owner(name, scope).unwrap_or(scope);
+        self.declare(name, Value::Pipeline(pipeline), owner);
+    }
+}

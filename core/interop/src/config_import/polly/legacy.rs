@@ -1,0 +1,199 @@
+//! The policies of Polly 7 and `Polly.Contrib.WaitAndRetry`, expressed as version 8 options.
+
+use super::builders::{Kind, Strategy};
+use super::interpreter::Interpreter;
+use super::predicate::Clause;
+use super::syntax::Step;
+use super::value::{Arguments, Value};
+
+impl<'a> Interpreter<'a> {
+    /// The result of a version 7 method, or `None` if the method is not one.
+    pub(super) fn legacy_method(
+        &mut self,
+        receiver: &Value<'a>,
+        step: &'a Step<'a>,
+        arguments: &Arguments<'a>,
+    ) -> Option<Value<'a>> {
+        let name = step.name.strip_suffix("Async").unwrap_or(step.name);
+        let mut is_http = step.generic == "HttpResponseMessage";
+        let (kind, options) = match (receiver, name) {
+            (Value::Name("Backoff"), _) => {
+                return self.contrib_backoff(name, arguments).map(Value::Object);
+            }
+            (Value::Name("Policy") | Value::Pipeline(_), "Wrap" | "NoOp") => {
+                let pipeline = self.pipeline("", is_http);
+                let outer = Some(receiver).filter(|outer| matches!(outer, Value::Pipeline(_)));
+                for inner in outer.into_iter().chain(arguments.values()) {
+                    self.nest(pipeline, step.name, inner);
+                }
+                return Some(Value::Pipeline(pipeline));
+            }
+            (Value::Name("Policy"), "Timeout") => {
+                let timeout = arguments
+                    .get(0, "timeout")
+                    .or_else(|| arguments.get(0, "seconds"))?;
+                let timeout = timeout.number().map_or(timeout, Value::Time);
+                (Kind::Timeout, self.object("", [("Timeout", timeout)]))
+            }
+            (Value::Name("Policy"), "Bulkhead") => {
+                let permits = arguments
+                    .get(0, "maxParallelization")
+                    .map(|value| ("PermitLimit", value));
+                let queue = arguments
+                    .get(1, "maxQueuingActions")
+                    .filter(is_data)
+                    .map(|value| ("QueueLimit", value));
+                (
+                    Kind::RateLimiter,
+                    self.object("", permits.into_iter().chain(queue)),
+                )
+            }
+            (Value::Name("Policy"), "RateLimit") => {
+                let burst = arguments.get(2, "maxBurst").filter(is_data);
+                let fields = [
+                    ("TokensPerPeriod", arguments.get(0, "numberOfExecutions")?),
+                    ("ReplenishmentPeriod", arguments.get(1, "perTimeSpan")?),
+                    ("TokenLimit", burst.unwrap_or(Value::integer(1))),
+                ];
+                (Kind::RateLimiter, self.object("", fields))
+            }
+            _ => {
+                let (kind, options) = self.reactive_policy(receiver, step.name, arguments)?;
+                if let Value::Predicate(clauses) = receiver {
+                    is_http |= clauses
+                        .iter()
+                        .any(|clause| !matches!(clause, Clause::Exception(..)));
+                }
+                self.objects[options].set("ShouldHandle", receiver.clone());
+                (kind, options)
+            }
+        };
+        let pipeline = self.pipeline("", is_http);
+        self.add(pipeline, step.name, Strategy { kind, options });
+        Some(Value::Pipeline(pipeline))
+    }
+
+    /// A policy that follows a predicate. Only distinctive method names are recognised on an unknown receiver.
+    fn reactive_policy(
+        &mut self,
+        receiver: &Value<'a>,
+        method: &str,
+        arguments: &Arguments<'a>,
+    ) -> Option<(Kind, usize)> {
+        let name = method.strip_suffix("Async").unwrap_or(method);
+        if !matches!(receiver, Value::Predicate(_)) && matches!(name, "Retry" | "Fallback") {
+            return None;
+        }
+        let argument = |index, name| arguments.get(index, name).unwrap_or(Value::Unknown);
+        let forever = ("MaxRetryAttempts", Value::Number(i32::MAX.into(), true));
+        let immediate = ("Delay", Value::Time(0.0));
+        let (kind, fields) = match name {
+            "Retry" => {
+                let count = arguments.get(0, "retryCount").filter(is_data);
+                (
+                    Kind::Retry,
+                    vec![
+                        ("MaxRetryAttempts", count.unwrap_or(Value::integer(1))),
+                        immediate,
+                    ],
+                )
+            }
+            "RetryForever" => (Kind::Retry, vec![forever, immediate]),
+            "WaitAndRetryForever" => (
+                Kind::Retry,
+                vec![
+                    forever,
+                    (
+                        "sleepDurationProvider",
+                        argument(0, "sleepDurationProvider"),
+                    ),
+                ],
+            ),
+            "WaitAndRetry" => match arguments.get(0, "sleepDurations") {
+                Some(Value::Object(backoff)) if self.objects[backoff].class == "Backoff" => (
+                    Kind::Retry,
+                    self.objects[backoff]
+                        .fields
+                        .values()
+                        .take(8)
+                        .cloned()
+                        .collect(),
+                ),
+                Some(Value::List(delays)) => {
+                    let count = Value::integer(delays.len() as u64);
+                    (
+                        Kind::Retry,
+                        vec![
+                            ("MaxRetryAttempts", count),
+                            ("sleepDurations", Value::List(delays)),
+                        ],
+                    )
+                }
+                _ => (
+                    Kind::Retry,
+                    vec![
+                        ("MaxRetryAttempts", argument(0, "retryCount")),
+                        (
+                            "sleepDurationProvider",
+                            argument(1, "sleepDurationProvider"),
+                        ),
+                    ],
+                ),
+            },
+            "CircuitBreaker" => {
+                let failures = arguments.get(0, "exceptionsAllowedBeforeBreaking");
+                let failures =
+                    failures.unwrap_or_else(|| argument(0, "handledEventsAllowedBeforeBreaking"));
+                (
+                    Kind::CircuitBreaker,
+                    vec![
+                        ("handledEventsAllowedBeforeBreaking", failures),
+                        ("BreakDuration", argument(1, "durationOfBreak")),
+                    ],
+                )
+            }
+            "AdvancedCircuitBreaker" => {
+                let fields = vec![
+                    ("FailureRatio", argument(0, "failureThreshold")),
+                    ("SamplingDuration", argument(1, "samplingDuration")),
+                    ("MinimumThroughput", argument(2, "minimumThroughput")),
+                    ("BreakDuration", argument(3, "durationOfBreak")),
+                ];
+                (Kind::CircuitBreaker, fields)
+            }
+            "Fallback" => (Kind::Fallback, Vec::new()),
+            _ => return None,
+        };
+        Some((kind, self.object("", fields)))
+    }
+
+    fn contrib_backoff(&mut self, name: &str, arguments: &Arguments<'a>) -> Option<usize> {
+        let (growth, delay) = match name {
+            "ConstantBackoff" => ("Constant", "delay"),
+            "LinearBackoff" => ("Linear", "initialDelay"),
+            "ExponentialBackoff" => ("Exponential", "initialDelay"),
+            "DecorrelatedJitterBackoffV2" => ("Exponential", "medianFirstRetryDelay"),
+            _ => return None,
+        };
+        let mut fields = vec![
+            ("Delay", arguments.get(0, delay)?),
+            ("MaxRetryAttempts", arguments.get(1, "retryCount")?),
+            ("BackoffType", Value::Text(growth)),
+            ("UseJitter", Value::Bool(name.contains("Jitter"))),
+        ];
+        // Further arguments are reported as unknown options.
+        let extra = arguments
+            .0
+            .iter()
+            .skip(2)
+            .take(3)
+            .filter(|(name, _)| !matches!(name, Some("retryCount")) && *name != Some(delay));
+        fields.extend(extra.map(|(name, value)| (name.unwrap_or("third argument"), value.clone())));
+        Some(self.object("Backoff", fields))
+    }
+}
+
+/// Tells an optional argument from a callback in the same position.
+fn is_data(value: &Value<'_>) -> bool {
+    !matches!(value, Value::Closure(..))
+}

@@ -1,0 +1,170 @@
+//! Polly: C# for versions 7 and 8, and the options of the standard resilience handler in `appsettings.json`.
+//!
+//! C# passes through `tokens`, `syntax` and `interpreter`, which collects the pipelines; `strategies` converts each one to policies.
+
+mod builders;
+mod expressions;
+mod interpreter;
+mod legacy;
+mod options;
+mod predicate;
+mod retry;
+mod standard;
+mod strategies;
+mod syntax;
+#[cfg(test)]
+mod tests;
+mod tokens;
+mod value;
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::shorten;
+
+use super::ImportOptions;
+use super::fields::{Found, Notes};
+use crate::input::{Refusal, yaml};
+use interpreter::Interpreter;
+use options::Problems;
+
+/// The most pipelines in a file.
+const MAX_PIPELINES: usize = 200;
+
+/// Whether the text is C# that uses Polly, or JSON with its options.
+pub(super) fn is_match(text: &str) -> bool {
+    if is_json(text) {
+        return yaml::read(text).is_ok_and(|documents| !sections(&documents).is_empty());
+    }
+    let Ok(tokens) = tokens::tokenize(text) else {
+        return text.contains("using Polly") || text.contains("ResiliencePipelineBuilder");
+    };
+    let mut is_polly = false;
+    tokens::visit_names(&tokens, &mut |name| {
+        let types = [
+            "ResiliencePipelineBuilder",
+            "HttpPolicyExtensions",
+            "IAsyncPolicy",
+        ];
+        let methods = [
+            "WaitAndRetry",
+            "CircuitBreakerAsync",
+            "RetryAsync",
+            "TimeoutAsync",
+            "BulkheadAsync",
+        ];
+        is_polly |= builders::is_builder_method(name)
+            || types.contains(&name)
+            || methods.iter().any(|method| name.starts_with(method));
+    });
+    is_polly || text.contains("using Polly") || text.contains("Policy.Handle")
+}
+
+/// Whether the first thing after any comments is `{` and a quoted key.
+fn is_json(text: &str) -> bool {
+    let inside = skip_comments(text).strip_prefix('{');
+    inside.is_some_and(|inside| skip_comments(inside).starts_with('"'))
+}
+
+fn skip_comments(mut text: &str) -> &str {
+    loop {
+        text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
+        let end = match text.get(..2) {
+            Some("//") => "\n",
+            Some("/*") => "*/",
+            _ => return text,
+        };
+        text = text.split_once(end).map_or("", |(_, rest)| rest);
+    }
+}
+
+fn sections(documents: &[serde_json::Value]) -> Vec<standard::Section<'_>> {
+    let mut sections = Vec::new();
+    for document in documents {
+        standard::sections("", document, &mut sections);
+    }
+    sections
+}
+
+/// The call policies by pipeline name.
+pub(super) fn read(
+    text: &str,
+    options: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let route = options.route.as_deref();
+    if is_json(text) {
+        let documents = yaml::read(text)?;
+        let sections = sections(&documents);
+        let mut interpreter = Interpreter::default();
+        for section in &sections {
+            interpreter.bind_section(section);
+        }
+        return Ok(convert(interpreter, route, notes)?);
+    }
+    let tokens = tokens::tokenize(text)?;
+    if text
+        .lines()
+        .any(|line| line.trim_start().starts_with("#if"))
+    {
+        notes.add("#if", "not evaluated; the code of all branches is read");
+    }
+    let mut mentions = BTreeMap::new();
+    tokens::visit_names(&tokens, &mut |name| *mentions.entry(name).or_insert(0) += 1);
+    let program = syntax::statements(&tokens, 0);
+    let mut interpreter = Interpreter::default();
+    interpreter.run(&program, &mentions);
+    Ok(convert(interpreter, route, notes)?)
+}
+
+/// Converts the pipelines that are not part of another pipeline. With a route, only its problems are reported.
+fn convert(
+    mut interpreter: Interpreter<'_>,
+    route: Option<&str>,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, String> {
+    interpreter.check_limit()?;
+    let mut pipelines = interpreter.pipelines.clone();
+    pipelines.retain(|one| {
+        (!one.is_nested || route == Some(one.name)) && one.strategies.len() + one.problems.len() > 0
+    });
+    if pipelines.len() > MAX_PIPELINES {
+        return Err(format!(
+            "expected at most {MAX_PIPELINES} pipelines, found {}",
+            pipelines.len()
+        ));
+    }
+    let (mut found, mut problems) = (BTreeMap::new(), Problems::new());
+    for pipeline in &pipelines {
+        let base = if pipeline.name.is_empty() {
+            "pipeline".to_owned()
+        } else {
+            shorten(pipeline.name)
+        };
+        let numbered = (2..=MAX_PIPELINES).map(|number| format!("{base}-{number}"));
+        let name = std::iter::once(base.clone())
+            .chain(numbered)
+            .find(|name| !found.contains_key(name));
+        let (name, mut own) = (name.unwrap_or_default(), Problems::new());
+        let call = strategies::policies(&mut interpreter, &name, pipeline, &mut own);
+        problems.extend(
+            own.into_iter()
+                .filter(|_| route.is_none_or(|route| name.contains(route))),
+        );
+        found.insert(name, call);
+    }
+    interpreter.check_limit()?;
+    found.retain(|_, call: &mut Found| {
+        call.0
+            .as_object()
+            .is_some_and(|policies| !policies.is_empty())
+    });
+    if let (true, Some((path, problem))) = (found.is_empty(), problems.first()) {
+        return Err(format!(
+            "expected a Polly strategy with constant options, found none; {path}: {problem}"
+        ));
+    }
+    for (path, problem) in &problems {
+        notes.add(path, problem);
+    }
+    Ok(found)
+}

@@ -1,0 +1,150 @@
+//! Finds the failures that a predicate handles, by evaluating it for each failure that the simulation can produce.
+
+use super::interpreter::Interpreter;
+use super::value::{Value, all, any};
+use crate::config_import::fields::of_status;
+use crate::config_import::statuses;
+
+const REFUSED: &[&str] = &["HttpRequestException", "SocketException"];
+const POLLY_TIMEOUT: &[&str] = &["TimeoutRejectedException", "ExecutionRejectedException"];
+/// Without a timeout strategy, any layer may raise the timeout.
+const ANY_TIMEOUT: &[&str] = &[
+    "TimeoutRejectedException",
+    "ExecutionRejectedException",
+    "TimeoutException",
+    "TaskCanceledException",
+];
+const BREAKER_OPEN: &[&str] = &["BrokenCircuitException", "ExecutionRejectedException"];
+const BULKHEAD_FULL: &[&str] = &[
+    "RateLimiterRejectedException",
+    "BulkheadRejectedException",
+    "ExecutionRejectedException",
+];
+/// Classes that no simulated failure is an instance of.
+const UNRELATED: &[&str] = &[
+    "OperationCanceledException",
+    "IsolatedCircuitException",
+    "ArgumentException",
+    "ArgumentNullException",
+];
+
+/// One `Handle` or `Or` call.
+#[derive(Clone, Debug)]
+pub(super) enum Clause<'a> {
+    /// An exception class, with an optional condition.
+    Exception(&'a str, Option<Value<'a>>),
+    /// A condition on the response.
+    Result(Value<'a>),
+    /// The statuses from 500.
+    ServerError,
+}
+
+/// The result of a failed attempt.
+#[derive(Clone, Copy, Default, Debug)]
+pub(super) struct Outcome {
+    pub(super) exception: Option<&'static [&'static str]>,
+    pub(super) status: Option<u64>,
+    /// Counted from 0.
+    pub(super) attempt: u32,
+}
+
+impl Outcome {
+    /// The default predicate of `Microsoft.Extensions.Http.Resilience`.
+    pub(super) fn is_transient(self) -> bool {
+        let is_listed =
+            |class: &&str| matches!(*class, "HttpRequestException" | "TimeoutRejectedException");
+        self.exception
+            .is_some_and(|classes| classes.iter().any(is_listed))
+            || self.status.is_some_and(is_transient)
+    }
+}
+
+fn is_transient(status: u64) -> bool {
+    status == 429 || status >= 500
+}
+
+/// Whether an exception is an instance of a class; `None` for a class of the application or another library.
+pub(super) fn is_instance(classes: &[&str], class: &str) -> Option<bool> {
+    let known = [REFUSED, ANY_TIMEOUT, BREAKER_OPEN, BULKHEAD_FULL, UNRELATED];
+    let is_known = class == "Exception" || known.iter().any(|list| list.contains(&class));
+    is_known.then(|| class == "Exception" || classes.contains(&class))
+}
+
+/// The properties of a pipeline that decide how failures appear in it.
+#[derive(Clone, Copy)]
+pub(super) struct Context {
+    /// The pipeline returns `HttpResponseMessage`, so an error response is a result. Otherwise the client throws for transient errors.
+    pub(super) is_http: bool,
+    pub(super) has_timeout: bool,
+}
+
+/// The failures that a predicate certainly handles.
+pub(super) struct Handled {
+    pub(super) failures: Vec<&'static str>,
+    /// Whether the predicate could be evaluated for every failure.
+    pub(super) is_complete: bool,
+}
+
+/// Evaluates a predicate for every failure.
+pub(super) fn handled(
+    context: Context,
+    mut predicate: impl FnMut(Outcome) -> Option<bool>,
+) -> Handled {
+    let timeout = if context.has_timeout {
+        POLLY_TIMEOUT
+    } else {
+        ANY_TIMEOUT
+    };
+    let thrown: [(&'static [&'static str], _); 4] = [
+        (&["refused"], REFUSED),
+        (&["timeout"], timeout),
+        (&["breaker open"], BREAKER_OPEN),
+        (&["bulkhead full"], BULKHEAD_FULL),
+    ];
+    let thrown = thrown.map(|(failures, classes)| (failures, Some(classes), None));
+    let returned = statuses::SIMULATED.map(|status| {
+        let classes: &'static [&'static str] = &[];
+        let exception = (!context.is_http && is_transient(status)).then_some(classes);
+        (of_status(status), exception, Some(status))
+    });
+    let mut handled = Handled {
+        failures: Vec::new(),
+        is_complete: true,
+    };
+    for (failures, exception, status) in thrown.into_iter().chain(returned) {
+        match predicate(Outcome {
+            exception,
+            status,
+            attempt: 0,
+        }) {
+            Some(true) => handled.failures.extend(failures),
+            Some(false) => {}
+            None => handled.is_complete = false,
+        }
+    }
+    handled
+}
+
+impl<'a> Interpreter<'a> {
+    /// Whether the value of `ShouldHandle` handles an outcome.
+    pub(super) fn handles(&mut self, predicate: &Value<'a>, outcome: Outcome) -> Option<bool> {
+        let Value::Predicate(clauses) = predicate else {
+            return self.apply(predicate, [Value::Outcome(outcome)]).truth();
+        };
+        any(clauses
+            .iter()
+            .map(|clause| match (clause, outcome.exception, outcome.status) {
+                (Clause::Exception(class, condition), Some(classes), _) => {
+                    let condition = condition.as_ref().map(|condition| {
+                        self.apply(condition, [Value::Exception(classes)]).truth()
+                    });
+                    all([is_instance(classes, class), condition.unwrap_or(Some(true))])
+                }
+                (Clause::Result(condition), _, Some(status)) => {
+                    self.apply(condition, [Value::Response(status)]).truth()
+                }
+                (Clause::ServerError, _, Some(status)) => Some(status >= 500),
+                _ => Some(false),
+            }))
+    }
+}

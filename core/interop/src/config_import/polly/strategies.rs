@@ -1,0 +1,273 @@
+//! The strategies of a pipeline as the policies of a call.
+
+use netsplit_base::params::{Rate, Share, shorten};
+use netsplit_base::time::Span;
+
+use super::builders::{Kind, Pipeline};
+use super::interpreter::Interpreter;
+use super::options::{Options, Problems};
+use super::predicate::Context;
+use super::retry::retry;
+use super::value::Value;
+use crate::config_import::backoff::UNLIMITED;
+use crate::config_import::fields::Found;
+
+/// The policies of a pipeline.
+pub(super) fn policies<'a>(
+    interpreter: &mut Interpreter<'a>,
+    name: &str,
+    pipeline: &Pipeline<'a>,
+    problems: &mut Problems,
+) -> Found {
+    let (mut strategies, mut unknown) = (Vec::new(), Vec::new());
+    for strategy in &pipeline.strategies {
+        let size = interpreter.objects[strategy.options].fields.len();
+        if interpreter.spend(size * 10) {
+            interpreter.expand(*strategy, "", &mut strategies, &mut unknown);
+        }
+    }
+    let unknown = unknown.into_iter().map(|part| (part, "not understood"));
+    for (part, problem) in pipeline.problems.iter().copied().chain(unknown) {
+        problems.push((format!("{name}.{}", shorten(part)), problem.to_owned()));
+    }
+    let kinds: Vec<_> = strategies
+        .iter()
+        .map(|(_, strategy)| strategy.kind)
+        .collect();
+    let (mut call, mut timeouts) = (Found::default(), Vec::new());
+    for (index, (label, strategy)) in strategies.iter().enumerate() {
+        let size = interpreter.objects[strategy.options].fields.len();
+        if !interpreter.spend(size * 10 + 100) {
+            break;
+        }
+        let (path, kind, inner) = (
+            format!("{name}.{label}"),
+            strategy.kind,
+            &kinds[index + 1..],
+        );
+        if !matches!(kind, Kind::Timeout | Kind::RateLimiter) && kinds[..index].contains(&kind) {
+            problems.push((
+                path,
+                "a second strategy of this kind is not imported".to_owned(),
+            ));
+            continue;
+        }
+        let encloses_retries = inner.contains(&Kind::Retry) || inner.contains(&Kind::Hedging);
+        if let Some(problem) = misplaced(kind, inner) {
+            problems.push((path.clone(), problem.to_owned()));
+        }
+        let object = &interpreter.objects[strategy.options];
+        let has_http_defaults = object.class.starts_with("Http");
+        let is_http = pipeline.is_http || object.is_http || has_http_defaults;
+        let context = Context {
+            is_http,
+            has_timeout: inner.contains(&Kind::Timeout),
+        };
+        let fields = object.fields.clone();
+        let mut options = Options {
+            interpreter,
+            has_http_defaults,
+            path,
+            context,
+            problems,
+            fields,
+        };
+        match kind {
+            Kind::Timeout => {
+                timeouts.extend(timeout(&mut options).map(|time| (encloses_retries, time)))
+            }
+            Kind::Retry => retry(&mut options, &mut call),
+            Kind::CircuitBreaker => breaker(&mut options, &mut call),
+            Kind::Hedging => hedging(&mut options, &mut call),
+            Kind::RateLimiter => limiter(&mut options, &mut call),
+            Kind::Fallback => {
+                check_predicate(&mut options, "fallback");
+                options.take("FallbackAction");
+                call.set("fallback", Some("static"));
+            }
+            Kind::StandardHandler | Kind::StandardHedgingHandler => {}
+        }
+        options.finish();
+    }
+    // A timeout around the retries is a deadline. So is the outer of two timeouts.
+    if timeouts.len() > 1 && !kinds.contains(&Kind::Retry) {
+        timeouts[0].0 = true;
+    }
+    for (policy, is_deadline) in [("deadline", true), ("timeout", false)] {
+        let times = timeouts.iter().filter(|(own, _)| *own == is_deadline);
+        call.set(policy, times.map(|(_, time)| *time).min());
+    }
+    call
+}
+
+/// The simulation has a fixed order of policies.
+fn misplaced(kind: Kind, inner: &[Kind]) -> Option<&'static str> {
+    match kind {
+        Kind::CircuitBreaker if inner.contains(&Kind::Retry) => {
+            Some("encloses the retries, but the simulated breaker counts each attempt")
+        }
+        Kind::Retry if inner.contains(&Kind::Fallback) => {
+            Some("encloses the fallback, but the simulated fallback follows the last attempt")
+        }
+        _ => None,
+    }
+}
+
+fn timeout(options: &mut Options<'_, '_>) -> Option<Span> {
+    if options.take("TimeoutGenerator").is_some() {
+        options.note(
+            "TimeoutGenerator",
+            "not imported; a dynamic timeout cannot be simulated",
+        );
+        return None;
+    }
+    // An infinite timeout is none.
+    options
+        .time("Timeout", Some(30.0))
+        .filter(|time| time.as_secs() < 1e9)
+}
+
+/// Reports a predicate that lets common failures pass, because only the retry policy can select failures.
+fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
+    let handled = options.handled();
+    let common = ["refused", "error", "service unavailable"].into_iter();
+    let common = common.chain(options.context.has_timeout.then_some("timeout"));
+    let missing: Vec<_> = common
+        .filter(|failure| !handled.failures.contains(failure))
+        .collect();
+    let problem = if !handled.is_complete {
+        "cannot be evaluated".to_owned()
+    } else if missing.is_empty() {
+        return;
+    } else {
+        format!("does not handle {}", missing.join(", "))
+    };
+    options.note(
+        "ShouldHandle",
+        &format!("{problem}; the simulated {policy} does not filter failures"),
+    );
+}
+
+fn breaker(options: &mut Options<'_, '_>, call: &mut Found) {
+    const CONSECUTIVE: &str = "handledEventsAllowedBeforeBreaking";
+    check_predicate(options, "breaker");
+    call.set("breaker.open", options.time("BreakDuration", Some(5.0)));
+    if options.has(CONSECUTIVE) {
+        return call.set("breaker.failures", options.count(CONSECUTIVE, None));
+    }
+    let ratio = options.read("FailureRatio", Some(0.1), "a number", Value::number);
+    call.set("breaker.rate.failures", ratio.map(Share));
+    call.set(
+        "breaker.rate.minimum",
+        options.count("MinimumThroughput", Some(100)),
+    );
+    call.set(
+        "breaker.rate.window",
+        options.time("SamplingDuration", Some(30.0)),
+    );
+}
+
+fn hedging(options: &mut Options<'_, '_>, call: &mut Found) {
+    if options.count("MaxHedgedAttempts", Some(1)) > Some(1) {
+        options.note(
+            "MaxHedgedAttempts",
+            "the simulation sends at most one hedged attempt",
+        );
+    }
+    // A delay of zero sends all attempts at once; a scenario's shortest delay is 10 µs.
+    let delay = options.time("Delay", Some(2.0));
+    call.set(
+        "hedge.after",
+        delay.map(|delay| delay.max(Span::from_nanos(10_000))),
+    );
+    call.set("hedge.budget", Some(Share(1.0)));
+}
+
+/// The option names tell the limiters of `System.Threading.RateLimiting` apart.
+fn limiter(options: &mut Options<'_, '_>, call: &mut Found) {
+    match options.take("DefaultRateLimiterOptions") {
+        Some(Value::Object(inner)) => {
+            let size = options.interpreter.objects[inner].fields.len();
+            if options.interpreter.spend(size * 10) {
+                options
+                    .fields
+                    .extend(options.interpreter.objects[inner].fields.clone());
+            }
+        }
+        Some(_) => return options.note("DefaultRateLimiterOptions", "cannot be evaluated"),
+        None => {}
+    }
+    if options.take("RateLimiter").is_some() {
+        return options.note(
+            "RateLimiter",
+            "not imported; a custom limiter cannot be evaluated",
+        );
+    }
+    options.take("QueueProcessingOrder");
+    options.take("AutoReplenishment");
+    let is_rate = options.has("Window") || options.has("ReplenishmentPeriod");
+    if call
+        .0
+        .get(if is_rate { "limit" } else { "bulkhead" })
+        .is_some()
+    {
+        options.fields.clear();
+        return options.note(
+            "PermitLimit",
+            "a second limiter of this kind is not imported",
+        );
+    }
+    let queue = options.count("QueueLimit", Some(0));
+    if is_rate {
+        rate_limit(options, queue.unwrap_or(0), call);
+    } else if let Some(permits) = options.count("PermitLimit", Some(1000)) {
+        call.set("bulkhead.permits", Some(permits));
+        call.set("bulkhead.queue", queue.map(|queue| queue.min(1_000_000)));
+        call.set("bulkhead.wait", (queue > Some(0)).then_some(UNLIMITED));
+    }
+}
+
+fn rate_limit(options: &mut Options<'_, '_>, queue: u32, call: &mut Found) {
+    let is_window = options.has("Window");
+    let is_sliding = options.take("SegmentsPerWindow").is_some();
+    let (tokens, period, burst) = if is_window {
+        let limit = options.count("PermitLimit", None);
+        (limit, options.time("Window", None), limit)
+    } else {
+        (
+            options.count("TokensPerPeriod", Some(1)),
+            options.time("ReplenishmentPeriod", None),
+            options.count("TokenLimit", None),
+        )
+    };
+    let (Some(tokens @ 1..), Some(period @ Span(1..))) = (tokens, period) else {
+        return options.note(
+            "PermitLimit",
+            "not imported; expected a positive limit and period",
+        );
+    };
+    if is_window && queue == 0 {
+        call.set(
+            "limit.by",
+            Some(if is_sliding {
+                "sliding-window"
+            } else {
+                "fixed-window"
+            }),
+        );
+        call.set("limit.limit", Some(tokens));
+        call.set("limit.window", Some(period));
+    } else {
+        // A simulated window cannot make calls wait.
+        let rate = Rate(f64::from(tokens) / period.as_secs());
+        call.set("limit.by", Some("token-bucket"));
+        call.set("limit.rate", Some(rate.to_string().as_str()));
+        call.set("limit.burst", burst);
+        call.set(
+            "limit.wait",
+            Some(Span::from_secs(
+                (f64::from(queue) / rate.0).min(UNLIMITED.as_secs()),
+            )),
+        );
+    }
+}

@@ -1,0 +1,264 @@
+//! The subset of C# that builds pipelines, and a parser for its statements and declarations.
+
+use super::expressions::{self, type_arguments};
+use super::tokens::Token::{self, Group, Name, Symbol};
+
+#[derive(Debug)]
+pub(super) enum Statement<'a> {
+    /// A variable, field or property with its initial value.
+    Declare(&'a str, Expression<'a>),
+    Evaluate(Expression<'a>),
+    Return(Expression<'a>),
+    Function(Function<'a>),
+    Class(&'a str, Vec<Statement<'a>>),
+    /// A block that always runs, such as a namespace or `try`.
+    Block(Vec<Statement<'a>>),
+    /// A condition, and the statements for true and for false. A loop or `switch` has an unknown condition.
+    If(Expression<'a>, Vec<Statement<'a>>, Vec<Statement<'a>>),
+}
+
+/// A method or lambda.
+#[derive(Debug)]
+pub(super) struct Function<'a> {
+    /// Empty for a lambda.
+    pub(super) name: &'a str,
+    /// Names, each with its default value.
+    pub(super) parameters: Vec<(&'a str, Option<Expression<'a>>)>,
+    pub(super) is_extension: bool,
+    pub(super) body: Vec<Statement<'a>>,
+}
+
+/// Arguments or initialisers, each with its name if it has one.
+pub(super) type Arguments<'a> = Vec<(Option<&'a str>, Expression<'a>)>;
+
+#[derive(Debug)]
+pub(super) enum Expression<'a> {
+    Number(f64, bool),
+    Text(&'a str),
+    /// An optional first operand, followed by names and calls: `a.b(c).d`.
+    Chain(Option<Box<Self>>, Vec<Step<'a>>),
+    /// The class, the constructor arguments and the initialisers. A collection has the class `[]`.
+    New(Step<'a>, Arguments<'a>),
+    Lambda(Function<'a>),
+    /// A prefix operator, or a cast with the name of its type.
+    Unary(&'a str, Box<Self>),
+    Binary(&'a str, Box<Self>, Box<Self>),
+    Conditional(Box<[Self; 3]>),
+    Is(Box<Self>, Pattern<'a>),
+    /// The subject and the arms, each with its pattern, guard and result.
+    Switch(Box<Self>, Vec<(Pattern<'a>, Option<Self>, Self)>),
+    /// Code outside the subset.
+    Unknown,
+}
+
+/// A member access or a call.
+#[derive(Default, Debug)]
+pub(super) struct Step<'a> {
+    pub(super) name: &'a str,
+    /// The first type argument, without its namespace.
+    pub(super) generic: &'a str,
+    pub(super) arguments: Option<Arguments<'a>>,
+}
+
+#[derive(Debug)]
+pub(super) enum Pattern<'a> {
+    /// A comparison with a constant. With `==`, the operand may also be a type.
+    Compare(&'a str, Box<Expression<'a>>),
+    Not(Box<Self>),
+    Any(Vec<Self>),
+    All(Vec<Self>),
+    /// A pattern for the member at a path. An empty path tests that the subject is not null.
+    Member(Vec<&'a str>, Box<Self>),
+    /// Binds the subject to a variable.
+    Bind(&'a str),
+}
+
+/// The deepest nesting of statements and expressions. Deeper code is [`Expression::Unknown`].
+pub(super) const MAX_DEPTH: usize = 120;
+
+/// The statements of a file, class or block.
+pub(super) fn statements<'a>(mut tokens: &[Token<'a>], depth: usize) -> Vec<Statement<'a>> {
+    let mut all = Vec::new();
+    while !tokens.is_empty() {
+        all.extend(statement(&mut tokens, depth));
+    }
+    all
+}
+
+/// Consumes at least one token, if there is one.
+fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
+    let body = |tokens: &mut &[Token<'a>]| -> Vec<Statement<'a>> {
+        statement(tokens, depth + 1).into_iter().collect()
+    };
+    match *tokens {
+        [] => None,
+        [_, rest @ ..] if depth > MAX_DEPTH => {
+            *tokens = rest;
+            Some(Statement::Return(Expression::Unknown))
+        }
+        [
+            Group('[', _) | Symbol(";" | ":") | Name("try" | "finally" | "do" | "default"),
+            rest @ ..,
+        ]
+        | [Name("using" | "lock"), Group('(', _), rest @ ..] => {
+            *tokens = rest;
+            None
+        }
+        [Group('{', inner), rest @ ..] => {
+            *tokens = rest;
+            Some(Statement::Block(statements(inner, depth + 1)))
+        }
+        [Name("if"), Group('(', condition), rest @ ..] => {
+            *tokens = rest;
+            let (then, mut otherwise) = (body(tokens), Vec::new());
+            if let [Name("else"), rest @ ..] = *tokens {
+                *tokens = rest;
+                otherwise = body(tokens);
+            }
+            Some(Statement::If(
+                expressions::parse(condition, depth),
+                then,
+                otherwise,
+            ))
+        }
+        [
+            Name("for" | "foreach" | "while" | "switch"),
+            Group('(', _),
+            rest @ ..,
+        ]
+        | [Name("catch"), rest @ ..] => {
+            *tokens = rest;
+            Some(Statement::If(Expression::Unknown, body(tokens), Vec::new()))
+        }
+        [Name("case"), rest @ ..] => {
+            *tokens = rest;
+            until(tokens, ":");
+            None
+        }
+        [Name(keyword @ ("return" | "throw")), rest @ ..] => {
+            *tokens = rest;
+            let value = until(tokens, ";");
+            let value = if *keyword == "throw" { &[] } else { value };
+            Some(Statement::Return(expressions::parse(value, depth)))
+        }
+        _ => declaration(tokens, depth),
+    }
+}
+
+/// Consumes the tokens up to and including a symbol, and returns those before it.
+fn until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] {
+    let end = tokens
+        .iter()
+        .position(|token| matches!(token, Symbol(own) if *own == symbol));
+    let (before, rest) = tokens.split_at(end.unwrap_or(tokens.len()));
+    *tokens = rest.get(1..).unwrap_or_default();
+    before
+}
+
+/// A declaration or an expression statement. The first `=`, `=>`, `;` or block tells them apart.
+fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
+    let all = *tokens;
+    let end = all
+        .iter()
+        .position(|token| matches!(token, Symbol("=" | "=>" | ";") | Group('{', _)));
+    let (header, rest) = all.split_at(end.unwrap_or(all.len()));
+    let is_creation = header.first() == Some(&Name("new"));
+    let class = header.windows(2).find_map(|pair| match pair {
+        [
+            Name("class" | "struct" | "record" | "interface" | "enum"),
+            Name(name),
+        ] => Some(*name),
+        _ => None,
+    });
+    match (header, rest) {
+        // The setter of a property can replace its initial value.
+        ([.., Name(name)], [Group('{', accessors), Symbol("="), rest @ ..]) => {
+            *tokens = rest;
+            let value = expressions::parse(until(tokens, ";"), depth);
+            let is_number = matches!(value, Expression::Number(..));
+            let is_open = is_number && accessors.contains(&Name("set"));
+            Some(Statement::Declare(
+                name,
+                if is_open { Expression::Unknown } else { value },
+            ))
+        }
+        (_, [Group('{', inner), rest @ ..]) if !is_creation => {
+            *tokens = rest;
+            let body = statements(inner, depth + 1);
+            Some(match (class, signature(header)) {
+                (Some(name), _) => Statement::Class(name, body),
+                (None, Some((name, parameters))) => {
+                    Statement::Function(function(name, parameters, body, depth))
+                }
+                (None, None) => Statement::Block(body),
+            })
+        }
+        ([.., before, Name(name)], [Symbol("=" | "=>"), rest @ ..]) if *before != Symbol(".") => {
+            *tokens = rest;
+            Some(Statement::Declare(
+                name,
+                expressions::parse(until(tokens, ";"), depth),
+            ))
+        }
+        (_, [Symbol("=>"), rest @ ..]) => {
+            *tokens = rest;
+            let body = vec![Statement::Return(expressions::parse(
+                until(tokens, ";"),
+                depth,
+            ))];
+            let (name, parameters) = signature(header)?;
+            Some(Statement::Function(function(name, parameters, body, depth)))
+        }
+        ([.., Name(_) | Symbol(">" | "?"), Name(name)], [Symbol(";"), rest @ ..])
+            if !matches!(header, [Name("using" | "namespace" | "await"), ..]) =>
+        {
+            *tokens = rest;
+            Some(Statement::Declare(name, Expression::Unknown))
+        }
+        _ => Some(Statement::Evaluate(expressions::parse(
+            until(tokens, ";"),
+            depth,
+        ))),
+    }
+}
+
+/// The name and the parameter list in a method header.
+fn signature<'t, 'a>(header: &'t [Token<'a>]) -> Option<(&'a str, &'t [Token<'a>])> {
+    (0..header.len()).find_map(|at| {
+        let Name(name) = header[at] else { return None };
+        let rest = &header[at + 1..];
+        match type_arguments(rest).map_or(rest, |(_, rest)| rest) {
+            [Group('(', parameters), ..] => Some((name, parameters.as_slice())),
+            _ => None,
+        }
+    })
+}
+
+/// A function with the given parameter list.
+pub(super) fn function<'a>(
+    name: &'a str,
+    list: &[Token<'a>],
+    body: Vec<Statement<'a>>,
+    depth: usize,
+) -> Function<'a> {
+    let parameter = |mut tokens: &[Token<'a>]| {
+        let name = match until(&mut tokens, "=") {
+            [.., Name(name)] => *name,
+            _ => "_",
+        };
+        (
+            name,
+            (!tokens.is_empty()).then(|| expressions::parse(tokens, depth)),
+        )
+    };
+    let parameters = expressions::items(list)
+        .into_iter()
+        .map(parameter)
+        .collect();
+    Function {
+        name,
+        parameters,
+        is_extension: list.first() == Some(&Name("this")),
+        body,
+    }
+}

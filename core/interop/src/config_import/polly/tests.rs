@@ -1,0 +1,163 @@
+//! C# and `appsettings.json`, with the policies that Polly derives from them.
+
+use serde_json::{Value, json};
+
+use crate::config_export::Format;
+use crate::config_import::{Import, import};
+
+fn only(text: &str) -> (Value, Vec<String>) {
+    let Import {
+        policies, notes, ..
+    } = import(text, Format::Polly).unwrap();
+    assert_eq!(policies.len(), 1, "{policies:?}");
+    (policies.into_values().next().unwrap(), notes)
+}
+
+fn assert_values(call: &Value, expected: &Value) {
+    for (pointer, value) in expected.as_object().unwrap() {
+        assert_eq!(
+            call.pointer(pointer).unwrap_or(&Value::Null),
+            value,
+            "{pointer} of {call}"
+        );
+    }
+}
+
+const CLIENT: &str = r#"
+public class Startup {
+    private const int Retries = 2 * 2;
+    static IAsyncPolicy<HttpResponseMessage> Retry(int seconds) => HttpPolicyExtensions
+        .HandleTransientHttpError()
+        .OrResult(r => r.StatusCode == System.Net.HttpStatusCode.NotFound)
+        .WaitAndRetryAsync(Retries, n => TimeSpan.FromSeconds(seconds * Math.Pow(3, n - 1)));
+    public void Configure(IServiceCollection services) {
+        Log($"{(ok ? "b.AddTimeout(" : '"')} // }}", @"\"); /* .AddRetry(new()) */
+        services.AddHttpClient<IStock, Stock>(c => c.Timeout = new TimeSpan(0, 1, 30))
+            .AddPolicyHandler(Retry(2))
+            .AddTransientHttpErrorPolicy(p => p.Or<TimeoutRejectedException>().CircuitBreakerAsync(5, TimeSpan.FromSeconds(20)))
+            .AddPolicyHandler(Policy.TimeoutAsync<HttpResponseMessage>(4));
+    }
+}"#;
+
+#[test]
+fn version_7_policies_join_their_client() {
+    let (call, notes) = only(CLIENT);
+    let expected = json!({
+        "/deadline": "90s", "/timeout": "4s", "/breaker": { "failures": 5, "open": "20s" },
+        "/retry/attempts": 5, "/retry/base": "2s", "/retry/factor": 3.0,
+        "/retry/on/0": "error", "/retry/on/2": "refused", "/retry/on/6": "not found"
+    });
+    assert_values(&call, &expected);
+    assert!(notes.is_empty(), "{notes:?}");
+}
+
+#[test]
+fn predicates_are_evaluated_for_each_failure() {
+    for (predicate, on) in [
+        ("new PredicateBuilder<HttpResponseMessage>().Handle<Exception>(e => e is not TimeoutRejectedException)", json!(["refused", "breaker open", "bulkhead full"])),
+        ("a => ValueTask.FromResult((int?)a.Outcome.Result?.StatusCode is > 500 and not 503)", json!(["bad gateway", "gateway timeout"])),
+        (
+            "a => a.Outcome switch { { Exception: HttpRequestException } => PredicateResult.True(),
+                { Result: { } r } when r.StatusCode == HttpStatusCode.Conflict => PredicateResult.True(), _ => PredicateResult.False() }",
+            json!(["refused", "conflict"]),
+        ),
+        ("a => Checks.IsTransient(a)", Value::Null),
+        ("new PredicateBuilder().Handle<SqlException>()", Value::Null),
+    ] {
+        let (call, notes) = only(&format!("new ResiliencePipelineBuilder<HttpResponseMessage>().AddRetry(new() {{ ShouldHandle = {predicate} }});"));
+        assert_eq!(call["retry"]["on"], on, "{predicate}");
+        assert_eq!(notes.iter().any(|note| note.contains("ShouldHandle")), on.is_null());
+    }
+}
+
+#[test]
+fn unknown_values_are_reported_and_left_out() {
+    let (call, notes) = only(
+        "var limit = 3; if (slow) limit = 9;
+        builder.AddRetry(new() { MaxRetryAttempts = settings.Count, Delay = TimeSpan.FromSeconds(30) });
+        builder.AddTimeout(TimeSpan.FromSeconds(limit));",
+    );
+    assert_values(
+        &call,
+        &json!({ "/retry/attempts": null, "/timeout": null, "/retry/cap": "30s" }),
+    );
+    assert!(
+        notes[0].contains("MaxRetryAttempts") && notes[1].contains("Timeout"),
+        "{notes:?}"
+    );
+}
+
+#[test]
+fn delay_lists_become_a_backoff() {
+    let policy = |delays: [u32; 3]| {
+        let delays = delays
+            .map(|delay| format!("TimeSpan.FromSeconds({delay})"))
+            .join(",");
+        only(&format!(
+            "Policy.Handle<Exception>().WaitAndRetry(new[] {{ {delays} }});"
+        ))
+    };
+    let (call, notes) = policy([1, 4, 5]);
+    assert_values(
+        &call,
+        &json!({ "/retry/attempts": 4, "/retry/factor": 4.0, "/retry/cap": "5s" }),
+    );
+    assert!(notes.is_empty());
+    // 1 + 2 + 4 has the total of 1 + 1 + 5.
+    let (call, notes) = policy([1, 1, 5]);
+    assert_values(&call, &json!({ "/retry/base": "1s", "/retry/factor": 2.0 }));
+    assert!(notes[0].contains("not exponential"));
+}
+
+#[test]
+fn the_standard_handler_is_the_same_in_code_and_settings() {
+    let code = only(
+        "services.AddHttpClient(\"a\").AddStandardResilienceHandler(o => {
+            o.Retry.MaxRetryAttempts = 5; o.AttemptTimeout.Timeout = TimeSpan.FromMilliseconds(1500); });",
+    );
+    let settings = only(
+        r#"{ "Logging": { "Level": "Debug" },
+            "Http": { "A": { "retry": { "MaxRetryAttempts": "5" }, "AttemptTimeout": { "Timeout": "00:00:01.5" } } } }"#,
+    );
+    assert_eq!(code, settings);
+    let expected = json!({
+        "/deadline": "30s", "/timeout": "1.5s", "/retry/attempts": 6, "/retry/base": "2s", "/retry/jitter": "full",
+        "/retry/retry_after": true, "/bulkhead/permits": 1000, "/breaker/rate/failures": "10%"
+    });
+    assert_values(&code.0, &expected);
+    assert!(code.1.is_empty(), "{:?}", code.1);
+}
+
+#[test]
+fn builders_stay_apart() {
+    let text = "var a = new ResiliencePipelineBuilder(); var b = new ResiliencePipelineBuilder();
+        a.AddTimeout(TimeSpan.FromSeconds(1)); b.AddHedging(new()); a.AddConcurrencyLimiter(4);";
+    let policies = import(text, Format::Polly).unwrap().policies;
+    assert_eq!(
+        policies["a"],
+        json!({ "timeout": "1s", "bulkhead": { "permits": 4, "queue": 0 } })
+    );
+    assert_eq!(
+        policies["b"],
+        json!({ "hedge": { "after": "2s", "budget": "100%" } })
+    );
+}
+
+#[test]
+fn excessive_or_truncated_code_is_refused() {
+    for (text, cause) in [
+        ("(".repeat(100), "nesting limit"),
+        ("a.AddRetry(\nnew() {".to_owned(), "line 2"),
+        ("int F() => F() + F(); F();".to_owned(), "steps"),
+        ("!".repeat(100_000), "no policies"),
+        ("a => ".repeat(100_000), "no policies"),
+        ("if (a) ".repeat(100_000), "no policies"),
+        ("1 + ".repeat(100_000), "no policies"),
+    ] {
+        let refusal = import(&text, Format::Polly).unwrap_err();
+        assert!(refusal.contains(cause), "{text:.20}: {refusal}");
+    }
+    for end in 0..CLIENT.len() - 1 {
+        assert!(import(&CLIENT[..end], Format::Polly).is_err());
+    }
+}

@@ -1,0 +1,326 @@
+//! The values of the C# interpreter, and the parts of .NET that compute with them.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use super::predicate::{self, Clause, Outcome};
+use super::syntax::Function;
+use crate::config_import::statuses;
+
+#[derive(Clone, Debug)]
+pub(super) enum Value<'a> {
+    /// A value that the file does not determine.
+    Unknown,
+    /// An undeclared name: a type, an enum constant, or a variable with an unknown value.
+    Name(&'a str),
+    Null,
+    Bool(bool),
+    /// A number, and whether its type is integral.
+    Number(f64, bool),
+    /// A `TimeSpan`, in seconds.
+    Time(f64),
+    Text(&'a str),
+    List(Rc<[Self]>),
+    /// An index into the interpreter's objects.
+    Object(usize),
+    /// An index into the interpreter's pipelines: a builder, a version 7 policy or an HTTP client.
+    Pipeline(usize),
+    /// A class, as the scope of its members.
+    Class(usize),
+    /// A function and the scope that it captures.
+    Closure(&'a Function<'a>, usize),
+    /// A `PredicateBuilder` or `PolicyBuilder`.
+    Predicate(Rc<[Clause<'a>]>),
+    /// The argument of a version 8 callback, or its `Outcome`.
+    Outcome(Outcome),
+    /// An exception, as the classes that it is an instance of.
+    Exception(&'static [&'static str]),
+    /// An `HttpResponseMessage`, as its status.
+    Response(u64),
+    /// The headers of a response, or a part of the `Retry-After` header.
+    Header(&'a str),
+}
+
+/// An options object. Keys are lower case, as configuration binding ignores case; each value has its name as written.
+#[derive(Default, Debug)]
+pub(super) struct Object<'a> {
+    pub(super) class: &'a str,
+    pub(super) is_http: bool,
+    pub(super) fields: BTreeMap<String, (&'a str, Value<'a>)>,
+}
+
+impl<'a> Object<'a> {
+    pub(super) fn get(&self, name: &str) -> Option<&Value<'a>> {
+        self.fields
+            .get(&name.to_lowercase())
+            .map(|(_, value)| value)
+    }
+
+    pub(super) fn set(&mut self, name: &'a str, value: Value<'a>) {
+        self.fields.insert(name.to_lowercase(), (name, value));
+    }
+}
+
+/// Evaluated arguments, each with its name if it has one.
+#[derive(Default)]
+pub(super) struct Arguments<'a>(pub(super) Vec<(Option<&'a str>, Value<'a>)>);
+
+impl<'a> Arguments<'a> {
+    /// The argument for the parameter with this position and name.
+    pub(super) fn get(&self, index: usize, name: &str) -> Option<Value<'a>> {
+        let named = self.0.iter().find(|(own, _)| *own == Some(name));
+        let argument = named.or_else(|| self.0.get(index).filter(|(own, _)| own.is_none()));
+        argument.map(|(_, value)| value.clone())
+    }
+
+    pub(super) fn values(&self) -> impl Iterator<Item = &Value<'a>> {
+        self.0.iter().map(|(_, value)| value)
+    }
+
+    pub(super) fn first(&self) -> Value<'a> {
+        self.values().next().cloned().unwrap_or(Value::Unknown)
+    }
+}
+
+impl<'a> FromIterator<Value<'a>> for Arguments<'a> {
+    fn from_iter<T: IntoIterator<Item = Value<'a>>>(values: T) -> Self {
+        Self(values.into_iter().map(|value| (None, value)).collect())
+    }
+}
+
+impl From<Option<bool>> for Value<'_> {
+    fn from(truth: Option<bool>) -> Self {
+        truth.map_or(Self::Unknown, Self::Bool)
+    }
+}
+
+/// Three-valued "or": true if any operand is true, even if others are unknown.
+pub(super) fn any(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
+    let mut result = Some(false);
+    for operand in operands {
+        match operand {
+            Some(true) => return operand,
+            Some(false) => {}
+            None => result = None,
+        }
+    }
+    result
+}
+
+/// Three-valued "and".
+pub(super) fn all(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
+    not(any(operands.into_iter().map(not)))
+}
+
+pub(super) fn not(operand: Option<bool>) -> Option<bool> {
+    operand.map(|truth| !truth)
+}
+
+impl<'a> Value<'a> {
+    pub(super) fn integer(number: u64) -> Self {
+        Self::Number(number as f64, true)
+    }
+
+    pub(super) fn truth(&self) -> Option<bool> {
+        match self {
+            Self::Bool(truth) => Some(*truth),
+            Self::Text(text) => text.to_lowercase().parse().ok(),
+            _ => None,
+        }
+    }
+
+    pub(super) fn number(&self) -> Option<f64> {
+        let number = match self {
+            Self::Number(number, _) => Some(*number),
+            Self::Text(text) => text.parse().ok(),
+            _ => None,
+        };
+        number.filter(|number| number.is_finite())
+    }
+
+    /// A `TimeSpan` in seconds. As text it is `[d.]hh:mm[:ss[.fff]]`.
+    pub(super) fn seconds(&self) -> Option<f64> {
+        let text = match self {
+            Self::Time(seconds) => return Some(*seconds).filter(|seconds| !seconds.is_nan()),
+            Self::Text(text) => text,
+            _ => return None,
+        };
+        let (hours, rest) = text.split_once(':')?;
+        let (days, hours) = hours.split_once('.').unwrap_or(("0", hours));
+        let (minutes, seconds) = rest.split_once(':').unwrap_or((rest, "0"));
+        let parts = [
+            (days, 86_400.0, 1e4),
+            (hours, 3600.0, 24.0),
+            (minutes, 60.0, 60.0),
+            (seconds, 1.0, 60.0),
+        ];
+        let scaled = parts.into_iter().map(|(text, unit, limit)| {
+            let number = text
+                .parse::<f64>()
+                .ok()
+                .filter(|number| (0.0..limit).contains(number));
+            Some(number? * unit)
+        });
+        scaled.sum()
+    }
+
+    pub(super) fn is_null(&self) -> Option<bool> {
+        match self {
+            Self::Unknown | Self::Name(_) | Self::Header(_) => None,
+            other => Some(matches!(other, Self::Null)),
+        }
+    }
+
+    /// A property or constant of a .NET type.
+    pub(super) fn member(&self, name: &'a str) -> Self {
+        match (self, name) {
+            (Self::Name("TimeSpan"), "Zero") => Self::Time(0.0),
+            (Self::Name("TimeSpan"), "MaxValue") | (Self::Name("Timeout"), "InfiniteTimeSpan") => {
+                Self::Time(f64::INFINITY)
+            }
+            (Self::Name("int" | "Int32"), "MaxValue") => Self::Number(i32::MAX.into(), true),
+            (Self::Name("HttpStatusCode"), _) => {
+                statuses::named(name).map_or(Self::Unknown, Self::integer)
+            }
+            (Self::Name("DelayBackoffType"), _) => Self::Text(name),
+            (Self::Name(_), _) => Self::Name(name),
+            (Self::Null, _) | (Self::Outcome(_), "Outcome") | (Self::Number(..), "Value") => {
+                self.clone()
+            }
+            (Self::Outcome(outcome), "Exception") => {
+                outcome.exception.map_or(Self::Null, Self::Exception)
+            }
+            (Self::Outcome(outcome), "Result") => outcome.status.map_or(Self::Null, Self::Response),
+            (Self::Outcome(outcome), "AttemptNumber") => Self::integer(outcome.attempt.into()),
+            (Self::Response(status), "StatusCode") => Self::integer(*status),
+            (Self::Response(_), "IsSuccessStatusCode") => Self::Bool(false),
+            (Self::Response(_), "Headers") | (Self::Header(_), "RetryAfter" | "Delta") => {
+                Self::Header(name)
+            }
+            (Self::Time(seconds), "TotalSeconds") => Self::Number(*seconds, false),
+            (Self::Time(seconds), "TotalMilliseconds") => Self::Number(seconds * 1000.0, false),
+            _ => Self::Unknown,
+        }
+    }
+
+    /// The result of a .NET method, or `None` if the method is not a known one.
+    pub(super) fn method(&self, name: &str, arguments: &Arguments<'a>) -> Option<Self> {
+        let first = arguments.first();
+        let second = arguments.values().nth(1).cloned();
+        Some(match (self, name) {
+            (Self::Name("TimeSpan"), _) => {
+                let units = [
+                    ("FromMilliseconds", 1e-3),
+                    ("FromSeconds", 1.0),
+                    ("FromMinutes", 60.0),
+                    ("FromHours", 3600.0),
+                    ("FromDays", 86_400.0),
+                ];
+                let unit = units
+                    .iter()
+                    .find(|(own, _)| *own == name && second.is_none());
+                let seconds = match unit {
+                    Some((_, unit)) => first.number().map(|number| number * unit),
+                    None => first.seconds().filter(|_| name == "Parse"),
+                };
+                seconds.map_or(Self::Unknown, Self::Time)
+            }
+            (Self::Name("Math"), "Pow" | "Min" | "Max") => first.binary(name, &second?),
+            (Self::Name("PredicateResult"), "True" | "False") => Self::Bool(name == "True"),
+            (Self::Name("ValueTask" | "Task"), "FromResult") => first,
+            (Self::Name("HttpClientResiliencePredicates"), "IsTransient") => match first {
+                Self::Outcome(outcome) => Self::Bool(outcome.is_transient()),
+                _ => Self::Unknown,
+            },
+            (Self::List(items), "Contains") => {
+                any(items.iter().map(|item| item.compare("==", &first))).into()
+            }
+            (Self::List(_), "ToArray" | "ToList") => self.clone(),
+            _ => return None,
+        })
+    }
+
+    /// Applies a comparison. With `==`, an exception may be compared with a class, as in a type pattern.
+    pub(super) fn compare(&self, operator: &str, other: &Self) -> Option<bool> {
+        let order = match (self, other) {
+            (Self::Exception(classes), Self::Name(class)) if operator == "==" => {
+                return predicate::is_instance(classes, class);
+            }
+            (Self::Response(_), Self::Name("HttpResponseMessage")) => Some(Ordering::Equal),
+            (Self::Null, Self::Name(class))
+                if class.ends_with("Exception") || *class == "HttpResponseMessage" =>
+            {
+                None
+            }
+            (Self::Null, value) | (value, Self::Null) => {
+                value.is_null()?.then_some(Ordering::Equal)
+            }
+            (Self::Number(left, _), Self::Number(right, _))
+            | (Self::Time(left), Self::Time(right)) => left.partial_cmp(right),
+            (Self::Bool(left), Self::Bool(right)) => Some(left.cmp(right)),
+            _ => return None,
+        };
+        Some(match operator {
+            "==" => order == Some(Ordering::Equal),
+            "!=" => order != Some(Ordering::Equal),
+            "<" => order.is_some_and(Ordering::is_lt),
+            "<=" => order.is_some_and(Ordering::is_le),
+            ">" => order.is_some_and(Ordering::is_gt),
+            _ => order.is_some_and(Ordering::is_ge),
+        })
+    }
+
+    pub(super) fn binary(&self, operator: &str, other: &Self) -> Self {
+        match (self, operator, other) {
+            (_, "==" | "!=" | "<" | "<=" | ">" | ">=", _) => self.compare(operator, other).into(),
+            (_, "||" | "|", _) => any([self.truth(), other.truth()]).into(),
+            (_, "&&" | "&", _) => all([self.truth(), other.truth()]).into(),
+            (Self::Null, "??", _) => other.clone(),
+            (_, "??", _) if self.is_null() == Some(false) => self.clone(),
+            (Self::Number(left, is_left_integral), _, Self::Number(right, is_right_integral)) => {
+                let is_integral = *is_left_integral && *is_right_integral && operator != "Pow";
+                let result = arithmetic(*left, operator, *right);
+                let typed = |number: f64| {
+                    Self::Number(
+                        if is_integral { number.trunc() } else { number },
+                        is_integral,
+                    )
+                };
+                result.map_or(Self::Unknown, typed)
+            }
+            (Self::Time(left), "+" | "-", Self::Time(right))
+            | (Self::Time(left), "*" | "/", Self::Number(right, _))
+            | (Self::Number(left, _), "*", Self::Time(right)) => {
+                arithmetic(*left, operator, *right).map_or(Self::Unknown, Self::Time)
+            }
+            _ => Self::Unknown,
+        }
+    }
+
+    /// Applies a prefix operator or a cast.
+    pub(super) fn unary(self, operator: &str) -> Self {
+        match (operator, self) {
+            ("!", value) => not(value.truth()).into(),
+            ("-", Self::Number(number, is_integral)) => Self::Number(-number, is_integral),
+            ("int" | "long", Self::Number(number, _)) => Self::Number(number.trunc(), true),
+            ("double" | "float", Self::Number(number, _)) => Self::Number(number, false),
+            ("-", _) => Self::Unknown,
+            (_, value) => value,
+        }
+    }
+}
+
+fn arithmetic(left: f64, operator: &str, right: f64) -> Option<f64> {
+    Some(match operator {
+        "+" => left + right,
+        "-" => left - right,
+        "*" => left * right,
+        "/" => left / right,
+        "<<" => left * libm::exp2(right),
+        "Pow" => libm::pow(left, right),
+        "Min" => left.min(right),
+        "Max" => left.max(right),
+        _ => return None,
+    })
+}

@@ -1,0 +1,229 @@
+//! resilience4j as Spring Boot configures it. The instances of all modules that share a name become one call's policies.
+
+mod exceptions;
+mod modules;
+mod profiles;
+mod settings;
+mod spring;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::params::shorten;
+
+use super::ImportOptions;
+use super::fields::{Found, Notes};
+use crate::input::Refusal;
+use modules::{MODULES, Module};
+use settings::{Section, Settings};
+use spring::{Document, Environment, relaxed};
+
+/// The most instances in a file.
+const MAX_INSTANCES: usize = 1000;
+/// The longest chain of `baseConfig` references.
+const MAX_INHERITANCE: usize = 16;
+
+/// Keys for monitoring and housekeeping, which do not change the outcome of a call.
+const PASSIVE: &str = "registerHealthIndicator allowHealthIndicatorToFail eventConsumerBufferSize subscribeForEvents \
+    writableStackTraceEnabled automaticTransitionFromOpenToHalfOpenEnabled failAfterMaxAttempts keepAliveDuration";
+
+/// The sections of one module, by name.
+#[derive(Default)]
+struct Sections<'a> {
+    instances: BTreeMap<&'a str, Section<'a>>,
+    configs: BTreeMap<&'a str, Section<'a>>,
+}
+
+/// Whether the text has a `resilience4j` key.
+pub(super) fn is_match(text: &str) -> bool {
+    text.lines().any(|line| {
+        let key = line
+            .trim_start_matches([' ', '\t', '{', '"', '\''])
+            .to_lowercase();
+        key.strip_prefix("resilience4j")
+            .is_some_and(|rest| rest.starts_with(['.', ':', '_', '"', ' ']))
+    })
+}
+
+/// The call policies by instance name. A file without instances yields its shared configs.
+pub(super) fn read(
+    text: &str,
+    options: &ImportOptions,
+    notes: &Notes,
+) -> Result<BTreeMap<String, Found>, Refusal> {
+    let documents = spring::documents(text)?;
+    let documents = profiles::active(&documents, options.profile.as_deref(), notes)?;
+    let environment = Environment::of(&documents);
+    let all = sections(&documents, notes)?;
+    let instances: BTreeSet<_> = all
+        .iter()
+        .flat_map(|one| one.instances.keys().copied())
+        .collect();
+    let configs: BTreeSet<_> = all
+        .iter()
+        .flat_map(|one| one.configs.keys().copied())
+        .collect();
+    let route = options.route.as_deref();
+    let route = route.filter(|name| instances.contains(name) || configs.contains(name));
+    let reads_configs = route.map_or(instances.is_empty(), |name| !instances.contains(name));
+    let count = instances.len().max(configs.len());
+    if count > MAX_INSTANCES {
+        return Err(format!("expected at most {MAX_INSTANCES} instances, found {count}").into());
+    }
+    let (mut found, mut passive) = (BTreeMap::<String, Found>::new(), Vec::new());
+    for (module, sections) in MODULES.iter().zip(&all) {
+        let (place, roots) = if reads_configs {
+            ("configs", &sections.configs)
+        } else {
+            ("instances", &sections.instances)
+        };
+        let mut used = BTreeSet::new();
+        for (name, section) in roots
+            .iter()
+            .filter(|(name, _)| route.is_none_or(|route| route == **name))
+        {
+            let path = format!("resilience4j.{}.{place}.{name}", module.name);
+            let bases = sections.bases(name, section, &environment)?;
+            let inherited = bases.iter().map(|base| &sections.configs[base]);
+            let chain = std::iter::once(section).chain(inherited).collect();
+            let settings = Settings {
+                path,
+                sections: chain,
+                environment: &environment,
+                notes,
+            };
+            passive.extend(check_keys(module, section, notes));
+            (module.read)(&settings, found.entry((*name).to_owned()).or_default());
+            used.extend(bases);
+        }
+        for (name, config) in &sections.configs {
+            if used.contains(name) {
+                passive.extend(check_keys(module, config, notes));
+            } else if !reads_configs && route.is_none() {
+                let path = format!("resilience4j.{}.configs.{name}", module.name);
+                notes.add(
+                    &path,
+                    "no instance inherits this config; choose it with --route",
+                );
+            }
+        }
+    }
+    // These come last, so that they cannot displace a note about a policy.
+    for name in passive {
+        notes.add(name, "not needed for the simulation");
+    }
+    Ok(found)
+}
+
+/// Sorts the properties into the sections of each of [`MODULES`]. Later properties override earlier ones.
+fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'a>; 6], String> {
+    let mut all: [Sections<'a>; 6] = Default::default();
+    let module = |name: &str| {
+        MODULES
+            .iter()
+            .position(|module| module.name == relaxed(name))
+    };
+    let is_root = |name: &str| relaxed(name) == "resilience4j";
+    let is_place =
+        |name: &str| matches!(relaxed(name).as_str(), "instances" | "backends" | "configs");
+    let mut misplaced = None;
+    for (name, value) in documents.iter().copied().flatten() {
+        let elements = spring::elements(name);
+        let is_rooted = elements.first().is_some_and(|first| is_root(first));
+        // A fragment may start at the module.
+        let own = match elements[usize::from(is_rooted)..] {
+            [first, place, instance, ref key @ ..] if is_place(place) => {
+                module(first).map(|module| (module, place, instance, key))
+            }
+            _ => None,
+        };
+        if let Some((module, place, instance, key)) = own {
+            let Sections { instances, configs } = &mut all[module];
+            let sections = if relaxed(place) == "configs" {
+                configs
+            } else {
+                instances
+            };
+            let section = sections.entry(instance).or_default();
+            if !key.is_empty() || !value.is_empty() {
+                section.insert(relaxed(&key.join(".")), (name.as_str(), value.as_str()));
+            }
+        } else if is_rooted && !value.is_empty() {
+            notes.add(name, "not understood");
+        } else if elements
+            .windows(3)
+            .any(|part| is_root(part[0]) && is_place(part[2]))
+            && !is_rooted
+        {
+            notes.add(
+                name,
+                "not imported; Spring Boot reads resilience4j only at the top level",
+            );
+            misplaced = Some(name);
+        }
+    }
+    let is_empty = all
+        .iter()
+        .all(|one| one.instances.is_empty() && one.configs.is_empty());
+    match misplaced.filter(|_| is_empty) {
+        Some(name) => Err(format!(
+            "expected resilience4j at the top level, found {}",
+            shorten(name)
+        )),
+        None => Ok(all),
+    }
+}
+
+impl<'a> Sections<'a> {
+    /// The configs that a section inherits from, nearest first: its `baseConfig`, or else `default`.
+    fn bases(
+        &self,
+        name: &str,
+        section: &Section<'a>,
+        environment: &Environment<'_>,
+    ) -> Result<Vec<&'a str>, String> {
+        let (mut bases, mut section) = (Vec::new(), section);
+        while bases.len() < MAX_INHERITANCE {
+            let reference = section
+                .get("baseconfig")
+                .filter(|(_, value)| !value.is_empty());
+            let wanted = match reference {
+                Some((_, value)) => environment.resolve(value).unwrap_or_default(),
+                None => "default".to_owned(),
+            };
+            match (self.configs.get_key_value(wanted.as_str()), reference) {
+                (Some(_), None) if bases.contains(&"default") => return Ok(bases),
+                (Some((base, config)), _) => {
+                    bases.push(*base);
+                    section = config;
+                }
+                (None, None) => return Ok(bases),
+                (None, Some((key, value))) => {
+                    let value = shorten(value);
+                    return Err(format!(
+                        "{key}: expected a name under configs, found \"{value}\"; add that config to the file"
+                    ));
+                }
+            }
+        }
+        let name = shorten(name);
+        Err(format!(
+            "{name}: expected at most {MAX_INHERITANCE} baseConfig references, found a cycle or a longer chain"
+        ))
+    }
+}
+
+/// Reports the unknown keys of a section, and returns the names of its [`PASSIVE`] properties.
+fn check_keys<'a>(module: &Module, section: &Section<'a>, notes: &Notes) -> Vec<&'a str> {
+    let mut passive = Vec::new();
+    for (key, (name, _)) in section {
+        let is_in = |keys: &str| keys.split(' ').any(|known| known.eq_ignore_ascii_case(key));
+        if is_in(PASSIVE) {
+            passive.push(*name);
+        } else if key != "baseconfig" && !is_in(module.keys) {
+            notes.add(name, "not understood");
+        }
+    }
+    passive
+}

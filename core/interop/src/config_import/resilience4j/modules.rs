@@ -1,0 +1,279 @@
+//! The resilience4j modules as call policies. An omitted setting has the module's default.
+
+use netsplit_base::params::{Rate, Share};
+use netsplit_base::time::Span;
+
+use super::exceptions;
+use super::settings::Settings;
+use super::spring::relaxed;
+use crate::config_import::backoff::{Backoff, UNLIMITED};
+use crate::config_import::fields::Found;
+
+/// A module, such as `resilience4j.retry`.
+pub(super) struct Module {
+    /// The relaxed name.
+    pub(super) name: &'static str,
+    /// The keys that `read` applies or reports, separated by spaces.
+    pub(super) keys: &'static str,
+    pub(super) read: fn(&Settings<'_>, &mut Found),
+}
+
+pub(super) const MODULES: [Module; 6] = [
+    Module {
+        name: "circuitbreaker",
+        keys: "slidingWindowType slidingWindowSize minimumNumberOfCalls failureRateThreshold slowCallRateThreshold \
+               slowCallDurationThreshold waitDurationInOpenState permittedNumberOfCallsInHalfOpenState \
+               ringBufferSizeInClosedState ringBufferSizeInHalfOpenState enableExponentialBackoff exponentialBackoffMultiplier \
+               exponentialMaxWaitDurationInOpenState recordExceptions ignoreExceptions recordFailurePredicate \
+               recordResultPredicate ignoreExceptionPredicate maxWaitDurationInHalfOpenState",
+        read: breaker,
+    },
+    Module {
+        name: "retry",
+        keys: "maxAttempts maxRetryAttempts waitDuration enableExponentialBackoff exponentialBackoffMultiplier \
+               exponentialMaxWaitDuration enableRandomizedWait randomizedWaitFactor retryExceptions ignoreExceptions \
+               retryExceptionPredicate resultPredicate intervalBiFunction",
+        read: retry,
+    },
+    Module {
+        name: "ratelimiter",
+        keys: "limitForPeriod limitRefreshPeriod timeoutDuration",
+        read: rate_limiter,
+    },
+    Module {
+        name: "timelimiter",
+        keys: "timeoutDuration cancelRunningFuture",
+        read: time_limiter,
+    },
+    Module {
+        name: "bulkhead",
+        keys: "maxConcurrentCalls maxWaitDuration",
+        read: bulkhead,
+    },
+    Module {
+        name: "threadpoolbulkhead",
+        keys: "maxThreadPoolSize coreThreadPoolSize queueCapacity",
+        read: thread_pool,
+    },
+];
+
+const SECOND: Span = Span::from_millis(1000);
+const MULTIPLIER: &str = "exponentialBackoffMultiplier";
+
+fn breaker(settings: &Settings<'_>, call: &mut Found) {
+    let threshold = settings
+        .percent("failureRateThreshold")
+        .unwrap_or(Share(0.5));
+    breaker_window(settings, threshold, call);
+    let open = settings.duration("waitDurationInOpenState");
+    call.set("breaker.open", Some(open.unwrap_or(SECOND * 60)));
+    if settings.flag("enableExponentialBackoff") == Some(true) {
+        call.set("breaker.growth", settings.number(MULTIPLIER).or(Some(1.5)));
+        call.set(
+            "breaker.longest",
+            settings.duration("exponentialMaxWaitDurationInOpenState"),
+        );
+    }
+    let probes = settings.count("permittedNumberOfCallsInHalfOpenState");
+    let probes = probes.or_else(|| settings.count("ringBufferSizeInHalfOpenState"));
+    let probes = probes.unwrap_or(10).max(1);
+    // The tolerance keeps 28 % of 25 probes at 7.
+    let failed = ((f64::from(probes) * threshold.0 - 1e-9).ceil() as u32).clamp(1, probes);
+    call.set("breaker.probes", Some(probes));
+    call.set("breaker.successes", Some(probes - failed + 1));
+    call.set("breaker.failed_probes", Some(failed));
+    let filters = [
+        "recordExceptions",
+        "ignoreExceptions",
+        "recordFailurePredicate",
+        "recordResultPredicate",
+        "ignoreExceptionPredicate",
+    ];
+    settings.reject(
+        &filters,
+        "not imported; the simulated breaker does not filter failures",
+    );
+    let half_open = "maxWaitDurationInHalfOpenState";
+    if settings.duration(half_open) > Some(Span::ZERO) {
+        settings.note(
+            half_open,
+            "not imported; the simulated breaker waits for its probes",
+        );
+    }
+}
+
+fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut Found) {
+    let ring = settings.count("ringBufferSizeInClosedState");
+    let size = settings.count("slidingWindowSize").or(ring).unwrap_or(100);
+    let minimum = settings
+        .count("minimumNumberOfCalls")
+        .or(ring)
+        .unwrap_or(100);
+    let is_timed = settings.parse("slidingWindowType", "COUNT_BASED or TIME_BASED", |text| {
+        let text = relaxed(text);
+        (text == "timebased" || text == "countbased").then_some(text == "timebased")
+    });
+    let is_timed = is_timed == Some(true);
+    let slow = settings.duration("slowCallDurationThreshold");
+    let slow_rate = settings.percent("slowCallRateThreshold");
+    if slow.is_some() || slow_rate.is_some() {
+        call.set("breaker.slow", slow.or(Some(SECOND * 60)));
+        call.set("breaker.rate.slow", slow_rate.or(Some(Share(1.0))));
+    } else if !is_timed && minimum >= size && threshold.0 == 1.0 {
+        // A full window of failures is a run of consecutive failures.
+        return call.set("breaker.failures", Some(size));
+    }
+    call.set("breaker.rate.failures", Some(threshold));
+    if is_timed {
+        call.set("breaker.rate.minimum", Some(minimum));
+        call.set("breaker.rate.window", Some(SECOND * u64::from(size)));
+    } else {
+        call.set("breaker.rate.minimum", Some(minimum.min(size)));
+        call.set("breaker.rate.calls", Some(size));
+    }
+}
+
+fn retry(settings: &Settings<'_>, call: &mut Found) {
+    let attempts = settings
+        .count("maxAttempts")
+        .or_else(|| settings.count("maxRetryAttempts"));
+    call.set("retry.attempts", attempts.or(Some(3)));
+    call.set("retry.retry_after", Some(false));
+    exceptions::retry_on(settings, call);
+    let classes = [
+        "retryExceptionPredicate",
+        "resultPredicate",
+        "intervalBiFunction",
+    ];
+    settings.reject(&classes, "not imported; a Java class cannot be evaluated");
+    backoff(settings).apply(call);
+}
+
+/// The Spring Boot starter uses some settings only in combination with others.
+fn backoff(settings: &Settings<'_>) -> Backoff {
+    const CAP: &str = "exponentialMaxWaitDuration";
+    const SPREAD: &str = "randomizedWaitFactor";
+    let switches = ["enableExponentialBackoff", "enableRandomizedWait"];
+    let [grows, is_random] = switches.map(|key| settings.flag(key) == Some(true));
+    let mut backoff = Backoff {
+        first: SECOND.scaled(0.5),
+        factor: 1.0,
+        cap: None,
+        spread: 0.0,
+    };
+    let Some(first) = settings.duration("waitDuration") else {
+        if grows || is_random {
+            settings.reject(&switches, "has no effect without waitDuration");
+        }
+        return backoff;
+    };
+    backoff.first = first;
+    let (factor, mut spread) = (settings.number(MULTIPLIER), settings.number(SPREAD));
+    if !grows {
+        settings.reject(
+            &[MULTIPLIER, CAP],
+            "has no effect without enableExponentialBackoff",
+        );
+    } else if factor.is_none() {
+        settings.reject(
+            &[CAP, SPREAD],
+            "has no effect without exponentialBackoffMultiplier",
+        );
+        (backoff.factor, spread) = (1.5, None);
+    } else if is_random && spread.is_none() {
+        settings.reject(&[CAP], "has no effect without randomizedWaitFactor");
+    } else {
+        backoff.cap = settings.duration(CAP);
+    }
+    backoff.factor = factor.filter(|_| grows).unwrap_or(backoff.factor);
+    if is_random {
+        backoff.spread = spread.unwrap_or(0.5);
+    } else {
+        settings.reject(&[SPREAD], "has no effect without enableRandomizedWait");
+    }
+    let (jitter, _, simulated) = backoff.jitter();
+    if (simulated - backoff.spread).abs() > 0.02 {
+        let (own, simulated) = (backoff.spread * 100.0, simulated * 100.0);
+        let problem = format!(
+            "±{own:.0}% is approximated by {jitter} jitter, ±{simulated:.0}% around the same mean"
+        );
+        settings.note(SPREAD, &problem);
+    }
+    backoff
+}
+
+fn rate_limiter(settings: &Settings<'_>, call: &mut Found) {
+    let limit = settings.count("limitForPeriod").unwrap_or(50);
+    let period = settings.duration("limitRefreshPeriod");
+    let Some(period) = period.filter(|period| *period > Span::ZERO) else {
+        let problem = "not set, and the resilience4j default of 500 ns is effectively no limit";
+        return settings.note("limitRefreshPeriod", problem);
+    };
+    let wait = settings.duration("timeoutDuration").unwrap_or(SECOND * 5);
+    if wait == Span::ZERO {
+        call.set("limit.by", Some("fixed-window"));
+        call.set("limit.limit", Some(limit));
+        call.set("limit.window", Some(period));
+    } else {
+        // A simulated window cannot make calls wait.
+        let rate = Rate(f64::from(limit) / period.as_secs());
+        call.set("limit.by", Some("token-bucket"));
+        call.set("limit.rate", Some(rate.to_string().as_str()));
+        call.set("limit.burst", Some(limit));
+        call.set("limit.wait", Some(wait));
+    }
+}
+
+fn time_limiter(settings: &Settings<'_>, call: &mut Found) {
+    call.set(
+        "timeout",
+        settings.duration("timeoutDuration").or(Some(SECOND)),
+    );
+    call.set(
+        "cancel",
+        settings.flag("cancelRunningFuture").or(Some(true)),
+    );
+}
+
+fn bulkhead(settings: &Settings<'_>, call: &mut Found) {
+    /// The longest queue that a scenario allows; resilience4j has no limit.
+    const UNBOUNDED: u32 = 1_000_000;
+    let wait = settings
+        .duration("maxWaitDuration")
+        .filter(|wait| *wait > Span::ZERO);
+    call.set(
+        "bulkhead.permits",
+        settings.count("maxConcurrentCalls").or(Some(25)),
+    );
+    call.set("bulkhead.queue", Some(wait.map_or(0, |_| UNBOUNDED)));
+    call.set("bulkhead.wait", wait);
+}
+
+fn thread_pool(settings: &Settings<'_>, call: &mut Found) {
+    const THREADS: &str = "maxThreadPoolSize";
+    if call.0.get("bulkhead").is_some() {
+        let problem = "not imported; the semaphore bulkhead of the same name is used";
+        return settings.notes.add(&settings.path, problem);
+    }
+    let Some(threads) = settings.count(THREADS) else {
+        return settings.note(
+            THREADS,
+            "not set, and the default depends on the machine; no bulkhead is imported",
+        );
+    };
+    if settings
+        .count("coreThreadPoolSize")
+        .is_some_and(|core| core < threads)
+    {
+        settings.note(
+            "coreThreadPoolSize",
+            "not imported; all maxThreadPoolSize threads are used before calls queue",
+        );
+    }
+    call.set("bulkhead.permits", Some(threads));
+    call.set(
+        "bulkhead.queue",
+        settings.count("queueCapacity").or(Some(100)),
+    );
+    call.set("bulkhead.wait", Some(UNLIMITED));
+}

@@ -1,0 +1,158 @@
+//! Selects the documents of the active Spring profiles.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::params::shorten;
+
+use super::spring::{Document, Environment, relaxed};
+use crate::config_import::fields::Notes;
+use crate::input::Refusal;
+
+const CONDITION: &str = "spring.config.activate.on-profile";
+
+/// The documents that apply, in file order. Without a choice, the file's own `spring.profiles.active` decides.
+pub(super) fn active<'a>(
+    documents: &'a [Document],
+    chosen: Option<&str>,
+    notes: &Notes,
+) -> Result<Vec<&'a Document>, Refusal> {
+    let unconditional = documents.iter().filter(|one| condition(one).is_none());
+    let base = Environment::of(&unconditional.collect::<Vec<_>>());
+    let setting = |name: &str| base.resolve(base.get(name)?);
+    let offered: BTreeSet<_> = documents
+        .iter()
+        .filter_map(condition)
+        .flat_map(names)
+        .collect();
+    let choices = || offered.iter().copied().map(shorten).collect();
+    let is_known = |name: &str| {
+        name == "default" || offered.contains(name) || base.get(&group(name)).is_some()
+    };
+    if let Some(name) = chosen
+        .into_iter()
+        .flat_map(names)
+        .find(|name| !is_known(name))
+    {
+        let problem = format!(
+            "expected a profile of this file, found \"{}\"",
+            shorten(name)
+        );
+        return Err(if offered.is_empty() {
+            format!("{problem}; the file has no profiles").into()
+        } else {
+            Refusal::ambiguous(problem, "profile", choices())
+        });
+    }
+    let list = chosen
+        .map(str::to_owned)
+        .or_else(|| setting("spring.profiles.active"));
+    let list = list.or_else(|| setting("spring.profiles.default"));
+    let list = list.unwrap_or_else(|| "default".to_owned());
+    let implied = names(&list).filter_map(|name| setting(&group(name)));
+    let implied: Vec<_> = implied.chain(setting("spring.profiles.include")).collect();
+    let profiles = implied
+        .iter()
+        .chain([&list])
+        .flat_map(|list| names(list))
+        .collect();
+
+    let (mut selected, mut skipped) = (Vec::new(), Vec::new());
+    for document in documents {
+        match condition(document) {
+            Some(expression) if !is_active(expression, &profiles)? => {
+                skipped.extend(has_policies(document).then_some((expression, document)));
+            }
+            _ => selected.push(document),
+        }
+    }
+    if !skipped.is_empty() && !selected.iter().copied().any(has_policies) {
+        if let ([(expression, only)], None) = (&skipped[..], chosen) {
+            let problem = format!(
+                "read {}, the only profile with policies",
+                shorten(expression)
+            );
+            notes.add(CONDITION, &problem);
+            selected.push(*only);
+            return Ok(selected);
+        }
+        let problem = "expected resilience4j settings, found them only in inactive profiles";
+        return Err(Refusal::ambiguous(problem.to_owned(), "profile", choices()));
+    }
+    for (expression, _) in skipped.iter().filter(|_| chosen.is_none()) {
+        let problem = format!(
+            "{} is not active; choose it with --profile",
+            shorten(expression)
+        );
+        notes.add(CONDITION, &problem);
+    }
+    Ok(selected)
+}
+
+fn group(profile: &str) -> String {
+    format!("spring.profiles.group.{profile}")
+}
+
+fn has_policies(document: &Document) -> bool {
+    document
+        .iter()
+        .any(|(name, _)| relaxed(name).starts_with("resilience4j"))
+}
+
+/// The profile expression of a document. Before Spring Boot 2.4 its key was `spring.profiles`.
+fn condition(document: &Document) -> Option<&str> {
+    let keys = ["spring.config.activate.onprofile", "spring.profiles"];
+    let found = document
+        .iter()
+        .find(|(name, _)| keys.contains(&relaxed(name).as_str()));
+    found
+        .map(|(_, value)| value.as_str())
+        .filter(|value| !value.is_empty())
+}
+
+fn names(expression: &str) -> impl Iterator<Item = &str> {
+    let names = expression
+        .split([',', '|', '&', '!', '(', ')'])
+        .map(str::trim);
+    names.filter(|name| !name.is_empty())
+}
+
+/// Evaluates a profile expression such as `prod & (eu | us)`.
+fn is_active(expression: &str, profiles: &BTreeSet<&str>) -> Result<bool, String> {
+    const MAX_LENGTH: usize = 200;
+    if expression.len() > MAX_LENGTH {
+        let found = expression.len();
+        return Err(format!(
+            "{CONDITION}: expected at most {MAX_LENGTH} bytes, found {found}"
+        ));
+    }
+    Ok(evaluate(expression, profiles))
+}
+
+fn evaluate(expression: &str, profiles: &BTreeSet<&str>) -> bool {
+    let expression = expression.trim();
+    for operator in [',', '|', '&'] {
+        let mut depth = 0;
+        let split = expression.split_once(|c| {
+            depth += i32::from(c == '(') - i32::from(c == ')');
+            depth == 0 && c == operator
+        });
+        if let Some((left, right)) = split {
+            let (left, right) = (evaluate(left, profiles), evaluate(right, profiles));
+            return if operator == '&' {
+                left && right
+            } else {
+                left || right
+            };
+        }
+    }
+    if let Some(negated) = expression.strip_prefix('!') {
+        return !evaluate(negated, profiles);
+    }
+    match expression
+        .strip_prefix('(')
+        .and_then(|rest| rest.strip_suffix(')'))
+    {
+        Some(inner) => evaluate(inner, profiles),
+        None => profiles.contains(expression),
+    }
+}

@@ -1,0 +1,89 @@
+//! The typed settings of one instance, including those that it inherits.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Share, shorten};
+use netsplit_base::time::Span;
+
+use super::spring::{self, Environment, relaxed};
+use crate::config_import::fields::Notes;
+
+/// The properties of one instance or shared config: name and value as written, by relaxed key.
+pub(super) type Section<'a> = BTreeMap<String, (&'a str, &'a str)>;
+
+/// An instance, followed by the configs that it inherits from.
+pub(super) struct Settings<'a> {
+    pub(super) path: String,
+    pub(super) sections: Vec<&'a Section<'a>>,
+    pub(super) environment: &'a Environment<'a>,
+    pub(super) notes: &'a Notes,
+}
+
+impl Settings<'_> {
+    fn property(&self, key: &str) -> Option<(&str, &str)> {
+        let key = relaxed(key);
+        let found = self.sections.iter().find_map(|section| section.get(&key));
+        found.copied().filter(|(_, value)| !value.is_empty())
+    }
+
+    /// Reports a problem at the property that sets the key.
+    pub(super) fn note(&self, key: &str, problem: &str) {
+        match self.property(key) {
+            Some((name, _)) => self.notes.add(name, problem),
+            None => self.notes.add(&format!("{}.{key}", self.path), problem),
+        }
+    }
+
+    /// Reports each of the keys that is set.
+    pub(super) fn reject(&self, keys: &[&str], problem: &str) {
+        for key in keys.iter().filter(|key| self.property(key).is_some()) {
+            self.note(key, problem);
+        }
+    }
+
+    pub(super) fn parse<T>(
+        &self,
+        key: &str,
+        expected: &str,
+        parse: impl Fn(&str) -> Option<T>,
+    ) -> Option<T> {
+        let (_, written) = self.property(key)?;
+        let value = self
+            .environment
+            .resolve(written)
+            .and_then(|text| parse(text.trim()));
+        if value.is_none() {
+            let found = shorten(written);
+            self.note(
+                key,
+                &format!("expected {expected}, found \"{found}\"; the default is used"),
+            );
+        }
+        value
+    }
+
+    pub(super) fn count(&self, key: &str) -> Option<u32> {
+        self.parse(key, "a whole number", |text| text.parse().ok())
+    }
+
+    pub(super) fn number(&self, key: &str) -> Option<f64> {
+        let is_valid = |number: &f64| (0.0..1e9).contains(number);
+        self.parse(key, "a number", |text| text.parse().ok().filter(is_valid))
+    }
+
+    pub(super) fn percent(&self, key: &str) -> Option<Share> {
+        self.number(key).map(|percent| Share(percent / 100.0))
+    }
+
+    pub(super) fn duration(&self, key: &str) -> Option<Span> {
+        self.parse(key, "a duration such as 500ms or PT2S", spring::duration)
+    }
+
+    pub(super) fn flag(&self, key: &str) -> Option<bool> {
+        self.parse(key, "true or false", |text| match relaxed(text).as_str() {
+            "true" | "on" | "yes" | "1" => Some(true),
+            "false" | "off" | "no" | "0" => Some(false),
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,220 @@
+//! Spring Boot's property sources: YAML and `.properties` documents, relaxed names, placeholders and durations.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+use serde_json::Value;
+
+use crate::input::yaml;
+
+/// The longest property name, in bytes.
+const MAX_NAME: usize = 300;
+/// The longest value after placeholders are resolved, in bytes.
+const MAX_VALUE: usize = 4096;
+/// The most placeholders in one value, including those in the values that it refers to.
+const MAX_PLACEHOLDERS: u32 = 16;
+
+/// Names and values in file order. A list is one value with commas, which Spring binds in the same way.
+pub(super) type Document = Vec<(String, String)>;
+
+/// The documents of a YAML or `.properties` file.
+pub(super) fn documents(text: &str) -> Result<Vec<Document>, String> {
+    if text.lines().any(is_assignment) {
+        return properties(text);
+    }
+    let flat = |value: &Value| -> Result<Document, String> {
+        let mut document = Document::new();
+        flatten("", value, &mut document)?;
+        Ok(document)
+    };
+    yaml::read(text)?.iter().map(flat).collect()
+}
+
+/// Whether a line is `name=value`, which cannot start a line of a YAML mapping.
+fn is_assignment(line: &str) -> bool {
+    let is_name = |c: char| c.is_alphanumeric() || "._-[]".contains(c);
+    line.split_once('=').is_some_and(|(name, _)| {
+        name.starts_with(char::is_alphabetic) && name.trim_end().chars().all(is_name)
+    })
+}
+
+fn check_length(name: &str) -> Result<(), String> {
+    if name.len() <= MAX_NAME {
+        return Ok(());
+    }
+    let name = shorten(name);
+    Err(format!(
+        "expected a property name of at most {MAX_NAME} bytes, found \"{name}\""
+    ))
+}
+
+fn flatten(name: &str, value: &Value, document: &mut Document) -> Result<(), String> {
+    check_length(name)?;
+    let text = |value: &Value| match value {
+        Value::String(text) => text.clone(),
+        Value::Null => String::new(),
+        other => other.to_string(),
+    };
+    match value {
+        Value::Object(map) if !map.is_empty() => {
+            let dot = if name.is_empty() { "" } else { "." };
+            for (key, inner) in map {
+                flatten(&format!("{name}{dot}{key}"), inner, document)?;
+            }
+        }
+        Value::Object(_) => document.push((name.to_owned(), String::new())),
+        Value::Array(items) => {
+            let items: Vec<_> = items.iter().map(text).collect();
+            document.push((name.to_owned(), items.join(",")));
+        }
+        scalar => document.push((name.to_owned(), text(scalar))),
+    }
+    Ok(())
+}
+
+fn properties(text: &str) -> Result<Vec<Document>, String> {
+    let (mut documents, mut document) = (Vec::new(), Document::new());
+    let mut lists: BTreeMap<String, usize> = BTreeMap::new();
+    let mut lines = text.lines().map(str::trim);
+    while let Some(first) = lines.next() {
+        if matches!(first, "#---" | "!---") {
+            documents.push(std::mem::take(&mut document));
+            lists.clear();
+        }
+        if first.is_empty() || first.starts_with(['#', '!']) {
+            continue;
+        }
+        let (mut line, mut last) = (first.to_owned(), first);
+        while (last.len() - last.trim_end_matches('\\').len()) % 2 == 1 {
+            line.pop();
+            last = lines.next().unwrap_or_default();
+            line += last;
+        }
+        let (name, value) = line.split_at(line.find(['=', ':', ' ', '\t']).unwrap_or(line.len()));
+        check_length(name)?;
+        let value = value.trim_start();
+        let value = value
+            .strip_prefix(['=', ':'])
+            .unwrap_or(value)
+            .trim()
+            .replace("\\:", ":");
+        let item = name
+            .strip_suffix(']')
+            .and_then(|name| name.rsplit_once('['));
+        match item.filter(|(_, index)| index.parse::<u32>().is_ok()) {
+            Some((list, _)) if lists.contains_key(list) => {
+                document[lists[list]].1.extend([",", &value]);
+            }
+            Some((list, _)) => {
+                lists.insert(list.to_owned(), document.len());
+                document.push((list.to_owned(), value));
+            }
+            // The spelling for environment variables.
+            None if name.starts_with("RESILIENCE4J_") => {
+                document.push((name.replace('_', ".").to_lowercase(), value));
+            }
+            None => document.push((name.to_owned(), value)),
+        }
+    }
+    documents.push(document);
+    Ok(documents)
+}
+
+/// The form in which Spring compares names and enum constants.
+pub(super) fn relaxed(name: &str) -> String {
+    name.replace(['-', '_'], "").to_lowercase()
+}
+
+/// The elements of a property name. Brackets protect dots: `instances[a.b]`.
+pub(super) fn elements(mut name: &str) -> Vec<&str> {
+    let mut elements = Vec::new();
+    while !name.is_empty() {
+        let (element, rest) = match name.strip_prefix('[') {
+            Some(inside) => inside.split_once(']').unwrap_or((inside, "")),
+            None => name.split_at(name.find(['.', '[']).unwrap_or(name.len())),
+        };
+        elements.push(element);
+        name = rest.trim_start_matches('.');
+    }
+    elements
+}
+
+/// The values that placeholders can refer to.
+pub(super) struct Environment<'a>(BTreeMap<String, &'a str>);
+
+impl<'a> Environment<'a> {
+    /// Later documents override earlier ones.
+    pub(super) fn of(documents: &[&'a Document]) -> Self {
+        let all = documents.iter().copied().flatten();
+        Self(
+            all.map(|(name, value)| (relaxed(name), value.as_str()))
+                .collect(),
+        )
+    }
+
+    pub(super) fn get(&self, name: &str) -> Option<&'a str> {
+        self.0.get(&relaxed(name)).copied()
+    }
+
+    /// The value with each `${name}` and `${name:default}` replaced, or `None` if the file does not determine it.
+    pub(super) fn resolve(&self, value: &str) -> Option<String> {
+        let mut budget = MAX_PLACEHOLDERS;
+        self.expand(value, &mut budget)
+    }
+
+    fn expand(&self, value: &str, budget: &mut u32) -> Option<String> {
+        if value.len() > MAX_VALUE {
+            return None;
+        }
+        let Some((before, rest)) = value.split_once("${") else {
+            return Some(value.to_owned());
+        };
+        *budget = budget.checked_sub(1)?;
+        let mut depth = 1;
+        let end = rest.find(|c| {
+            depth += i32::from(c == '{') - i32::from(c == '}');
+            depth == 0
+        })?;
+        let inside = &rest[..end];
+        let replacement = match inside.split_once(':') {
+            Some((name, default)) => self.get(name).unwrap_or(default),
+            None => self.get(inside)?,
+        };
+        self.expand(
+            &format!("{before}{replacement}{}", &rest[end + 1..]),
+            budget,
+        )
+    }
+}
+
+/// A duration: milliseconds, a number with a unit (`2m`), or ISO 8601 (`PT1M30S`).
+pub(super) fn duration(text: &str) -> Option<Span> {
+    let text = text.to_ascii_lowercase();
+    let Some(iso) = text.strip_prefix('p') else {
+        return seconds(&text).map(Span::from_secs);
+    };
+    let (days, time) = iso.split_once('t').unwrap_or((iso, ""));
+    let is_valid = (days.is_empty() || days.ends_with('d')) && iso.ends_with(['d', 'h', 'm', 's']);
+    let parts = days
+        .split_inclusive('d')
+        .chain(time.split_inclusive(['h', 'm', 's']));
+    let total: Option<f64> = parts.map(seconds).sum();
+    total.filter(|_| is_valid).map(Span::from_secs)
+}
+
+fn seconds(text: &str) -> Option<f64> {
+    let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let unit = match unit {
+        "ns" => 1e-9,
+        "us" => 1e-6,
+        "" | "ms" => 1e-3,
+        "s" => 1.0,
+        "m" => 60.0,
+        "h" => 3600.0,
+        "d" => 86_400.0,
+        _ => return None,
+    };
+    let seconds = number.parse::<f64>().ok()? * unit;
+    (0.0..1e9).contains(&seconds).then_some(seconds)
+}
