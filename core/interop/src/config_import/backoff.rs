@@ -35,7 +35,8 @@ impl Backoff {
             return call.set("retry.backoff", Some("none"));
         }
         let (jitter, mean, _) = self.jitter();
-        let base = self.first.scaled(1.0 / mean);
+        let micros = (self.first.as_millis() * 1000.0 / mean).round();
+        let base = Span::nearest(micros * 1000.0);
         let uncapped = if self.factor > 1.0 { UNLIMITED } else { base };
         call.set("retry.backoff", Some("exponential"));
         call.set("retry.base", Some(base));

@@ -125,6 +125,25 @@ impl<'a> Interpreter<'a> {
         }
     }
 
+    /// Makes a pipeline of each options object, for a file that defines options but adds them elsewhere.
+    pub(super) fn adopt_options(&mut self) {
+        for options in 0..self.objects.len() {
+            let class = self.objects[options].class;
+            let kind = match class
+                .trim_start_matches("Http")
+                .strip_suffix("StrategyOptions")
+            {
+                Some("Retry") => Kind::Retry,
+                Some("Timeout") => Kind::Timeout,
+                Some("CircuitBreaker") => Kind::CircuitBreaker,
+                Some("Hedging") => Kind::Hedging,
+                _ => continue,
+            };
+            let pipeline = self.pipeline(class, false);
+            self.add(pipeline, class, Strategy { kind, options });
+        }
+    }
+
     /// Evaluates `new`.
     pub(super) fn create(
         &mut self,

@@ -102,13 +102,18 @@ impl<'t, 'a> Parser<'t, 'a> {
             self.descend()?;
             left = match *operator {
                 "is" => Expression::Is(Box::new(left), self.pattern()?),
+                // An unknown value must not hide the assignment.
+                _ if level == 0 => {
+                    let value = parse(std::mem::take(&mut self.rest), self.depth);
+                    Expression::Binary(operator, Box::new(left), Box::new(value))
+                }
                 "?" => {
                     let then = self.binary(0)?;
                     self.eat(":").then_some(())?;
                     Expression::Conditional(Box::new([left, then, self.binary(0)?]))
                 }
                 _ => {
-                    let right = self.binary(if level == 0 { 0 } else { level + 1 })?;
+                    let right = self.binary(level + 1)?;
                     Expression::Binary(operator, Box::new(left), Box::new(right))
                 }
             };

@@ -33,6 +33,8 @@ pub(super) struct Interpreter<'a> {
     pub(super) pipelines: Vec<Pipeline<'a>>,
     /// The number of unknown conditions around the running code.
     pub(super) conditions: usize,
+    /// The addresses in the source of the method names whose calls have run.
+    pub(super) call_sites: BTreeSet<usize>,
     scopes: Vec<Scope<'a>>,
     /// All methods, each with the scope of its class.
     methods: Vec<(&'a Function<'a>, usize)>,
@@ -434,6 +436,7 @@ impl<'a> Interpreter<'a> {
         mut arguments: Arguments<'a>,
         scope: usize,
     ) -> Value<'a> {
+        self.call_sites.insert(step.name.as_ptr().addr());
         if let Value::Closure(function, scope) = member {
             return self.invoke(function, *scope, Some(&arguments));
         }

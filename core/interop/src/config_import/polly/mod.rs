@@ -45,18 +45,11 @@ pub(super) fn is_match(text: &str) -> bool {
             "HttpPolicyExtensions",
             "IAsyncPolicy",
         ];
-        let methods = [
-            "WaitAndRetry",
-            "CircuitBreakerAsync",
-            "RetryAsync",
-            "TimeoutAsync",
-            "BulkheadAsync",
-        ];
-        is_polly |= builders::is_builder_method(name)
-            || types.contains(&name)
-            || methods.iter().any(|method| name.starts_with(method));
+        is_polly |=
+            adds_strategy(name) || types.contains(&name) || name.ends_with("StrategyOptions");
     });
-    is_polly || text.contains("using Polly") || text.contains("Policy.Handle")
+    let markers = ["using Polly", "Policy.Handle", "Policy.Timeout"];
+    is_polly || markers.iter().any(|marker| text.contains(marker))
 }
 
 /// Whether the first thing after any comments is `{` and a quoted key.
@@ -113,7 +106,46 @@ pub(super) fn read(
     let program = syntax::statements(&tokens, 0);
     let mut interpreter = Interpreter::default();
     interpreter.run(&program, &mentions);
+    if interpreter.pipelines.is_empty() {
+        interpreter.adopt_options();
+    }
+    report_skipped(text, &tokens, &interpreter, notes);
     Ok(convert(interpreter, route, notes)?)
+}
+
+/// Reports the first few calls that add a strategy but did not run, such as those in unsupported syntax.
+fn report_skipped(
+    text: &str,
+    tokens: &[tokens::Token<'_>],
+    interpreter: &Interpreter<'_>,
+    notes: &Notes,
+) {
+    let mut skipped = Vec::new();
+    tokens::visit_names(tokens, &mut |name| {
+        if adds_strategy(name) && !interpreter.call_sites.contains(&name.as_ptr().addr()) {
+            skipped.push(name);
+        }
+    });
+    for name in skipped.into_iter().take(5) {
+        let offset = name.as_ptr().addr() - text.as_ptr().addr();
+        let line = text[..offset].matches('\n').count() + 1;
+        let path = format!("{} on line {line}", shorten(name));
+        notes.add(
+            &path,
+            "not imported; the code around it is unreachable or not understood",
+        );
+    }
+}
+
+/// Whether a method name is specific to Polly.
+fn adds_strategy(name: &str) -> bool {
+    let legacy = [
+        "WaitAndRetry",
+        "CircuitBreakerAsync",
+        "AdvancedCircuitBreaker",
+        "BulkheadAsync",
+    ];
+    builders::is_builder_method(name) || legacy.iter().any(|method| name.starts_with(method))
 }
 
 /// Converts the pipelines that are not part of another pipeline. With a route, only its problems are reported.

@@ -91,7 +91,7 @@ fn configured(options: &mut Options<'_, '_>, count: u32) -> Option<Backoff> {
     let has_jitter = options.flag("UseJitter", options.has_http_defaults) == Some(true);
     let (growth, first) = (growth?, delay?);
     let spread = if has_jitter { 0.25 } else { 0.0 };
-    let capped = |delay: Span| delay.min(cap.unwrap_or(UNLIMITED));
+    let capped = |delay: Span| delay.min(cap.unwrap_or(delay));
     Some(match growth {
         "Constant" => Backoff {
             first: capped(first),
@@ -153,6 +153,12 @@ fn generated<'a>(
 
 /// The exponential backoff that produces the delays, or else an approximation, which is reported.
 fn fit(options: &mut Options<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
+    if delays.first() > Some(&UNLIMITED) {
+        options.note(
+            name,
+            "reduced to the simulation's maximum delay of one hour",
+        );
+    }
     let seconds: Vec<_> = delays
         .iter()
         .map(|delay| (*delay).min(UNLIMITED).as_secs())

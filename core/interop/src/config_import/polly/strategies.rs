@@ -52,7 +52,9 @@ pub(super) fn policies<'a>(
             ));
             continue;
         }
-        let encloses_retries = inner.contains(&Kind::Retry) || inner.contains(&Kind::Hedging);
+        let encloses_retries = label == "TotalRequestTimeout"
+            || inner.contains(&Kind::Retry)
+            || inner.contains(&Kind::Hedging);
         if let Some(problem) = misplaced(kind, inner) {
             problems.push((path.clone(), problem.to_owned()));
         }
@@ -174,12 +176,17 @@ fn hedging(options: &mut Options<'_, '_>, call: &mut Found) {
             "the simulation sends at most one hedged attempt",
         );
     }
+    let Some(delay) = options.time("Delay", Some(2.0)) else {
+        return;
+    };
+    if delay > UNLIMITED {
+        return options.note(
+            "Delay",
+            "not imported; hedging only after a failure cannot be simulated",
+        );
+    }
     // A delay of zero sends all attempts at once; a scenario's shortest delay is 10 µs.
-    let delay = options.time("Delay", Some(2.0));
-    call.set(
-        "hedge.after",
-        delay.map(|delay| delay.max(Span::from_nanos(10_000))),
-    );
+    call.set("hedge.after", Some(delay.max(Span::from_nanos(10_000))));
     call.set("hedge.budget", Some(Share(1.0)));
 }
 

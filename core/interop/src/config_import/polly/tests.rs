@@ -161,3 +161,28 @@ fn excessive_or_truncated_code_is_refused() {
         assert!(import(&CLIENT[..end], Format::Polly).is_err());
     }
 }
+
+#[test]
+fn nothing_is_dropped_or_replaced_silently() {
+    let (call, notes) = only(
+        "services.AddHttpClient(\"a\").AddStandardHedgingHandler().Configure(o => {
+            o.Hedging.Delay = Timeout.InfiniteTimeSpan;
+            o.Endpoint.Timeout.Timeout = limit ?? throw new Exception();
+        });
+        var b = from x in xs select x.AddRetry(new());",
+    );
+    assert_values(
+        &call,
+        &json!({ "/deadline": "30s", "/hedge": null, "/timeout": null }),
+    );
+    for part in ["AddRetry on line 5", "Hedging.Delay", "Timeout.Timeout"] {
+        assert!(
+            notes.iter().any(|note| note.contains(part)),
+            "{part}: {notes:?}"
+        );
+    }
+    let (call, notes) =
+        only("var o = new RetryStrategyOptions { Delay = TimeSpan.FromHours(24) };");
+    assert_values(&call, &json!({ "/retry/attempts": 4, "/retry/base": null }));
+    assert!(notes[0].contains("retry.base"), "{notes:?}");
+}

@@ -13,7 +13,7 @@ pub(super) fn retry_on(settings: &Settings<'_>, call: &mut Found) {
     let ignored = listed(settings, "ignoreExceptions").unwrap_or_default();
     let mut retried = retried.unwrap_or_else(|| Failed::WORDS.to_vec());
     if retried.is_empty() {
-        let problem = "no class is known, so retry.on is not set";
+        let problem = "no class stands for a simulated failure, so retry.on is not set";
         return settings.note("retryExceptions", problem);
     }
     retried.retain(|failure| !ignored.contains(failure));
@@ -60,6 +60,7 @@ fn failures(class: &str) -> Option<Vec<&'static str>> {
         | "SocketTimeoutException"
         | "ReadTimeoutException"
         | "HttpTimeoutException" => vec!["timeout"],
+        "NullPointerException" | "IllegalArgumentException" => Vec::new(),
         "CallNotPermittedException" => vec!["breaker open"],
         "BulkheadFullException" => vec!["bulkhead full"],
         "HttpClientErrorException" | "FeignClientException" => responses(400..500),
