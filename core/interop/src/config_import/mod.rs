@@ -2,6 +2,7 @@
 //!
 //! The input is a whole file or a fragment, such as a single `retry_policy`. Each unsupported setting is reported with its path.
 
+mod backoff;
 mod envoy;
 mod fields;
 mod grpc;
@@ -12,6 +13,7 @@ mod notes;
 mod polly;
 mod proxy;
 mod resilience4j;
+mod statuses;
 #[cfg(test)]
 mod tests;
 
