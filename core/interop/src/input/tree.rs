@@ -8,7 +8,7 @@ use std::rc::Rc;
 use netsplit_base::params::shorten;
 use serde_json::Value;
 use yaml_rust2::parser::{Event, Parser, Tag};
-use yaml_rust2::scanner::{Marker, TScalarStyle};
+use yaml_rust2::scanner::{Marker, ScanError, TScalarStyle};
 
 /// Maximum nesting of lists and maps, with aliases expanded.
 pub(super) const MAX_DEPTH: usize = 60;
@@ -136,15 +136,47 @@ pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
     let mut parser = Parser::new_from_str(text.trim_start_matches('\u{feff}'));
     let mut builder = Builder::default();
     loop {
-        let (event, marker) = parser.next_token().map_err(|error| {
-            let position = Position::from(*error.marker());
-            format!("invalid YAML: {} at {position}", error.info())
-        })?;
+        let (event, marker) = parser
+            .next_token()
+            .map_err(|error| syntax_error(text, &error))?;
         if event == Event::StreamEnd {
             return Ok(builder.documents);
         }
         builder.accept(event, marker.into())?;
     }
+}
+
+/// Describes an error of the parser, which reports some invisible characters at a neighbouring line or not by name.
+fn syntax_error(text: &str, error: &ScanError) -> String {
+    let reported = Position::from(*error.marker());
+    let culprit = |(index, line): (usize, &str)| {
+        let rest = line.trim_start_matches(' ');
+        let (offset, cause) = if rest.starts_with("```") {
+            (
+                line.len() - rest.len(),
+                "expected a key or a value, found a Markdown code fence",
+            )
+        } else if rest.starts_with('\t') && error.info().contains("tab") {
+            (
+                line.len() - rest.len(),
+                "expected spaces as indentation, found a tab",
+            )
+        } else {
+            (
+                line.find(":\u{a0}")? + 1,
+                "expected a space after the colon, found a no-break space",
+            )
+        };
+        let (line, column) = (index + 1, line[..offset].chars().count() + 1);
+        Some((cause, Position { line, column }))
+    };
+    let mut nearby = text
+        .lines()
+        .enumerate()
+        .skip(reported.line.saturating_sub(2))
+        .take(3);
+    let (cause, position) = nearby.find_map(culprit).unwrap_or((error.info(), reported));
+    format!("invalid YAML: {cause} at {position}")
 }
 
 impl Builder {

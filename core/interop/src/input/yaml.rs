@@ -175,6 +175,8 @@ mod tests {
             ),
             ("a: &a [*a]", "recursive alias at line 1, column 8"),
             ("a:\n  <<: 1", "expected a map to merge"),
+            ("```yaml\na: 1\n```", "code fence at line 1, column 1"),
+            ("a:\u{a0}1\nb: 2", "no-break space at line 1, column 3"),
             ("a: b: c", "at line 1, column 5"),
             (&expanding, "at most 100000 values"),
             (&deep_alias, "at most 60 levels"),
