@@ -37,11 +37,7 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
                 use_pool(&mut settings, &prefix);
             }
             if let Some(before) = document.get(&prefix) {
-                let is_set = |key: &str| {
-                    let path = format!("{prefix}.{key}");
-                    settings.iter().any(|(set, _)| *set == path)
-                };
-                kept = unchanged("", before, &is_set);
+                kept = unchanged(&prefix, before, &settings);
             }
             change(&mut document, &settings)?;
             netsplit_core::experiment::plan(&document)?;
@@ -77,18 +73,18 @@ fn use_pool(settings: &mut Vec<(String, String)>, prefix: &str) {
     settings.retain(|(path, _)| !path.starts_with(&bulkhead));
 }
 
-/// The paths of the values in a group that the import does not set.
-fn unchanged(prefix: &str, group: &Value, is_set: &dyn Fn(&str) -> bool) -> Vec<String> {
-    let mut paths = Vec::new();
+/// The values of the group at `prefix` that no setting changes, by their paths within the group.
+fn unchanged(prefix: &str, group: &Value, settings: &[(String, String)]) -> Vec<String> {
+    let mut kept = Vec::new();
     for (key, value) in group.as_object().into_iter().flatten() {
-        let path = format!("{prefix}{key}");
-        match value {
-            _ if is_set(&path) => {}
-            Value::Object(map) if !map.is_empty() => {
-                paths.extend(unchanged(&format!("{path}."), value, is_set));
-            }
-            _ => paths.push(path),
+        let path = format!("{prefix}.{key}");
+        let inside = format!("{path}.");
+        if settings.iter().any(|(set, _)| set.starts_with(&inside)) {
+            let inner = unchanged(&path, value, settings);
+            kept.extend(inner.iter().map(|inner| format!("{key}.{inner}")));
+        } else if !settings.iter().any(|(set, _)| *set == path) {
+            kept.push(key.clone());
         }
     }
-    paths
+    kept
 }

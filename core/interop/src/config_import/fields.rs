@@ -23,18 +23,6 @@ impl<'a> Fields<'a> {
         Self { left, path, notes }
     }
 
-    /// Entries that nobody has taken.
-    pub(super) fn left(self) -> Vec<(&'a str, &'a Value)> {
-        self.left
-    }
-
-    /// Tells of the entries that nobody has taken.
-    pub(super) fn close(self) {
-        for (key, _) in &self.left {
-            self.note(key, "not understood");
-        }
-    }
-
     pub(super) fn note(&self, key: &str, problem: &str) {
         self.notes.add(&self.path_of(key), problem);
     }
@@ -50,19 +38,6 @@ impl<'a> Fields<'a> {
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
         let place = self.left.iter().position(|(key, _)| is_same(key, name))?;
         Some(self.left.remove(place).1)
-    }
-
-    /// The entries of an object, or of the first one of a list.
-    pub(super) fn inner(&mut self, name: &str) -> Option<Self> {
-        let value = self.take(name)?;
-        let first = value.as_array().and_then(|items| items.first());
-        let path = format!("{}.{name}", self.path);
-        let map = first.unwrap_or(value).as_object();
-        let inner = map.map(|map| Fields::new(map, path.trim_matches('.').to_owned(), self.notes));
-        if inner.is_none() {
-            self.refuse(name, value, "an object");
-        }
-        inner
     }
 
     /// A value that `read` can read.
@@ -85,10 +60,6 @@ impl<'a> Fields<'a> {
         self.note(name, &format!("expected {allowed}, found {found}"));
     }
 
-    pub(super) fn text(&mut self, name: &str) -> Option<&'a str> {
-        self.take(name)?.as_str()
-    }
-
     pub(super) fn flag(&mut self, name: &str) -> Option<bool> {
         self.value(name, "true or false", |value| match value.as_str() {
             Some(text) => text.parse().ok(),
@@ -96,29 +67,8 @@ impl<'a> Fields<'a> {
         })
     }
 
-    pub(super) fn count(&mut self, name: &str) -> Option<u32> {
-        let count = |value: &Value| value.as_u64().and_then(|count| u32::try_from(count).ok());
-        self.value(name, "a whole number", |value| match value.as_str() {
-            Some(text) => text.parse().ok(),
-            None => count(value),
-        })
-    }
-
     pub(super) fn number(&mut self, name: &str) -> Option<f64> {
         self.value(name, "a number", number)
-    }
-
-    /// A time with its unit, or in milliseconds.
-    pub(super) fn time(&mut self, name: &str) -> Option<Span> {
-        self.value(name, "a duration", |value| match value.as_str() {
-            Some(text) => {
-                let text = text.trim_start_matches("PT").replace('S', "s");
-                // Go and Java write 5m.
-                let minutes = text.strip_suffix('m').map(|number| format!("{number}min"));
-                minutes.unwrap_or(text).parse().ok()
-            }
-            None => number(value).map(|millis| Span::from_secs(millis / 1000.0)),
-        })
     }
 
     /// A share in percent: a number, or an object that holds one.
@@ -198,11 +148,6 @@ impl Found {
             here = &mut here[group];
         }
         here[name] = value;
-    }
-
-    /// Takes a policy away.
-    pub(super) fn take(&mut self, name: &str) -> Option<Value> {
-        self.0.as_object_mut()?.remove(name)
     }
 
     /// Failures that are worth another attempt, each once and in the order of their declaration.

@@ -49,6 +49,11 @@ impl Rule {
         }
     }
 
+    /// Whether only subsets have traffic policies, so that the host by itself has nothing to import.
+    pub(super) fn has_only_subsets(&self) -> bool {
+        self.policy.is_none() && !self.subsets.is_empty()
+    }
+
     pub(super) fn subsets(&self) -> impl Iterator<Item = &str> {
         self.subsets.keys().map(String::as_str)
     }

@@ -33,6 +33,7 @@ fn is_istio(document: &Value) -> bool {
     let spec = document.get("spec").unwrap_or(document);
     let is_route = |route: &Value| route["route"].is_array() || route["retries"].is_object();
     has_any(spec, "trafficPolicy connectionPool portLevelSettings")
+        || spec["host"].is_string() && spec["subsets"].is_array()
         || spec["loadBalancer"]["simple"].is_string()
         || spec["outlierDetection"].is_object() && !has_any(spec, "name")
         || is_route(spec)
@@ -210,7 +211,7 @@ impl Mesh {
         for (key, rules) in &self.rules {
             for (namespace, rule) in rules {
                 let routed = routed.get(&(key, namespace));
-                let own = routed.is_none().then_some("");
+                let own = (routed.is_none() && !rule.has_only_subsets()).then_some("");
                 let is_unrouted = |subset: &&str| routed.is_none_or(|all| !all.contains(subset));
                 for subset in own.into_iter().chain(rule.subsets().filter(is_unrouted)) {
                     for (port, policy) in rule.variants(subset, None) {

@@ -81,3 +81,17 @@ trafficPolicy: { loadBalancer: { simple: RANDOM } }
     assert_eq!(call["balance"], "random");
     assert!(found.policies["shop"].get("balance").is_none());
 }
+
+#[test]
+fn defaults_do_not_hide_the_policies_of_subsets() {
+    let found = read(
+        "
+host: shop
+subsets:
+- { name: a, trafficPolicy: { loadBalancer: { simple: RANDOM } } }
+- { name: b, trafficPolicy: { loadBalancer: { simple: ROUND_ROBIN } } }
+",
+    );
+    assert_eq!(names(&found), ["shop:a", "shop:b"]);
+    assert!(found.settings_for("web->shop").is_err());
+}
