@@ -1,4 +1,4 @@
-//! Entries of a configuration, taken one by one, and the policies that come of them.
+//! The fields of a configuration object, taken one by one, and the call policies built from them.
 
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
@@ -74,7 +74,11 @@ impl<'a> Fields<'a> {
     /// A share in percent: a number, or an object that holds one.
     pub(super) fn percent(&mut self, name: &str) -> Option<Share> {
         self.value(name, "a percentage", |value| {
-            let percent = number(value.get("value").unwrap_or(value))?;
+            let percent = match value.as_object() {
+                // Protocol Buffers omit a zero.
+                Some(map) if map.is_empty() => 0.0,
+                _ => number(value.get("value").unwrap_or(value))?,
+            };
             Some(Share(percent / 100.0))
         })
     }
