@@ -3,6 +3,7 @@
 mod check;
 mod completions;
 mod guidance;
+mod latency;
 mod limits;
 mod search;
 mod seeds;
@@ -17,12 +18,12 @@ use netsplit_core::formats;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario;
-use netsplit_core::time::Span;
 
 use crate::{REFUSED, output, source};
 pub(crate) use check::Check;
 pub(crate) use completions::Completions;
 pub(crate) use guidance::{Guide, Lint, New};
+pub(crate) use latency::Latency;
 pub(crate) use limits::{max_events, run_limits};
 pub(crate) use search::{Inevitable, Search};
 pub(crate) use seeds::{Compare, Output, Sweep, Values};
@@ -338,28 +339,6 @@ Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.b
 pub(crate) struct Products {
     /// Lists only products whose name contains this text.
     pub(crate) product: Option<String>,
-}
-
-/// Makes a distribution of latencies that were measured elsewhere.
-#[derive(Args)]
-#[command(after_help = "\
-Accepts percentiles (p50=20ms p99=180ms), wrk2, k6, oha and vegeta summaries, HdrHistogram percentiles,
-Prometheus histogram buckets, or raw latencies, one per line.
-
-Examples:
-  echo 'p50=20ms p90=45ms p99=180ms' | netsplit latency -
-  vegeta report results.bin | netsplit latency - --verbose
-  netsplit run mine.json --set \"nodes.db.read=$(netsplit latency db.csv)\"")]
-pub(crate) struct Latency {
-    /// The measurements: a file, or - for standard input.
-    #[arg(value_name = "FILE|-")]
-    pub(crate) source: String,
-    /// Unit for numbers that are written without one.
-    #[arg(long, value_name = "TIME", default_value = "1ms")]
-    pub(crate) unit: Span,
-    /// Compares the distribution with the data.
-    #[arg(long, short)]
-    pub(crate) verbose: bool,
 }
 
 /// Compares measurements with published figures.

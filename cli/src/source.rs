@@ -66,6 +66,18 @@ pub(crate) fn open_or_all(text: Option<&str>) -> Result<Vec<(String, Link)>, Iss
     }
 }
 
+/// Opens a file or standard input as a stream of any size.
+///
+/// # Errors
+/// If it cannot be opened.
+pub(crate) fn stream(source: &str) -> Result<Box<dyn Read>, Issues> {
+    if source == "-" {
+        return Ok(Box::new(io::stdin().lock()));
+    }
+    let file = open_file(source).map_err(|problem| issue(source, &unread(problem)))?;
+    Ok(Box::new(file))
+}
+
 /// Reads the bytes of a history from a file or standard input, up to the limit of the checker.
 ///
 /// # Errors

@@ -1,8 +1,9 @@
 //! `latency`: makes a distribution of latencies that were measured elsewhere.
 
 use std::fmt::Write as _;
+use std::io::BufReader;
 
-use netsplit_core::measured::Measured;
+use netsplit_core::latency_import;
 use netsplit_core::params::{Issue, Issues};
 
 use crate::arguments::Latency;
@@ -13,11 +14,12 @@ use crate::{output, source};
 /// # Errors
 /// If the data cannot be read.
 pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
-    let text = source::text(&latency.source)?;
-    let measured = Measured::read(&text, latency.unit).map_err(|problem| Issue {
+    let input = BufReader::new(source::stream(&latency.source)?);
+    let reading = latency_import::read(input, &latency.options()).map_err(|refusal| Issue {
         path: source::name(&latency.source).to_owned(),
-        problem,
+        problem: refusal.to_string(),
     })?;
+    let measured = reading.measured;
     let distribution = measured.distribution();
     let mut said = format!("{distribution}\n");
     if latency.verbose {
@@ -29,6 +31,7 @@ pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
         }
     }
     output::print(&said)?;
+    output::note(&reading.summary);
     for note in &measured.notes {
         output::note(note);
     }

@@ -1,0 +1,58 @@
+//! Arguments and help of `latency`.
+
+use clap::Args;
+use netsplit_core::latency_import::LatencyOptions;
+use netsplit_core::time::Span;
+
+/// Makes a distribution of latencies that were measured elsewhere.
+#[derive(Args)]
+#[command(after_help = "\
+Formats (detected automatically):
+  CSV and TSV tables, lists of samples, JSON records, and percentiles (p50=20ms p99=180ms)
+  output of k6, JMeter, Locust, ab, hey, wrk, wrk2, vegeta, oha and HdrHistogram
+  Prometheus and OpenMetrics histograms and summaries
+
+Standard error says what was read. An ambiguous file is refused with the option that settles it.
+
+Examples:
+  echo 'p50=20ms p90=45ms p99=180ms' | netsplit latency -
+  vegeta report results.bin | netsplit latency - --verbose
+  netsplit latency results.jtl --series checkout
+  netsplit run mine.json --set \"nodes.db.read=$(netsplit latency db.csv)\"")]
+pub(crate) struct Latency {
+    /// The measurements: a file, or - for standard input.
+    #[arg(value_name = "FILE|-")]
+    pub(crate) source: String,
+    /// Column of a table, by name or position from 1, or field of JSON records.
+    #[arg(long, value_name = "NAME")]
+    column: Option<String>,
+    /// Unit of plain numbers, such as s or 1us. Default: the unit that the file states, else 1ms.
+    #[arg(long, value_name = "TIME", value_parser = unit)]
+    unit: Option<Span>,
+    /// Metric, request name or run to read; also COLUMN=VALUE, or a Prometheus selector.
+    #[arg(long, value_name = "NAME")]
+    series: Option<String>,
+    /// Compares the distribution with the data.
+    #[arg(long, short)]
+    pub(crate) verbose: bool,
+}
+
+impl Latency {
+    pub(crate) fn options(&self) -> LatencyOptions {
+        let mut options = LatencyOptions::default();
+        options.column.clone_from(&self.column);
+        options.unit = self.unit;
+        options.series.clone_from(&self.series);
+        options
+    }
+}
+
+/// Reads a time, or the bare name of a unit.
+fn unit(text: &str) -> Result<Span, String> {
+    if text.starts_with(char::is_alphabetic)
+        && let Ok(unit) = format!("1{text}").parse()
+    {
+        return Ok(unit);
+    }
+    text.parse()
+}

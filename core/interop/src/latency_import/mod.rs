@@ -1,0 +1,153 @@
+//! Reads measured latencies as a [`Distribution`] of a scenario.
+//!
+//! [`read`] detects the format, parses it by its structure, and says what it read. It refuses an ambiguous or unknown file.
+//!
+//! | format | sources |
+//! |---|---|
+//! | tables | CSV and TSV, lists of samples, and the CSV files of k6, `JMeter`, Locust, ab, hey, oha and vegeta |
+//! | text reports | k6, Locust, ab, hey, oha, wrk, wrk2, vegeta, `HdrHistogram`, and percentiles such as `p50=20ms p99=180ms` |
+//! | JSON | the summaries of k6, oha and vegeta, arrays, and JSON Lines |
+//! | Prometheus and `OpenMetrics` | histograms and summaries |
+//!
+//! Tables, JSON Lines and Prometheus metrics are streamed. Other formats, and each line, may have at most 2,000,000 bytes.
+//!
+//! # Example
+//!
+//! ```
+//! use netsplit_interop::latency_import::{LatencyOptions, read};
+//!
+//! let table = "path;latency (s)\n/a;0,02\n/b;0,05\n/a;0,03\n";
+//! let reading = read(table.as_bytes(), &LatencyOptions::default())?;
+//! let distribution = reading.measured.distribution();
+//! assert_eq!(distribution.to_string(), "quantiles(0%: 20ms, 50%: 30ms, 100%: 50ms)");
+//! # Ok::<(), netsplit_interop::input::Refusal>(())
+//! ```
+
+mod fit;
+mod json;
+mod names;
+mod percentiles;
+mod prometheus;
+mod reports;
+mod request;
+mod samples;
+mod stream;
+mod table;
+#[cfg(test)]
+mod tests;
+mod values;
+
+use std::io::BufRead;
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+
+use crate::input::Refusal;
+use fit::Extracted;
+use request::Request;
+use stream::Input;
+use table::Layout;
+
+/// Latencies that were measured.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Measured {
+    /// Points of (probability, span), both rising, as the data has them.
+    pub points: Vec<(f64, Span)>,
+    /// Sentences on assumptions and on the limits of the data.
+    pub notes: Vec<String>,
+}
+
+/// Choices between the readings of a file. By default, the usual reading is taken.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct LatencyOptions {
+    /// The column of a table, by name or by position from 1, or the field of JSON records.
+    pub column: Option<String>,
+    /// The unit of plain numbers. It overrides the unit in a header or metric name.
+    pub unit: Option<Span>,
+    /// The metric, request name or run to read.
+    pub series: Option<String>,
+}
+
+/// The latencies of a file, and how they were read.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Reading {
+    /// The latencies.
+    pub measured: Measured,
+    /// One sentence with the format, the column or series, the unit, and the rows used and skipped.
+    pub summary: String,
+}
+
+/// Reads latencies from UTF-8 text in any supported format.
+///
+/// # Errors
+/// If the input is unknown, ambiguous, malformed or over a size limit, or if an option does not apply to it.
+pub fn read(input: impl BufRead, options: &LatencyOptions) -> Result<Reading, Refusal> {
+    let mut input = input;
+    read_request(&mut input, &Request::new(options))
+}
+
+fn read_request(input: &mut dyn BufRead, request: &Request<'_>) -> Result<Reading, Refusal> {
+    request.check()?;
+    extract(Input::open(input)?, request)?.fit(request)
+}
+
+/// Detects the format, from the most distinctive to the least, and runs its reader.
+fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
+    if let Some(shape) = json::detect(&input) {
+        return json::read(shape, input, request);
+    }
+    if prometheus::detect(input.head()) {
+        return prometheus::read(input, request);
+    }
+    if let Some(tool) = reports::detect(input.head()) {
+        return tool.read(input.whole("a text report")?, request);
+    }
+    let layout = Layout::detect(input.head(), request);
+    let is_table = layout.as_ref().is_some_and(Layout::is_certain);
+    if !is_table && percentiles::detect(input.head()) {
+        return percentiles::read(input.whole("a list of percentiles")?, request);
+    }
+    match layout {
+        Some(layout) => table::read(&layout, input, request),
+        None => Err(unknown(input.head())),
+    }
+}
+
+fn unknown(text: &str) -> Refusal {
+    let found = shorten(text.trim().lines().next().unwrap_or_default());
+    format!(
+        "expected at least two percentiles (such as p50=20ms p99=180ms), a table or list of latency samples, a load test report or Prometheus metrics, found \"{found}\""
+    )
+    .into()
+}
+
+impl Measured {
+    /// Reads latencies as [`read`] does by default. Plain numbers count in `unit` unless the text states their unit.
+    ///
+    /// # Errors
+    /// One sentence: what was found and what is allowed.
+    pub fn read(text: &str, unit: Span) -> Result<Self, String> {
+        let request = Request::with_default_unit(unit);
+        let reading = read_request(&mut text.as_bytes(), &request);
+        reading
+            .map(|reading| reading.measured)
+            .map_err(|refusal| refusal.to_string())
+    }
+
+    /// The distribution through these points. A missing minimum or maximum is estimated from its neighbours.
+    pub fn distribution(&self) -> Distribution {
+        let mut points = self.points.clone();
+        let (first, last) = (points[0], points[points.len() - 1]);
+        if first.0 > 0.0 {
+            points.insert(0, (0.0, first.1.scaled(0.5)));
+        }
+        if last.0 < 1.0 {
+            let before = points[points.len() - 2].1;
+            points.push((1.0, last.1 + (last.1 - before)));
+        }
+        Distribution::Quantiles(points)
+    }
+}

@@ -1,0 +1,200 @@
+//! Percentiles in free text, such as `p50=20ms p99=180ms`.
+
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+
+use super::fit::{Extracted, quoted};
+use super::names::Name;
+use super::request::{Request, numbered};
+use super::values::{Notation, Value, is_inner, percentile, suffix};
+use crate::input::Refusal;
+
+const FORMAT: &str = "a list of percentiles";
+
+/// The percentiles of one metric or run.
+#[derive(Default)]
+pub(super) struct Series {
+    pub(super) name: String,
+    pub(super) values: Vec<(f64, Value)>,
+    /// The unit that the file states for plain numbers.
+    pub(super) unit: Option<Span>,
+}
+
+impl Series {
+    pub(super) fn new(name: &str, values: Vec<(f64, Value)>, unit: Option<Span>) -> Self {
+        let name = name.to_owned();
+        Self { name, values, unit }
+    }
+
+    /// Whether it has more than a minimum and a maximum.
+    pub(super) fn has_percentiles(&self) -> bool {
+        self.values.iter().any(|(at, _)| is_inner(*at))
+    }
+}
+
+/// Extracts the requested or the usual series.
+pub(super) fn select(
+    format: &str,
+    all: &[Series],
+    is_usual: impl Fn(&str) -> bool,
+    request: &Request<'_>,
+) -> Result<Extracted, Refusal> {
+    if all.is_empty() {
+        return Err(format!("expected at least two percentiles in {format}, found none").into());
+    }
+    let names: Vec<&str> = all.iter().map(|series| series.name.as_str()).collect();
+    let index = request.choose_series(&names, is_usual)?;
+    let series = &all[index];
+    let mut extracted = Extracted::percentiles(format, &series.values, request.unit(series.unit));
+    if all.len() > 1 || series.name != UNNAMED {
+        let name = quoted("series", &numbered(&names)[index]);
+        let others = (all.len() > 1).then(|| format!(" (one of {})", all.len()));
+        extracted.selection.push(name + &others.unwrap_or_default());
+    }
+    Ok(extracted)
+}
+
+/// The name of a series that has none in the file.
+pub(super) const UNNAMED: &str = "run";
+
+/// Splits a line into words. A comma inside a number stays.
+pub(super) fn words(line: &str) -> Vec<&str> {
+    let is_between = |c: char| c.is_whitespace() || ";=:|[]{}\"*`".contains(c);
+    let mut words = Vec::new();
+    for piece in line.split(is_between).map(|piece| piece.trim_matches(',')) {
+        let is_number = piece.starts_with(|c: char| c.is_ascii_digit())
+            && (Notation::DecimalPoint.value(piece).is_some() || percentile(piece).is_some());
+        let parts = piece.split(|c| c == ',' && !is_number);
+        let parts = parts.map(|part| part.trim_matches(['(', ')']).trim_end_matches('.'));
+        words.extend(parts.filter(|part| !part.is_empty()));
+    }
+    words
+}
+
+/// The value at the start of some words, and the number of words that it takes. oha has the units `10 sec` and `10 min`.
+pub(super) fn leading_value(words: &[&str]) -> Option<(Value, usize)> {
+    let value = Notation::Unknown.value(words.first()?)?;
+    let unit_at = |index: usize| {
+        let is_label = words.get(index) == Some(&"min")
+            && (words.get(index + 1)).is_some_and(|next| Notation::Unknown.value(next).is_some());
+        suffix(words.get(index)?).filter(|_| !is_label)
+    };
+    Some(match (value, unit_at(1), unit_at(2)) {
+        (Value::Plain(number), Some(unit), _) => (Value::Time(unit.scaled(number)), 2),
+        (Value::Plain(number), None, Some(unit)) if words[1] == "10" => {
+            (Value::Time(unit.scaled(number * 10.0)), 3)
+        }
+        _ => (value, 1),
+    })
+}
+
+/// The percentiles on one line.
+#[derive(Default)]
+pub(super) struct Line {
+    /// The words before the first statistic.
+    pub(super) label: String,
+    pub(super) values: Vec<(f64, Value)>,
+    /// A percentile without a latency after it.
+    incomplete: Option<String>,
+}
+
+impl Line {
+    pub(super) fn parse(line: &str) -> Self {
+        let line = line.replace(" %", "%").replace("quantiles(", "");
+        let mut words = words(&line);
+        words
+            .retain(|word| !matches!(*word, "in" | "percentile" | "Percentile" | "-" | "<" | "->"));
+        let is_statistic = |word: &str| {
+            percentile(word).is_some() || matches!(word, "avg" | "mean" | "stddev" | "count" | "n")
+        };
+        let start = words.iter().position(|word| is_statistic(word));
+        let label = words[..start.unwrap_or(words.len())].join(" ");
+        let mut parsed = Self {
+            label,
+            ..Self::default()
+        };
+        let is_about_latency = Name::new(&parsed.label).is_latency();
+        let mut index = 0;
+        while let Some(word) = words.get(index) {
+            index += 1;
+            // In the middle of a sentence, a percentage is rarely a percentile.
+            let is_prose =
+                word.ends_with('%') && index > 1 && parsed.values.is_empty() && !is_about_latency;
+            let Some(at) = percentile(word).filter(|_| !is_prose) else {
+                continue;
+            };
+            let found = leading_value(&words[index..]).filter(|(value, length)| {
+                !value.is_plain()
+                    || words
+                        .get(index + length)
+                        .is_none_or(|next| is_statistic(next))
+            });
+            if let Some((value, length)) = found {
+                parsed.values.push((at, value));
+                index += length;
+            } else if is_inner(at) {
+                parsed.incomplete.get_or_insert_with(|| shorten(word));
+            }
+        }
+        parsed
+    }
+}
+
+/// Whether a text lists percentiles. A list of samples that ends with its median does not.
+pub(super) fn detect(text: &str) -> bool {
+    let lines = text.lines().take(2000);
+    let is_named = |line: &&str| {
+        line.contains(['%', 'p', 'P']) || line.to_lowercase().contains("med") || line.contains("th")
+    };
+    let count: usize = (lines.clone().filter(is_named))
+        .map(|line| Line::parse(line).values.len())
+        .sum();
+    let samples = lines.filter(|line| Notation::DecimalPoint.value(line.trim()).is_some());
+    samples.count() < count
+}
+
+/// Reads percentiles. A heading, another label or a repeated percentile starts another series.
+pub(super) fn read(text: &str, request: &Request<'_>) -> Result<Extracted, Refusal> {
+    request.forbid_column(FORMAT)?;
+    let mut all: Vec<Series> = Vec::new();
+    let (mut heading, mut label) = (String::new(), String::new());
+    for (index, text) in text.lines().enumerate() {
+        let line = Line::parse(text);
+        let is_sole = line.label.is_empty() && words(text).len() > 1 && !all.is_empty();
+        if let Some(word) = line
+            .incomplete
+            .filter(|_| !line.values.is_empty() || is_sole)
+        {
+            let (number, found) = (index + 1, shorten(text.trim()));
+            return Err(format!(
+                "line {number}: expected a latency such as 20ms or 1.5s after {word}, found \"{found}\""
+            )
+            .into());
+        }
+        let Some((first, _)) = line.values.first() else {
+            if !text.contains(|c: char| c.is_ascii_digit()) && text.contains(char::is_alphabetic) {
+                heading = line.label;
+            }
+            continue;
+        };
+        let continues = all.last().is_some_and(|series| {
+            let repeats = series.values.iter().take(200).any(|(at, _)| at == first);
+            heading.is_empty() && !repeats && (line.label == label || line.label.is_empty())
+        });
+        if !continues {
+            let name = format!("{heading} {}", line.label);
+            let name = Some(name.trim())
+                .filter(|name| !name.is_empty())
+                .unwrap_or(UNNAMED);
+            all.push(Series::new(name, Vec::new(), Name::new(name).unit()));
+            (heading, label) = (String::new(), line.label);
+        }
+        if let Some(series) = all.last_mut() {
+            series.values.extend(line.values);
+        }
+    }
+    if all.len() > 1 {
+        all.retain(Series::has_percentiles);
+    }
+    select(FORMAT, &all, |_| false, request)
+}

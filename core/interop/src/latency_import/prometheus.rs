@@ -1,0 +1,399 @@
+//! Histograms and summaries in the Prometheus and `OpenMetrics` text formats.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+
+use super::fit::{Extracted, counted, quoted};
+use super::names::Name;
+use super::request::{Request, ambiguous_unit, missing, only};
+use super::stream::Input;
+use super::values::{MILLISECOND, SECOND, Value, probability};
+use crate::input::Refusal;
+
+/// Maximum number of series of histograms and summaries that match the selection.
+const MAX_SERIES: usize = 20_000;
+
+/// Maximum total size of their lines.
+const MAX_KEPT_BYTES: usize = 64_000_000;
+
+/// Maximum number of buckets or quantiles in a series.
+const MAX_BUCKETS: usize = 1000;
+
+/// Prefixes of the metrics that client libraries add about their runtime.
+const RUNTIME: [&str; 5] = ["go_", "jvm_", "nodejs_", "python_", "process_"];
+
+/// Probabilities of buckets are rounded to millionths.
+const STEPS: f64 = 1e6;
+
+/// A line with a metric name, labels and a value.
+struct Sample<'a> {
+    name: &'a str,
+    labels: BTreeMap<&'a str, &'a str>,
+    value: f64,
+}
+
+/// Splits `a="b",c="d"} rest` into its labels and the rest. Values keep their escapes; quotes are optional.
+fn labels(text: &str) -> Option<(BTreeMap<&str, &str>, &str)> {
+    let (mut labels, mut rest) = (BTreeMap::new(), text);
+    loop {
+        rest = rest.trim_start_matches([',', ' ']);
+        if rest.is_empty() || rest.starts_with('}') {
+            return Some((labels, rest.trim_start_matches('}')));
+        }
+        let (key, tail) = rest.split_once('=')?;
+        let (value, tail) = if let Some(tail) = tail.trim_start().strip_prefix('"') {
+            let mut is_escaped = false;
+            tail.split_once(|c| {
+                let is_end = c == '"' && !is_escaped;
+                is_escaped = c == '\\' && !is_escaped;
+                is_end
+            })?
+        } else {
+            tail.split_at(tail.find([',', '}']).unwrap_or(tail.len()))
+        };
+        labels.insert(key.trim(), value);
+        rest = tail;
+    }
+}
+
+impl<'a> Sample<'a> {
+    /// Reads a line. A timestamp or exemplar after the value is ignored.
+    fn parse(line: &'a str) -> Option<Self> {
+        let (name, rest) = line.split_once('{')?;
+        let name = name.trim_end();
+        let is_name = |c: char| c.is_ascii_alphanumeric() || "_:.".contains(c);
+        let (labels, rest) = labels(rest).filter(|_| name.chars().all(is_name))?;
+        let value = rest.split_whitespace().next()?.parse().ok()?;
+        Some(Self {
+            name,
+            labels,
+            value,
+        })
+    }
+
+    /// Removes the bucket's limit or the quantile, and returns it with the metric's name.
+    fn take_bound(&mut self) -> Option<(&'a str, Kind, f64)> {
+        let (name, kind, label) = match self.name.strip_suffix("_bucket") {
+            Some(name) => (name, Kind::Histogram, "le"),
+            None if self.labels.contains_key("le") => (self.name, Kind::Histogram, "le"),
+            None => (self.name, Kind::Summary, "quantile"),
+        };
+        let bound: f64 = self.labels.remove(label)?.parse().ok()?;
+        (bound >= 0.0).then_some((name, kind, bound.abs()))
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Histogram,
+    Summary,
+}
+
+/// Values by the bits of their bound, which sort like the bounds themselves.
+type Bounds = BTreeMap<u64, f64>;
+
+/// The series of one metric, by their labels.
+#[derive(Default)]
+struct Family {
+    histograms: BTreeMap<String, Bounds>,
+    summaries: BTreeMap<String, Bounds>,
+    /// Whether a series appears twice, as in several scrapes.
+    repeats: bool,
+}
+
+/// The series that match `--series`: `name`, `name{label="value"}` or `label=value`.
+#[derive(Default)]
+struct Scrape<'a> {
+    name: &'a str,
+    labels: BTreeMap<&'a str, &'a str>,
+    families: BTreeMap<String, Family>,
+    /// Some of the series that do not match, as a choice.
+    others: Vec<String>,
+    series: usize,
+    bytes: usize,
+}
+
+pub(super) fn detect(text: &str) -> bool {
+    text.lines().map(str::trim).any(|line| {
+        line.starts_with("# TYPE ")
+            || Sample::parse(line).is_some_and(|mut sample| sample.take_bound().is_some())
+    })
+}
+
+pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
+    request.forbid_column("Prometheus metrics")?;
+    let mut scrape = Scrape::new(request.series.unwrap_or_default())?;
+    input.for_each_line(|number, line| {
+        let added = scrape.add(line);
+        added.map_err(|problem| format!("line {number}: {problem}").into())
+    })?;
+    let (name, family) = scrape.choose_family(request)?;
+    let (format, (values, mut amount)) = if family.histograms.is_empty() {
+        ("a Prometheus summary", summary(name, &family.summaries)?)
+    } else {
+        (
+            "a Prometheus histogram",
+            histogram(name, &family.histograms)?,
+        )
+    };
+    let (mut stated, mut notes) = (stated_unit(name), Vec::new());
+    if stated.is_none() && request.unit.is_none() {
+        if values
+            .iter()
+            .any(|(_, value)| value.in_unit(SECOND) > SECOND * 60)
+        {
+            let name = shorten(name);
+            let problem = format!(
+                "expected a unit in the name {name}, found none, and values too high for seconds"
+            );
+            return Err(ambiguous_unit(problem));
+        }
+        notes.push(
+            "The metric's name has no unit, so seconds are assumed; change it with --unit."
+                .to_owned(),
+        );
+        stated = Some(SECOND);
+    }
+    if family.repeats {
+        amount += " (the last of several scrapes)";
+    }
+    let mut extracted = Extracted::percentiles(format, &values, request.unit(stated));
+    extracted.selection.push(quoted("metric", name));
+    let filter = request.series.filter(|_| !scrape.labels.is_empty());
+    extracted
+        .selection
+        .extend(filter.map(|filter| quoted("series", filter)));
+    (extracted.amount, extracted.notes) = (amount, notes);
+    Ok(extracted)
+}
+
+fn stated_unit(name: &str) -> Option<Span> {
+    let is_envoy_timer = name.starts_with("envoy_") && name.ends_with("_time");
+    Name::new(name)
+        .unit()
+        .or(is_envoy_timer.then_some(MILLISECOND))
+}
+
+impl<'a> Scrape<'a> {
+    fn new(selector: &'a str) -> Result<Self, String> {
+        let (name, rest) = match selector.split_once('{') {
+            Some(parts) => parts,
+            None if selector.contains('=') => ("", selector),
+            None => (selector, ""),
+        };
+        let (labels, _) = labels(rest).ok_or_else(|| {
+            let found = shorten(selector);
+            format!("expected a --series such as name{{label=\"value\"}}, found \"{found}\"")
+        })?;
+        let name = name.trim().trim_end_matches("_bucket");
+        Ok(Self {
+            name,
+            labels,
+            ..Self::default()
+        })
+    }
+
+    fn add(&mut self, line: &str) -> Result<(), String> {
+        if line.starts_with('#') {
+            return Ok(());
+        }
+        let parsed =
+            Sample::parse(line).and_then(|mut sample| Some((sample.take_bound()?, sample)));
+        let Some(((name, kind, bound), sample)) = parsed else {
+            if line.contains("_bucket{") && line.contains("le=\"") && !line.contains("le=\"-") {
+                let found = shorten(line);
+                return Err(format!(
+                    "expected a bucket such as name_bucket{{le=\"0.1\"}} 240, found \"{found}\""
+                ));
+            }
+            return Ok(());
+        };
+        let pairs = sample
+            .labels
+            .iter()
+            .map(|(key, value)| format!("{key}=\"{value}\""));
+        let labels = format!("{{{}}}", pairs.collect::<Vec<_>>().join(","));
+        let has_labels = self
+            .labels
+            .iter()
+            .all(|(key, value)| sample.labels.get(key) == Some(value));
+        if !has_labels || !(self.name.is_empty() || self.name == name) {
+            let other = format!("{name}{}", if has_labels { "" } else { &labels });
+            if self.others.len() < 100 && other.len() < 1000 && !self.others.contains(&other) {
+                self.others.push(other);
+            }
+            return Ok(());
+        }
+        let family = self.families.entry(name.to_owned()).or_default();
+        let all = match kind {
+            Kind::Histogram => &mut family.histograms,
+            Kind::Summary => &mut family.summaries,
+        };
+        let bounds = all.entry(labels).or_default();
+        self.series += usize::from(bounds.is_empty());
+        match bounds.insert(bound.to_bits(), sample.value) {
+            Some(_) => family.repeats = true,
+            None => self.bytes += line.len(),
+        }
+        if bounds.len() > MAX_BUCKETS {
+            return Err(format!(
+                "expected at most {MAX_BUCKETS} buckets in a series, found more"
+            ));
+        }
+        if self.series > MAX_SERIES || self.bytes > MAX_KEPT_BYTES {
+            return Err(format!(
+                "expected at most {MAX_SERIES} series and {MAX_KEPT_BYTES} bytes of histograms and summaries, found more; narrow them with --series"
+            ));
+        }
+        Ok(())
+    }
+
+    /// The named metric, else the only latency metric with observations. Metrics of the runtime are never the usual reading.
+    fn choose_family(&self, request: &Request<'_>) -> Result<(&str, &Family), Refusal> {
+        let has_data = |family: &Family| {
+            let series = family.histograms.values().chain(family.summaries.values());
+            series.flat_map(Bounds::values).any(|value| *value > 0.0)
+        };
+        let all = self.families.iter().filter(|(_, family)| has_data(family));
+        let all: Vec<_> = all.map(|(name, family)| (name.as_str(), family)).collect();
+        if all.is_empty() {
+            return Err(match request.series.filter(|_| self.families.is_empty()) {
+                Some(wanted) => missing("series", wanted, self.others.clone()),
+                None => "expected a Prometheus histogram or summary with observations, found none"
+                    .to_owned()
+                    .into(),
+            });
+        }
+        let is_latency = |name: &str| {
+            let is_runtime = RUNTIME.iter().any(|prefix| name.starts_with(prefix));
+            let is_time = stated_unit(name).is_some() || Name::new(name).is_latency();
+            let is_sole = all.len() == 1 && !Name::new(name).is_other();
+            !self.name.is_empty() || (!is_runtime && (is_time || is_sole))
+        };
+        let latencies: Vec<_> = all
+            .iter()
+            .copied()
+            .filter(|(name, _)| is_latency(name))
+            .collect();
+        only(latencies.iter().copied()).ok_or_else(|| {
+            let problem = format!("expected one latency metric, found {}", latencies.len());
+            let offered = if latencies.is_empty() {
+                &all
+            } else {
+                &latencies
+            };
+            let names = offered.iter().map(|(name, _)| (*name).to_owned());
+            Refusal::ambiguous(problem, "series", names.collect())
+        })
+    }
+}
+
+/// Percentiles, and the amount of data behind them.
+type Quantiles = (Vec<(f64, Value)>, String);
+
+fn choose_labels<'a>(
+    problem: String,
+    name: &str,
+    labels: impl Iterator<Item = &'a String>,
+) -> Refusal {
+    let values = labels.map(|labels| format!("{name}{labels}"));
+    Refusal::ambiguous(problem, "series", values.collect())
+}
+
+/// The quantiles of the only series with observations. Quantiles of several series cannot be combined.
+fn summary(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
+    let observed = all
+        .iter()
+        .filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
+    let Some((_, bounds)) = only(observed.clone()) else {
+        let count = observed.clone().count();
+        let problem = format!(
+            "expected one series of a summary, found {count}, whose quantiles cannot be added up"
+        );
+        return Err(choose_labels(
+            problem,
+            name,
+            observed.map(|(labels, _)| labels),
+        ));
+    };
+    let point = |(bound, value): (&u64, &f64)| {
+        probability(f64::from_bits(*bound) * 100.0).zip(Value::plain(*value))
+    };
+    let values: Vec<_> = bounds.iter().filter_map(point).collect();
+    let (used, skipped) = (values.len(), bounds.len() - values.len());
+    let amount = format!(
+        "{} used, {skipped} skipped",
+        counted(used as u64, "quantile")
+    );
+    Ok((values, amount))
+}
+
+/// Adds up the series, bucket by bucket.
+fn histogram(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
+    let mut sums = Bounds::new();
+    for (labels, bounds) in all {
+        let series = || shorten(&format!("{name}{labels}"));
+        if !bounds.contains_key(&f64::INFINITY.to_bits()) {
+            return Err(format!(
+                "expected a bucket le=\"+Inf\" with the total count in {}, found none",
+                series()
+            )
+            .into());
+        }
+        if !bounds.values().is_sorted()
+            || !bounds.values().all(|count| Value::plain(*count).is_some())
+        {
+            return Err(format!(
+                "expected cumulative bucket counts in {}, found counts that fall or are invalid",
+                series()
+            )
+            .into());
+        }
+        if !sums.is_empty() && !sums.keys().eq(bounds.keys()) {
+            let problem =
+                "expected the same buckets in all series of a histogram, found different ones";
+            return Err(choose_labels(problem.to_owned(), name, all.keys()));
+        }
+        for (bound, count) in bounds {
+            *sums.entry(*bound).or_default() += count;
+        }
+    }
+    let total = sums.pop_last().map_or(0.0, |(_, total)| total);
+    let amount = format!(
+        "{} series added up, {} with {total} observations",
+        all.len(),
+        counted(sums.len() as u64 + 1, "bucket")
+    );
+    Ok((cumulative(&sums, total), amount))
+}
+
+/// The points of cumulative counts. Empty buckets get no probability: the next bucket starts at their limit.
+fn cumulative(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
+    let mut points: Vec<(f64, f64)> = Vec::new();
+    let (mut reached, mut lower) = (0.0, 0.0);
+    for (bound, count) in counts {
+        let (upper, steps) = (f64::from_bits(*bound), (count / total * STEPS).round());
+        if steps > reached {
+            match points.last().copied() {
+                None => points.push((0.0, lower)),
+                Some((_, end)) if end < lower && steps > reached + 1.0 => {
+                    points.push((reached + 1.0, lower))
+                }
+                Some(_) => {}
+            }
+            points.push((steps, upper));
+            reached = steps;
+        }
+        lower = upper;
+    }
+    // Observations above the last limit start there.
+    if reached + 1.0 < STEPS && points.last().is_some_and(|(_, end)| *end < lower) {
+        points.push((reached + 1.0, lower));
+    }
+    let points = points.into_iter();
+    points
+        .map(|(steps, limit)| (steps / STEPS, Value::Plain(limit)))
+        .collect()
+}

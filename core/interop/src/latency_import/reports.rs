@@ -1,0 +1,299 @@
+//! The text reports of load generators.
+
+use std::collections::BTreeMap;
+
+use super::fit::{COORDINATED_OMISSION, Extracted};
+use super::names::Name;
+use super::percentiles::{Line, Series, UNNAMED, leading_value, select, words};
+use super::request::Request;
+use super::values::{MILLISECOND, Notation, Value, percentile, probability};
+use crate::input::Refusal;
+
+/// A tool whose report can be read.
+pub(super) struct Tool {
+    format: &'static str,
+    /// Recognises a trimmed line that only this tool prints.
+    is_marker: fn(&str) -> bool,
+    /// Finds the series in the trimmed lines of a report.
+    parse: fn(&[&str]) -> Vec<Series>,
+    is_closed_loop: bool,
+}
+
+const WRK: &str = "a wrk report";
+const LOCUST: &str = "a Locust report";
+const WRK2_RECORDED: &str = "recorded";
+
+/// The metrics of k6 that measure a whole request.
+pub(super) const K6_REQUESTS: [&str; 2] = ["http_req_duration", "grpc_req_duration"];
+
+static TOOLS: [Tool; 9] = [
+    Tool {
+        format: "a k6 summary",
+        is_marker: |line| k6_trend(line).is_some(),
+        parse: |lines| lines.iter().filter_map(|line| k6_trend(line)).collect(),
+        is_closed_loop: true,
+    },
+    Tool {
+        format: "a vegeta report",
+        is_marker: |line| vegeta(line).is_some(),
+        parse: |lines| lines.iter().filter_map(|line| vegeta(line)).collect(),
+        is_closed_loop: false,
+    },
+    Tool {
+        format: "a wrk2 report",
+        is_marker: |line| line.starts_with("Latency Distribution (HdrHistogram"),
+        parse: wrk,
+        is_closed_loop: false,
+    },
+    Tool {
+        format: WRK,
+        is_marker: |line| line.starts_with("Thread Stats") && line.contains("Stdev"),
+        parse: wrk,
+        is_closed_loop: true,
+    },
+    Tool {
+        format: "an ab report",
+        is_marker: |line| line.starts_with(AB_HEADING),
+        parse: ab,
+        is_closed_loop: true,
+    },
+    Tool {
+        format: "a hey report",
+        is_marker: |line| line == HEY_HEADING,
+        parse: hey_or_oha,
+        is_closed_loop: true,
+    },
+    Tool {
+        format: "an oha report",
+        is_marker: |line| line == OHA_HEADING,
+        parse: hey_or_oha,
+        is_closed_loop: true,
+    },
+    Tool {
+        format: LOCUST,
+        is_marker: |line| locust_columns(line).is_some(),
+        parse: locust,
+        is_closed_loop: true,
+    },
+    Tool {
+        format: "HdrHistogram percentiles",
+        is_marker: is_spectrum_header,
+        parse: hdr_histogram,
+        is_closed_loop: false,
+    },
+];
+
+const AB_HEADING: &str = "Percentage of the requests served within a certain time";
+const HEY_HEADING: &str = "Latency distribution:";
+const OHA_HEADING: &str = "Response time distribution:";
+
+/// The tool that printed a text.
+pub(super) fn detect(text: &str) -> Option<&'static Tool> {
+    let is_used = |tool: &&Tool| text.lines().any(|line| (tool.is_marker)(line.trim()));
+    TOOLS.iter().find(is_used)
+}
+
+impl Tool {
+    pub(super) fn read(&self, text: &str, request: &Request<'_>) -> Result<Extracted, Refusal> {
+        request.forbid_column(self.format)?;
+        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let mut all = (self.parse)(&lines.collect::<Vec<_>>());
+        all.retain(Series::has_percentiles);
+        if all.is_empty() && self.format == WRK {
+            let problem = "expected a latency distribution in a wrk report, found none; run wrk with --latency";
+            return Err(problem.to_owned().into());
+        }
+        let is_usual = |name: &str| {
+            K6_REQUESTS.contains(&name) || name == WRK2_RECORDED || Name::new(name).is_total()
+        };
+        let mut extracted = select(self.format, &all, is_usual, request)?;
+        if self.format == LOCUST || self.format == WRK {
+            extracted.widen_ends();
+        }
+        if self.is_closed_loop {
+            extracted.notes.push(COORDINATED_OMISSION.to_owned());
+        }
+        Ok(extracted)
+    }
+}
+
+/// Reads `http_req_duration....: avg=52ms min=11ms med=44ms max=610ms p(90)=97ms`.
+fn k6_trend(line: &str) -> Option<Series> {
+    let (before, _) = line.split_once('=')?;
+    let (name, _) = before.rsplit_once(": ")?;
+    if !name.ends_with("..") && !K6_REQUESTS.iter().any(|known| name.ends_with(known)) {
+        return None;
+    }
+    let values = Line::parse(&line[name.len() + 1..]).values;
+    let name = name
+        .trim_end_matches('.')
+        .trim_start_matches(['✓', '✗', ' ']);
+    // A CI log puts a timestamp or a container's name before each line.
+    let metric = name.rsplit(' ').next().filter(|_| !name.contains('{'));
+    let series = Series::new(metric.unwrap_or(name), values, None);
+    series.has_percentiles().then_some(series)
+}
+
+/// Reads `Latencies [min, mean, 50, 90, 95, 99, max] 1ms, 3ms, ...`. Older versions have fewer columns.
+fn vegeta(line: &str) -> Option<Series> {
+    let (_, rest) = line.split_once("Latencies")?;
+    let (labels, times) = rest.trim_start().strip_prefix('[')?.split_once(']')?;
+    let point = |(label, time): (&str, &str)| {
+        let at = percentile(label).or_else(|| probability(label.parse().ok()?))?;
+        Some((at, Notation::Unknown.value(time)?))
+    };
+    let columns = words(labels).into_iter().zip(words(times));
+    Some(Series::new(
+        UNNAMED,
+        columns.filter_map(point).collect(),
+        None,
+    ))
+}
+
+/// The consecutive lines that each start with a percentage and its latency.
+fn distribution(lines: &[&str]) -> Vec<(f64, Value)> {
+    let row = |line: &&str| {
+        let line = line.trim_end_matches("(longest request)");
+        let is_row = line.starts_with(|c: char| c.is_ascii_digit()) && line.contains('%');
+        is_row.then(|| Line::parse(line).values)
+    };
+    lines.iter().map_while(row).flatten().collect()
+}
+
+/// Reads the distributions of wrk and wrk2. wrk2 adds a spectrum in milliseconds, which supplies the points below the median.
+fn wrk(lines: &[&str]) -> Vec<Series> {
+    let (mut all, mut max) = (Vec::<Series>::new(), None);
+    for (index, line) in lines.iter().enumerate() {
+        let rest = &lines[index + 1..];
+        if line.starts_with("Latency Distribution") {
+            let mut values = distribution(rest);
+            let name = if line.contains("Uncorrected") {
+                "uncorrected"
+            } else if line.contains("Recorded") {
+                WRK2_RECORDED
+            } else {
+                values.extend(max.take().map(|max| (1.0, max)));
+                UNNAMED
+            };
+            all.push(Series::new(name, values, None));
+        } else if let ["Latency", _, _, longest, _] = words(line)[..] {
+            max = Notation::Unknown.value(longest);
+        } else if is_spectrum_header(line)
+            && let Some(series) = all.last_mut()
+            && let Some((first, Value::Time(limit))) = series.values.first().copied()
+        {
+            let lower = spectrum(rest).into_iter().filter(|(at, _)| *at < first);
+            let time = |value: Value| Value::Time(value.in_unit(MILLISECOND).min(limit));
+            series
+                .values
+                .extend(lower.map(|(at, value)| (at, time(value))));
+        }
+    }
+    all
+}
+
+/// Reads ab's percentiles, and the minimum from its `Total:` row.
+fn ab(lines: &[&str]) -> Vec<Series> {
+    let (mut all, mut min) = (Vec::new(), None);
+    for (index, line) in lines.iter().enumerate() {
+        if let Some(times) = line.strip_prefix("Total:") {
+            min = words(times)
+                .first()
+                .and_then(|word| Notation::Unknown.value(word));
+        } else if line.starts_with(AB_HEADING) {
+            let mut values = distribution(&lines[index + 1..]);
+            values.extend(min.take().map(|min| (0.0, min)));
+            all.push(Series::new(UNNAMED, values, Some(MILLISECOND)));
+        }
+    }
+    all
+}
+
+/// Reads the distribution, and the `Fastest` and `Slowest` before it.
+fn hey_or_oha(lines: &[&str]) -> Vec<Series> {
+    let (mut all, mut ends) = (Vec::new(), Vec::new());
+    for (index, line) in lines.iter().enumerate() {
+        if let Some((label @ ("Fastest" | "Slowest"), time)) = line.split_once(':') {
+            let value = leading_value(&words(time)).map(|(value, _)| value);
+            ends.extend(percentile(label).zip(value));
+        } else if [HEY_HEADING, OHA_HEADING].contains(line) {
+            let mut values = distribution(&lines[index + 1..]);
+            // With too few requests for a percentile, hey prints "0% in 0.0000 secs" in its place.
+            values.retain(|(at, _)| *at > 0.0);
+            values.append(&mut ends);
+            all.push(Series::new(UNNAMED, values, None));
+        }
+    }
+    all
+}
+
+/// The columns after `Name` in the header of Locust's percentile table: a probability, or `None` for the request count.
+fn locust_columns(line: &str) -> Option<Vec<Option<f64>>> {
+    let is_header = line.contains("# reqs") && line.contains('%') && !line.contains(['|', ',']);
+    let (_, columns) = line.split_once("Name ").filter(|_| is_header)?;
+    let columns = columns.split_whitespace().filter(|word| *word != "#");
+    Some(columns.map(percentile).collect())
+}
+
+/// Reads the rows of Locust's percentile table, each with the minimum and maximum from the statistics table before it.
+fn locust(lines: &[&str]) -> Vec<Series> {
+    let (mut all, mut columns, mut ends) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let number = |word: &str| Notation::Unknown.value(word);
+    for line in lines.iter().filter(|line| !line.starts_with("--")) {
+        if let Some(header) = locust_columns(line) {
+            columns = header;
+        } else if let Some((left, right)) = line.split_once('|') {
+            let left: Vec<_> = left.split_whitespace().collect();
+            if let ([name @ .., _, _], [_, min, max, ..]) = (&left[..], &words(right)[..]) {
+                ends.insert(name.join(" "), [(0.0, number(min)), (1.0, number(max))]);
+            }
+        } else {
+            let cells: Vec<_> = line.split_whitespace().collect();
+            let (name, cells) = cells.split_at(cells.len().saturating_sub(columns.len()));
+            let numbers: Option<Vec<_>> = cells.iter().map(|cell| number(cell)).collect();
+            let Some(numbers) = numbers.filter(|_| !name.is_empty() && !cells.is_empty()) else {
+                continue;
+            };
+            let name = name.join(" ");
+            let extremes = ends.remove(&name).into_iter().flatten();
+            let values = (columns.iter().zip(numbers))
+                .filter_map(|(at, value)| Some(((*at)?, value)))
+                .chain(extremes.filter_map(|(at, value)| Some((at, value?))));
+            all.push(Series::new(&name, values.collect(), Some(MILLISECOND)));
+        }
+    }
+    all
+}
+
+fn is_spectrum_header(line: &str) -> bool {
+    line.trim_start_matches('"').starts_with("Value")
+        && line.contains("Percentile")
+        && line.contains("TotalCount")
+}
+
+/// The consecutive rows of a value and its probability. Of rows with the same probability, the last counts.
+fn spectrum(lines: &[&str]) -> Vec<(f64, Value)> {
+    let row = |line: &&str| {
+        // In aligned columns a comma is the decimal separator of Java's locale.
+        let line = line.replace(',', if line.contains(' ') { "." } else { " " });
+        let mut numbers = line.split_whitespace().map(|word| word.parse::<f64>().ok());
+        let value = Value::plain(numbers.next()??)?;
+        Some((probability(numbers.next()?? * 100.0)?, value))
+    };
+    let mut rows: Vec<_> = lines.iter().map_while(row).collect();
+    rows.reverse();
+    rows.dedup_by_key(|row| row.0);
+    rows
+}
+
+fn hdr_histogram(lines: &[&str]) -> Vec<Series> {
+    let headers = (0..lines.len()).filter(|index| is_spectrum_header(lines[*index]));
+    let series = |index: usize| {
+        let unit = lines[index]
+            .split("Percentile")
+            .next()
+            .and_then(|name| Name::new(name).unit());
+        Series::new(UNNAMED, spectrum(&lines[index + 1..]), unit)
+    };
+    headers.map(series).collect()
+}

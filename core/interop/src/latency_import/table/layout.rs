@@ -1,0 +1,224 @@
+//! Detects the delimiter and the header of a table from its first rows.
+
+use std::collections::BTreeMap;
+
+use super::columns::Column;
+use super::rows::{Rows, SINGLE_COLUMN};
+use crate::latency_import::names::Name;
+use crate::latency_import::request::Request;
+use crate::latency_import::values::{Notation, Value, unit};
+
+/// Number of rows from which the layout and the number format are inferred.
+const PREVIEW: usize = 1000;
+
+/// Maximum number of rows before the header.
+const MAX_TITLE_ROWS: usize = 50;
+
+/// Maximum number of columns.
+const MAX_COLUMNS: usize = 1000;
+
+type Row = (u64, Vec<String>);
+
+/// The structure of a table.
+pub(in crate::latency_import) struct Layout {
+    pub(super) delimiter: u8,
+    /// The line of the header's last row, or 0 if there is no header.
+    pub(super) header_line: u64,
+    /// The columns, titled by their position if there is no header.
+    pub(super) columns: Vec<Column>,
+    /// The first rows below the header.
+    pub(super) preview: Vec<Vec<String>>,
+    has_known_header: bool,
+}
+
+fn value(cell: &str) -> Option<Value> {
+    Notation::DecimalPoint.value(cell)
+}
+
+fn has_number(cells: &[String]) -> bool {
+    cells
+        .iter()
+        .any(|cell| value(cell.trim_start_matches('-')).is_some())
+}
+
+fn preview(text: &str, delimiter: u8) -> Vec<Row> {
+    let (mut reader, mut rows) = (Rows::new(text.as_bytes(), delimiter), Vec::new());
+    while rows.len() < PREVIEW
+        && let Ok(Some((line, cells))) = reader.next_row()
+    {
+        rows.push((line, cells.into_iter().map(str::to_owned).collect()));
+    }
+    rows
+}
+
+/// The most frequent width of the rows with a number, and the number of those rows.
+fn usual_width(rows: &[Row]) -> Option<(usize, usize)> {
+    let mut counts = BTreeMap::new();
+    for (_, cells) in rows.iter().filter(|(_, cells)| has_number(cells)) {
+        *counts.entry(cells.len()).or_insert(0) += 1;
+    }
+    counts.into_iter().max_by_key(|(_, count)| *count)
+}
+
+/// The delimiter that gives the most rows of one width with a number; the rarer delimiter wins a tie.
+fn delimiter(text: &str) -> Option<u8> {
+    let score = |delimiter: u8| {
+        let (width, count) = usual_width(&preview(text, delimiter))?;
+        (width > 1 || delimiter == SINGLE_COLUMN).then_some((delimiter, count))
+    };
+    let scores: Vec<_> = [b'\t', b';', b'|', SINGLE_COLUMN, b',', b' ']
+        .into_iter()
+        .filter_map(score)
+        .collect();
+    let best = scores.iter().map(|(_, count)| *count).max()?;
+    // Rows without a value may still have digits that another delimiter would split off.
+    let (chosen, _) = scores.into_iter().find(|(_, count)| count * 2 > best)?;
+    Some(if chosen == SINGLE_COLUMN && has_two_columns(text) {
+        b','
+    } else {
+        chosen
+    })
+}
+
+/// Whether rows such as `1,31` are two columns rather than decimal commas: all have a comma, and so has the header, if any.
+fn has_two_columns(text: &str) -> bool {
+    let rows = preview(text, b',');
+    let start = rows.iter().position(|(_, cells)| has_number(cells));
+    let (titles, data) = rows.split_at(start.unwrap_or(0));
+    let is_split = |(_, cells): &Row| cells.len() > 1 && unit(&cells[1]).is_none();
+    let mut numbers = data
+        .iter()
+        .map(|(_, cells)| cells)
+        .filter(|cells| has_number(cells));
+    numbers.all(|cells| cells.len() > 1) && titles.last().is_none_or(is_split)
+}
+
+/// Whether a row names a latency, a percentile or the requested column.
+fn is_known_header(cells: &[String], request: &Request<'_>) -> bool {
+    cells.iter().any(|cell| {
+        let name = Name::new(cell);
+        name.is_latency()
+            || name.unit().is_some()
+            || name.percentile().is_some()
+            || name.has("percentile quantile")
+            || request.column == Some(cell)
+    })
+}
+
+fn is_unit_row(cells: &[String]) -> bool {
+    let is_unit = |cell: &String| unit(cell.trim_matches(['(', ')', '[', ']'])).is_some();
+    cells.iter().any(is_unit)
+        && !has_number(cells)
+        && cells.iter().all(|cell| !Name::new(cell).is_latency())
+}
+
+/// Index of the header: the fullest row without numbers above the data. Title rows may have numbers, such as a year.
+fn header(rows: &[Row], width: usize, request: &Request<'_>) -> Option<usize> {
+    let (mut best, mut data_rows) = (None::<((usize, bool), usize)>, 0);
+    for (index, (_, cells)) in rows.iter().enumerate().take(MAX_TITLE_ROWS) {
+        let filled = cells.iter().filter(|cell| !cell.is_empty()).count();
+        let score = (filled.min(width), is_known_header(cells, request));
+        if has_number(cells) {
+            data_rows += usize::from(cells.len() >= width && filled * 2 > width);
+            if data_rows > 5
+                || best.is_some_and(|((filled, is_known), _)| is_known && filled >= width)
+            {
+                break;
+            }
+        } else if (data_rows == 0 || score.1)
+            && best.is_none_or(|(best, _)| score >= best && !is_unit_row(cells))
+        {
+            best = Some((score, index));
+        }
+    }
+    // A row that is narrower than the data is a title, unless it names a latency: then the widths are reported.
+    let (score, index) = best?;
+    (rows[index].1.len() >= width || score.1).then_some(index)
+}
+
+impl Layout {
+    /// The layout, if the text has rows with numbers.
+    pub(in crate::latency_import) fn detect(text: &str, request: &Request<'_>) -> Option<Self> {
+        let delimiter = delimiter(text)?;
+        let mut rows = preview(text, delimiter);
+        let (width, count) = usual_width(&rows)?;
+        let header = header(&rows, width, request);
+        let has_known_header = header.is_some_and(|index| is_known_header(&rows[index].1, request));
+        let mut data = rows.split_off(header.map_or(0, |index| index + 1));
+        let is_numeric = |(_, cells): &Row| cells.iter().all(|cell| value(cell).is_some());
+        let is_prose = delimiter == b' ' && !has_known_header && !data.iter().all(is_numeric);
+        if is_prose || (count * 2 < data.len() && !has_known_header) {
+            return None;
+        }
+        let positions = || {
+            (
+                0,
+                (1..=width).map(|position| position.to_string()).collect(),
+            )
+        };
+        let (mut header_line, mut titles) = rows.pop().unwrap_or_else(positions);
+        if header.is_some() && data.first().is_some_and(|(_, cells)| is_unit_row(cells)) {
+            let (line, units) = data.remove(0);
+            for (title, unit) in titles.iter_mut().zip(units) {
+                *title = format!("{title} {unit}").trim().to_owned();
+            }
+            header_line = line;
+        }
+        if delimiter == b' ' {
+            titles = with_units_joined(titles);
+        }
+        let preview: Vec<_> = data.into_iter().map(|(_, cells)| cells).collect();
+        let column = |(index, title): (usize, &String)| {
+            let values = preview.iter().filter_map(|cells| value(cells.get(index)?));
+            Column::new(title, values.collect())
+        };
+        let columns = titles
+            .iter()
+            .enumerate()
+            .take(MAX_COLUMNS)
+            .map(column)
+            .collect();
+        Some(Self {
+            delimiter,
+            header_line,
+            columns,
+            preview,
+            has_known_header,
+        })
+    }
+
+    /// Whether this is a table even if its cells could be read as free text.
+    pub(in crate::latency_import) fn is_certain(&self) -> bool {
+        let fits = self
+            .preview
+            .first()
+            .is_some_and(|cells| cells.len() == self.columns.len());
+        self.has_known_header && fits && ![b' ', SINGLE_COLUMN].contains(&self.delimiter)
+    }
+
+    /// The first cells of a column.
+    pub(super) fn cells(&self, column: usize) -> impl Iterator<Item = &str> + Clone {
+        self.preview
+            .iter()
+            .filter_map(move |cells| cells.get(column).map(String::as_str))
+    }
+
+    /// Index of the column with this title, in any case.
+    pub(super) fn find(&self, title: &str) -> Option<usize> {
+        self.columns
+            .iter()
+            .position(|column| column.title.eq_ignore_ascii_case(title))
+    }
+}
+
+/// Joins `latency` and `(ms)` in a header that was split at spaces, and drops its comment sign.
+fn with_units_joined(words: Vec<String>) -> Vec<String> {
+    let mut titles: Vec<String> = Vec::new();
+    for word in words.into_iter().filter(|word| word != "#") {
+        match titles.last_mut().filter(|_| word.starts_with(['(', '['])) {
+            Some(title) => title.extend([" ", &word]),
+            None => titles.push(word),
+        }
+    }
+    titles
+}

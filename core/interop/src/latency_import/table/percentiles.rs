@@ -1,0 +1,225 @@
+//! Tables of percentiles: one per column, as from Locust and `JMeter`, or one per row, as from `ab -e`.
+
+use netsplit_base::params::shorten;
+
+use super::columns::{choose_among, titles};
+use super::layout::Layout;
+use super::{data_rows, notation, series_column};
+use crate::input::Refusal;
+use crate::latency_import::fit::{Extracted, counted, quoted};
+use crate::latency_import::names::{Member, Name, PLAIN_SUBJECT, percentile_groups};
+use crate::latency_import::percentiles::{Series, UNNAMED, select};
+use crate::latency_import::request::{Request, only, position};
+use crate::latency_import::stream::Input;
+use crate::latency_import::values::{MILLISECOND, Notation, Value, percentile, probability};
+
+/// Maximum number of series in a table of percentiles.
+const MAX_SERIES: usize = 20_000;
+
+const FORMAT: &str = "a table of percentiles";
+
+/// The percentile columns to read, unless the table has none or a single column is requested.
+pub(super) fn columns(
+    layout: &Layout,
+    request: &Request<'_>,
+) -> Result<Option<Vec<Member>>, Refusal> {
+    let names: Vec<_> = layout
+        .columns
+        .iter()
+        .map(|column| Name::new(&column.title))
+        .collect();
+    let mut groups = percentile_groups(&names);
+    if let Some(wanted) = request.column {
+        let is_title = position(&titles(&layout.columns), wanted).is_some();
+        return Ok(groups
+            .remove(wanted)
+            .filter(|_| !is_title || wanted == PLAIN_SUBJECT));
+    }
+    let is_time = |members: &&Vec<Member>| {
+        members
+            .iter()
+            .any(|(index, _)| names[*index].unit().is_some() || names[*index].is_latency())
+    };
+    let usual = groups
+        .get(PLAIN_SUBJECT)
+        .or_else(|| only(groups.values().filter(is_time)));
+    if usual.is_some() || groups.is_empty() {
+        return Ok(usual.cloned());
+    }
+    let problem =
+        "expected one group of latency percentile columns, found several or others".to_owned();
+    Err(Refusal::ambiguous(
+        problem,
+        "column",
+        groups.into_keys().collect(),
+    ))
+}
+
+/// Reads the total or the requested row of a table with a column for each percentile.
+pub(super) fn read_columns(
+    layout: &Layout,
+    members: &[Member],
+    input: Input<'_>,
+    request: &Request<'_>,
+) -> Result<Extracted, Refusal> {
+    let is_history = layout
+        .find("User Count")
+        .and(layout.find("Total Request Count"))
+        .is_some();
+    let is_locust = is_history
+        || ["Request Count", "# requests", "# reqs"]
+            .iter()
+            .any(|title| layout.find(title).is_some());
+    let format = match (is_history, is_locust, layout.find("# Samples")) {
+        (true, ..) => "a Locust history",
+        (_, true, _) => "Locust statistics",
+        (.., Some(_)) => "a JMeter aggregate report",
+        _ => FORMAT,
+    };
+    let units = members
+        .iter()
+        .filter_map(|(index, _)| layout.columns[*index].name.unit());
+    if units.clone().min() != units.clone().max() {
+        return Err(
+            "expected one unit in the headers of the percentile columns, found several"
+                .to_owned()
+                .into(),
+        );
+    }
+    let unit = units.min().or((format != FORMAT).then_some(MILLISECOND));
+    let notation = notation(
+        layout,
+        members.iter().flat_map(|(index, _)| layout.cells(*index)),
+    )?;
+    let is_text = |index: &usize| {
+        layout.columns[*index].values.is_empty()
+            && layout.cells(*index).any(|cell| !cell.is_empty())
+    };
+    let first = Some(0).filter(|first| members.iter().all(|(index, _)| index != first));
+    let label = series_column(layout)
+        .or_else(|| (0..layout.columns.len()).find(is_text))
+        .or(first);
+    let (mut all, mut latest) = (Vec::new(), std::collections::BTreeMap::new());
+    data_rows(layout, input, |line, cells| {
+        let values = members
+            .iter()
+            .filter_map(|(index, at)| Some((*at, notation.value(cells.get(*index)?)?)));
+        let name = label
+            .and_then(|label| cells.get(label))
+            .map_or(UNNAMED, |name| name);
+        let series = Series::new(
+            &name.chars().take(300).collect::<String>(),
+            values.collect(),
+            unit,
+        );
+        check_width(layout, line, cells)?;
+        if series.has_percentiles() && is_history {
+            latest.insert(series.name.clone(), series);
+        } else if series.has_percentiles() {
+            all.push(series);
+        }
+        if all.len() + latest.len() > MAX_SERIES {
+            return Err(format!(
+                "line {line}: expected at most {MAX_SERIES} rows of percentiles, found more"
+            )
+            .into());
+        }
+        Ok(())
+    })?;
+    all.extend(latest.into_values());
+    let mut extracted = select(format, &all, |name| Name::new(name).is_total(), request)?;
+    if is_locust {
+        extracted.widen_ends();
+    }
+    if is_history {
+        extracted.selection.push("last row".to_owned());
+        let note = "With --csv-full-history, a row's percentiles cover only the last few seconds. Locust's _stats.csv covers the whole run.";
+        extracted.notes.push(note.to_owned());
+    }
+    Ok(extracted)
+}
+
+/// Refuses a row whose cells have shifted, as by an unquoted comma.
+fn check_width(layout: &Layout, line: u64, cells: &[&str]) -> Result<(), String> {
+    let (expected, found) = (layout.columns.len(), cells.len());
+    if cells.iter().skip(expected).all(|cell| cell.is_empty()) {
+        return Ok(());
+    }
+    Err(format!(
+        "line {line}: expected {expected} cells as in the header, found {found}"
+    ))
+}
+
+/// The column that names the percentile of each row.
+pub(super) fn label_column(layout: &Layout) -> Option<usize> {
+    (0..layout.columns.len())
+        .filter(|_| layout.columns.len() > 1)
+        .find(|index| {
+            let column = &layout.columns[*index];
+            let is_titled = column
+                .name
+                .has("percentile percentiles quantile pct served")
+                || ["percent", "percentage", "%", "p"]
+                    .contains(&column.title.to_lowercase().as_str());
+            // A column of percentages without such a title is more likely a utilisation, and p1 or p2 a name.
+            let names = layout
+                .cells(*index)
+                .filter(|cell| !cell.ends_with('%'))
+                .filter_map(percentile);
+            let is_labelled =
+                names.filter(|at| *at >= 0.5).count() >= 2 && layout.preview.len() < 100;
+            (is_titled && column.name.percentile().is_none() && !column.name.is_latency())
+                || is_labelled
+        })
+}
+
+/// Reads a table with a row for each percentile.
+pub(super) fn read_rows(
+    layout: &Layout,
+    label: usize,
+    input: &Input<'_>,
+    request: &Request<'_>,
+) -> Result<Extracted, Refusal> {
+    request.forbid_series(FORMAT)?;
+    let column = choose_among(&layout.columns, |index| index != label, request)?;
+    let notation = notation(layout, layout.cells(column))?;
+    let number = |cell: &str| Notation::DecimalPoint.number(&cell.replace(',', "."));
+    let is_fraction = layout
+        .cells(label)
+        .filter_map(number)
+        .all(|number| number <= 1.0);
+    let scale = if is_fraction { 100.0 } else { 1.0 };
+    let (mut values, mut skipped): (Vec<(f64, Value)>, u64) = (Vec::new(), 0);
+    let mut text = input.whole(FORMAT)?.as_bytes();
+    data_rows(layout, Input::open(&mut text)?, |line, cells| {
+        check_width(layout, line, cells)?;
+        let name = cells.get(label).copied().unwrap_or_default();
+        let at = number(name).map_or_else(
+            || Name::new(name).percentile(),
+            |number| probability(number * scale),
+        );
+        let cell = cells.get(column).copied().unwrap_or_default();
+        match (at, notation.value(cell)) {
+            (Some(at), Some(value)) => values.push((at, value)),
+            (Some(_), None) => {
+                return Err(format!(
+                    "line {line}: expected a latency, found \"{}\"",
+                    shorten(cell)
+                )
+                .into());
+            }
+            (None, _) => skipped += 1,
+        }
+        Ok(())
+    })?;
+    let column = &layout.columns[column];
+    let in_labels = || layout.cells(label).find_map(|cell| Name::new(cell).unit());
+    let unit = request.unit(column.name.unit().or_else(in_labels));
+    let mut extracted = Extracted::percentiles(FORMAT, &values, unit);
+    extracted.selection.push(quoted("column", &column.title));
+    extracted.amount = format!(
+        "{} used, {skipped} skipped",
+        counted(values.len() as u64, "row")
+    );
+    Ok(extracted)
+}

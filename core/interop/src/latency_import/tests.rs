@@ -1,0 +1,285 @@
+//! Each format with hand-derived results, and the refusals.
+
+use std::fmt::Write as _;
+use std::io::{self, BufReader, Read};
+
+use super::*;
+
+/// Options written as `column=a unit=1s series=b`.
+fn options(text: &str) -> LatencyOptions {
+    let mut options = LatencyOptions::default();
+    for (key, value) in text.split(' ').filter_map(|option| option.split_once('=')) {
+        match key {
+            "column" => options.column = Some(value.to_owned()),
+            "unit" => options.unit = Some(value.parse().unwrap()),
+            _ => options.series = Some(value.to_owned()),
+        }
+    }
+    options
+}
+
+fn reading(text: &str, flags: &str) -> Reading {
+    read(text.as_bytes(), &options(flags)).unwrap_or_else(|refusal| panic!("{text}: {refusal}"))
+}
+
+/// The points as `percent=latency`.
+fn points(text: &str, flags: &str) -> String {
+    let points = reading(text, flags).measured.points.into_iter();
+    let points = points.map(|(at, span)| format!("{}={span}", (at * 1e6).round() / 1e4));
+    points.collect::<Vec<_>>().join(" ")
+}
+
+fn refusal(text: &str, flags: &str) -> Refusal {
+    read(text.as_bytes(), &options(flags)).expect_err(text)
+}
+
+#[test]
+fn tables_of_samples_are_read_in_any_dialect() {
+    for text in [
+        "20\n1500\n12.5\n",
+        "20, 1500, 12.5",
+        "20ms 1.5s 12500us",
+        "20 ms\n1.5 s\n12.5 ms",
+        "\u{feff}latency\r\n20\r\n\r\n1500\r\n12.5\r\n",
+        "Dauer (ms)\n20,0\n1.500,0\n12,5\n",
+        "id,latency_ms\n1,20\n2,\"1,500\"\n3,12.5\nTotal,1532.5\n",
+        "Run of May, 2024\n\nid;Response Time [s];bytes\n1;0,02;7\n2;1,5;7\n3;0,0125;7\n",
+        "path\tduration\n\tus\n/a\t20000\n/b\t1 500 000\n/a\t12500\n",
+        "| path | rtt |\n|---|---|\n| /a | 20 |\n| /b | 1500 |\n| /c | 12.5 |\n",
+        "# id  latency (ms)\n1     20\n2     1500\n3     12.5\n",
+        "elapsed\n00:00:00.0200\n00:00:01.5000\n00:00:00.0125\n",
+        "[20, 1500, 12.5]",
+        r#"{"latencies_s": [0.02, 1.5, 0.0125]}"#,
+        "{\"id\":1,\"tookMs\":20}\n{\"id\":2,\"tookMs\":1500}\n{\"id\":3,\"tookMs\":12.5}\n",
+    ] {
+        assert_eq!(points(text, ""), "0=12.5ms 50=20ms 100=1.5s", "{text}");
+    }
+}
+
+const JMETER: &str = "timeStamp,elapsed,label,responseCode,Latency
+1700000000000,30,\"a, b\",200,3\n1700000000001,10,c,200,1\n1700000000002,20,c,200,2\n";
+
+#[test]
+fn results_of_load_generators_are_read_in_their_own_unit() {
+    for text in [
+        JMETER,
+        "1700000000000,30,a,200,OK,t,text,true\n1700000000001,10,a,200,OK,t,text,true\n1700000000002,20,a,200,OK,t,text,true",
+        "starttime\tseconds\tctime\tdtime\tttime\twait\nMon\t1\t1\t29\t30\t5\nMon\t1\t1\t9\t10\t5\nMon\t1\t1\t19\t20\t5",
+        "response-time,DNS+dialup,Response-delay\n0.0300,0,0.001\n0.0100,0,0.001\n0.0200,0,0.001",
+        "metric_name,timestamp,metric_value\nvus,1,9\nhttp_req_duration,1,30\nhttp_req_duration,1,10\nhttp_req_duration,1,20",
+        "1700000000000000000,200,30000000,0,2,\n1700000000000000001,200,10000000,0,2,\n1700000000000000002,200,20000000,0,2,",
+        r#"{"code":200,"latency":30000000,"bytes_in":2}
+           {"code":200,"latency":10000000,"bytes_in":2}
+           {"code":200,"latency":20000000,"bytes_in":2}"#,
+        r#"{"type":"Metric","metric":"http_req_duration","data":{}}
+           {"type":"Point","metric":"vus","data":{"value":99}}
+           {"type":"Point","metric":"http_req_duration","data":{"value":30}}
+           {"type":"Point","metric":"http_req_duration","data":{"value":10}}
+           {"type":"Point","metric":"http_req_duration","data":{"value":20}}"#,
+    ] {
+        assert_eq!(points(text, ""), "0=10ms 50=20ms 100=30ms", "{text}");
+    }
+}
+
+#[test]
+fn summaries_give_their_percentiles_and_ends() {
+    for text in [
+        "min=2ms p50=20ms, P99: 180 ms max 1m5s",
+        "min 2\np50 20\np99 180\nmax 65000",
+        "quantiles(0%: 2ms, 50%: 20ms, 99%: 180ms, 100%: 65s)",
+        "http_req_blocked...: min=1µs med=3µs p(99)=6µs\n✓ http_req_duration..: avg=9ms min=2ms med=20ms max=1m5s p(99)=180ms\n  { status:200 }...: min=1ms med=3ms",
+        "Latencies  [min, mean, 50, 99, max]  2ms, 30ms, 20ms, 180ms, 1m5s",
+        "Total: 2 25 3.1 20 65000\nPercentage of the requests served within a certain time (ms)\n 50% 20\n 99% 180\n 100% 65000 (longest request)",
+        "Slowest:\t65.0000 secs\nFastest:\t0.0020 secs\nLatency distribution:\n 50%% in 0.0200 secs\n 99%% in 0.1800 secs\n 0%% in 0.0000 secs",
+        "Slowest:\t6.5000 10 sec\nFastest:\t0.0002 10 sec\nResponse time distribution:\n 50.00% in 0.0020 10 sec\n 99.00% in 0.0180 10 sec",
+        "Type Name # reqs # fails | Avg Min Max Med | req/s\n Aggregated 9 0(0.00%) | 25 2 65000 20 | 1.0\nType Name 50% 99% # reqs\nGET /a 1 2 4\n Aggregated 20 180 9",
+        "Value Percentile TotalCount 1/(1-Percentile)\n\n2.0 0.0 1 1.0\n20.0 0.5 50 2.0\n180.0 0.99 99 100.0\n65000.0 1.0 100\n#[Mean = 30]",
+        "Label,# Samples,Average,Median,99% Line,Min,Max,Error %\na,1,1,1,1,1,1,0%\nTOTAL,9,25,20,180,2,65000,0.00%",
+        "Timestamp,User Count,Name,50%,99%,Total Request Count,Total Min Response Time,Total Max Response Time\n1,1,Aggregated,5,6,1,5,6\n2,1,Aggregated,20,180,9,2,65000",
+        "Percentage served,Time in ms\n0,2.000\n50,20.000\n99,180.000\n100,65000.000",
+        "metric,seconds\nmin,0.002\nmean,0.03\np50,0.02\np99,0.18\nmax,65",
+        r#"{"metrics":{"http_req_waiting":{"values":{"min":1,"med":2}},"http_req_duration":{"values":{"min":2,"med":20,"p(99)":180,"max":65000}}}}"#,
+        r#"{"latencies":{"mean":1,"50th":20000000,"99th":180000000,"max":65000000000,"min":2000000}}"#,
+        r#"{"summary":{"fastest":0.002,"slowest":65},"latencyPercentiles":{"p50":0.02,"p99":0.18},"rps":{"percentiles":{"p50":1,"p99":2}}}"#,
+    ] {
+        assert_eq!(points(text, ""), "0=2ms 50=20ms 99=180ms 100=65s", "{text}");
+    }
+}
+
+#[test]
+fn wrk_gives_its_maximum_and_wrk2_its_corrected_latencies() {
+    let wrk = "Thread Stats Avg Stdev Max +/- Stdev\n Latency 1ms 2ms 1.50m 75.00%\n";
+    let with_distribution = format!("{wrk}Latency Distribution\n 50% 250.00us\n 99% 1.20s\n");
+    assert_eq!(points(&with_distribution, ""), "50=250us 99=1.2s 100=90s");
+    assert!(refusal(wrk, "").problem.contains("--latency"));
+    let wrk2 =
+        "Latency Distribution (HdrHistogram - Recorded Latency)\n50.000% 8.00ms\n100.000% 9.00ms
+        Value Percentile TotalCount\n3.000 0.000000 1\n8.003 0.500000 5
+        Latency Distribution (HdrHistogram - Uncorrected Latency)\n50.000% 1.00ms\n100.000% 2.00ms";
+    assert_eq!(points(wrk2, ""), "0=3ms 50=8ms 100=9ms");
+    assert_eq!(points(wrk2, "series=uncorrected"), "50=1ms 100=2ms");
+}
+
+const SCRAPE: &str = r#"# TYPE rpc_milliseconds histogram
+go_gc_duration_seconds{quantile="0.5"} 0.001
+body_bytes_bucket{le="+Inf"} 5
+rpc_milliseconds_bucket{role="a}\"",le="5"} 0 1700000000000
+rpc_milliseconds_bucket{role="a}\"",le="10"} 10 # {trace_id="x"} 7
+rpc_milliseconds_bucket{role="a}\"",le="20"} 10
+rpc_milliseconds_bucket{role="a}\"",le="40"} 10
+rpc_milliseconds_bucket{role="a}\"",le="+Inf"} 10
+rpc_milliseconds_bucket{le="5",role="b"} 0
+rpc_milliseconds_bucket{le="10",role="b"} 0
+rpc_milliseconds_bucket{le="20",role="b"} 0
+rpc_milliseconds_bucket{le="40",role="b"} 30
+rpc_milliseconds_bucket{le="+Inf",role="b"} 30
+"#;
+
+#[test]
+fn histogram_series_are_added_up_and_empty_buckets_stay_empty() {
+    assert_eq!(points(SCRAPE, ""), "0=5ms 25=10ms 25.0001=20ms 100=40ms");
+    assert_eq!(points(SCRAPE, "series=role=b"), "0=20ms 100=40ms");
+    assert_eq!(points(&SCRAPE.repeat(2), ""), points(SCRAPE, ""));
+    let cut = SCRAPE.replace("rpc_milliseconds_bucket{le=\"+Inf\",role=\"b\"} 30\n", "");
+    assert!(refusal(&cut, "").problem.contains("+Inf"));
+}
+
+#[test]
+fn an_ambiguous_file_names_the_option_that_settles_it() {
+    let summaries = "t_seconds{a=\"1\",quantile=\"0.5\"} 1\nt_seconds{a=\"1\",quantile=\"1\"} 2\nt_seconds{a=\"2\",quantile=\"0.5\"} 3\nt_seconds{a=\"2\",quantile=\"1\"} 4";
+    for (text, option, value, expected) in [
+        (
+            "read_latency,write_latency\n1,3\n2,4",
+            "column",
+            "write_latency",
+            "0=3ms 50=3ms 100=4ms",
+        ),
+        ("1,31\n2,18", "column", "2", "0=18ms 50=18ms 100=31ms"),
+        ("4000000\n5000000", "unit", "1ns", "0=4ms 50=4ms 100=5ms"),
+        (
+            "read p50=1ms p99=2ms\nwrite p50=3ms p99=4ms",
+            "series",
+            "write",
+            "50=3ms 99=4ms",
+        ),
+        (
+            "name,p50,p999\nread,1,2\nwrite,3,4",
+            "series",
+            "write",
+            "50=3ms 99.9=4ms",
+        ),
+        (summaries, "series", "t_seconds{a=\"2\"}", "50=3s 100=4s"),
+    ] {
+        let choice = refusal(text, "").choice.expect(text);
+        assert_eq!(choice.option, option, "{text}");
+        assert!(
+            choice.values.iter().any(|offered| offered == value),
+            "{choice:?}"
+        );
+        assert_eq!(points(text, &format!("{option}={value}")), expected);
+    }
+}
+
+#[test]
+fn options_are_honoured_refused_or_reported() {
+    assert_eq!(points(JMETER, "column=Latency"), "0=1ms 50=2ms 100=3ms");
+    assert_eq!(points(JMETER, "series=c"), "0=10ms 50=10ms 100=20ms");
+    assert_eq!(points(JMETER, "unit=1us"), "0=10us 50=20us 100=30us");
+    assert_eq!(
+        refusal(JMETER, "series=d").choice.unwrap().values,
+        ["a, b", "c"]
+    );
+    assert!(
+        refusal("p50=1ms p99=2ms", "column=a")
+            .problem
+            .contains("no --column")
+    );
+    let notes = reading("1ms\n2ms", "unit=1s").measured.notes;
+    assert!(notes[0].contains("--unit is ignored"), "{notes:?}");
+    let second = Span::from_millis(1000);
+    let maximum = |text| {
+        Measured::read(text, second).unwrap().points[2]
+            .1
+            .to_string()
+    };
+    assert_eq!(
+        [maximum("1\n2"), maximum("latency_ms\n1\n2")],
+        ["2s", "2ms"]
+    );
+}
+
+#[test]
+fn the_summary_says_what_was_read_and_skipped() {
+    assert_eq!(
+        reading("id,rtt_us\n1,5\n\n2,-1\n3,7\n4,8,9\n5,6\n", "").summary,
+        "Read a CSV table: column \"rtt_us\", unit 1us, 3 rows used, 2 skipped (first on line 4: \"-1\")."
+    );
+}
+
+#[test]
+fn unknown_and_malformed_files_are_refused() {
+    for (text, cause) in [
+        ("", "at least two percentiles"),
+        (
+            "listening on port 8420\nworkers: 16, queue: 500\nserved 48 requests",
+            "expected",
+        ),
+        ("p50=20ms", "at least two percentiles"),
+        ("p50=20ms p99=10ms", "do not decrease"),
+        ("10ms p50, 20ms p90, 30ms p99", "after p99"),
+        ("bytes\n100\n200", "names a column"),
+        ("latency,count\n10,5\n20,900", "histogram"),
+        ("latency\n\"1,200\"\n\"3,400\"", "thousands separator"),
+        ("latency,note\n1,a\n2,b\n3,\"c\n4,d", "closing quote"),
+        ("{\"metrics\": {", "invalid JSON"),
+        ("x_bucket{le=\"oops\"} 5", "at least two percentiles"),
+    ] {
+        let problem = refusal(text, "").problem;
+        assert!(problem.contains(cause), "{text}: {problem}");
+    }
+}
+
+#[test]
+fn endless_input_is_refused_at_the_size_limit() {
+    for (start, filler) in [
+        ("", b'1'),
+        ("latency\n1\n2\n", b'1'),
+        ("latency\n1\n2\n\"", b'\n'),
+        ("[1,\n", b'\n'),
+    ] {
+        let input = BufReader::new(start.as_bytes().chain(io::repeat(filler)));
+        let problem = read(input, &options("")).unwrap_err().problem;
+        assert!(
+            problem.contains("at most 2000000 bytes"),
+            "{start}: {problem}"
+        );
+    }
+}
+
+#[test]
+fn streamed_samples_keep_four_digits() {
+    let mut text = "latency_us,padding\n".to_owned();
+    for micros in (0..=120_000).rev() {
+        writeln!(text, "{micros},0123456789abcdef").unwrap();
+    }
+    assert!(text.len() > stream::MAX_BYTES);
+    let expected = "0=0s 10=12ms 25=30ms 50=60ms 75=90ms 90=108ms 95=114ms 99=118.8ms 99.5=119.4ms 99.9=119.9ms 99.99=120ms 100=120ms";
+    assert_eq!(points(&text, ""), expected);
+}
+
+#[test]
+fn thinning_keeps_the_usual_percentiles_and_a_step() {
+    let mut text = "percentile,latency\n".to_owned();
+    for percent in 0..=100 {
+        writeln!(
+            text,
+            "{percent},{}",
+            if percent < 37 { percent } else { percent + 500 }
+        )
+        .unwrap();
+    }
+    let points = points(&text, "");
+    for point in [" 36=36ms", " 37=537ms", " 50=550ms", " 99=599ms"] {
+        assert!(points.contains(point), "{points}");
+    }
+}
