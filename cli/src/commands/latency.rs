@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::io::BufReader;
 
+use netsplit_core::input::Decoder;
 use netsplit_core::latency_import;
 use netsplit_core::params::{Issue, Issues};
 
@@ -14,7 +15,7 @@ use crate::{output, source};
 /// # Errors
 /// If the data cannot be read.
 pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
-    let input = BufReader::new(source::stream(&latency.source)?);
+    let input = BufReader::new(Decoder::new(source::stream(&latency.source)?));
     let reading = latency_import::read(input, &latency.options()).map_err(|refusal| Issue {
         path: source::name(&latency.source).to_owned(),
         problem: refusal.to_string(),
