@@ -275,8 +275,8 @@ mod tests {
 
     #[test]
     fn every_encoding_and_line_end_gives_the_same_text() {
-        // An odd length in bytes and in UTF-16 units moves each character across the chunk boundaries.
-        let plain = "latency 12 µs 🙂\n".repeat(40_000);
+        // Chunk boundaries fall inside characters, surrogate pairs and line ends.
+        let plain = "µ🙂\n".repeat(30_000);
         for end in ["\n", "\r\n", "\r"] {
             for mark in ["", "\u{feff}"] {
                 let text = format!("{mark}{}", plain.replace('\n', end));
