@@ -3,6 +3,8 @@
 mod check;
 mod completions;
 mod guidance;
+mod import;
+mod latency;
 mod limits;
 mod search;
 mod seeds;
@@ -17,12 +19,13 @@ use netsplit_core::formats;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario;
-use netsplit_core::time::Span;
 
 use crate::{REFUSED, output, source};
 pub(crate) use check::Check;
 pub(crate) use completions::Completions;
 pub(crate) use guidance::{Guide, Lint, New};
+pub(crate) use import::Import;
+pub(crate) use latency::Latency;
 pub(crate) use limits::{max_events, run_limits};
 pub(crate) use search::{Inevitable, Search};
 pub(crate) use seeds::{Compare, Output, Sweep, Values};
@@ -127,8 +130,8 @@ Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is inval
 3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.";
 
 const SOURCES: &str = "\
-A lab (\"start\"), a file (\"mine.json\", or \"./start\" if it has a lab's name), \
-a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for JSON on standard input";
+A lab (\"start\"), a JSON or YAML file (\"mine.json\", or \"./start\" if it has a lab's name), \
+a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for standard input";
 
 /// Lists the labs.
 #[derive(Args)]
@@ -308,29 +311,6 @@ pub(crate) struct Export {
     pub(crate) product: Format,
 }
 
-/// Reads configuration of a product as policies of calls.
-#[derive(Args)]
-#[command(after_help = "\
-Accepts complete configuration files or fragments. Unsupported settings are reported.
-
-Examples:
-  netsplit import envoy.yaml --as envoy
-  netsplit import application.yaml --as resilience4j --into mine.json --call 'shop->carts' > tuned.json")]
-pub(crate) struct Import {
-    /// The configuration file, or - for standard input.
-    #[arg(value_name = "FILE|-")]
-    pub(crate) file: String,
-    /// Source product: envoy, istio, grpc, resilience4j or polly.
-    #[arg(long = "as", value_name = "PRODUCT")]
-    pub(crate) product: Format,
-    /// Applies the policies to this lab, file or link, and prints the resulting scenario.
-    #[arg(long, value_name = "LAB|FILE|LINK", requires = "call")]
-    pub(crate) into: Option<String>,
-    /// The call to apply the policies to.
-    #[arg(long, value_name = "CALLER->CALLEE", requires = "into")]
-    pub(crate) call: Option<String>,
-}
-
 /// Lists the policies that products have by default.
 #[derive(Args)]
 #[command(after_help = "\
@@ -338,28 +318,6 @@ Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.b
 pub(crate) struct Products {
     /// Lists only products whose name contains this text.
     pub(crate) product: Option<String>,
-}
-
-/// Makes a distribution of latencies that were measured elsewhere.
-#[derive(Args)]
-#[command(after_help = "\
-Accepts percentiles (p50=20ms p99=180ms), wrk2, k6, oha and vegeta summaries, HdrHistogram percentiles,
-Prometheus histogram buckets, or raw latencies, one per line.
-
-Examples:
-  echo 'p50=20ms p90=45ms p99=180ms' | netsplit latency -
-  vegeta report results.bin | netsplit latency - --verbose
-  netsplit run mine.json --set \"nodes.db.read=$(netsplit latency db.csv)\"")]
-pub(crate) struct Latency {
-    /// The measurements: a file, or - for standard input.
-    #[arg(value_name = "FILE|-")]
-    pub(crate) source: String,
-    /// Unit for numbers that are written without one.
-    #[arg(long, value_name = "TIME", default_value = "1ms")]
-    pub(crate) unit: Span,
-    /// Compares the distribution with the data.
-    #[arg(long, short)]
-    pub(crate) verbose: bool,
 }
 
 /// Compares measurements with published figures.

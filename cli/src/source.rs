@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
+use netsplit_core::input::{decode, scenario_json};
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
@@ -16,7 +17,7 @@ use crate::output;
 const LARGEST: usize = 2_000_000;
 
 thread_local! {
-    /// The text of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
+    /// The JSON of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
     static SCENARIO_FILES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -66,6 +67,18 @@ pub(crate) fn open_or_all(text: Option<&str>) -> Result<Vec<(String, Link)>, Iss
     }
 }
 
+/// Opens a file or standard input as a stream of any size.
+///
+/// # Errors
+/// If it cannot be opened.
+pub(crate) fn stream(source: &str) -> Result<Box<dyn Read>, Issues> {
+    if source == "-" {
+        return Ok(Box::new(io::stdin().lock()));
+    }
+    let file = open_file(source).map_err(|problem| issue(source, &unread(problem)))?;
+    Ok(Box::new(file))
+}
+
 /// Reads the bytes of a history from a file or standard input, up to the limit of the checker.
 ///
 /// # Errors
@@ -100,6 +113,7 @@ pub(crate) fn name(text: &str) -> &str {
 /// A scenario that was read, as a link to itself, without a lab and without changes.
 fn document(name: &str, text: Result<String, String>) -> Result<Link, Issues> {
     let text = text.map_err(|problem| issue(name, &problem))?;
+    let text = scenario_json(&text).map_err(|refusal| issue(name, &refusal.problem))?;
     let document = Document::parse(&text);
     SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
     Ok(Link::to(document.map_err(|issues| named(name, issues))?))
@@ -182,10 +196,7 @@ fn sentence(problem: Unread, missing: String) -> String {
 
 fn read(input: impl Read) -> Result<String, String> {
     let bytes = read_bytes(input, LARGEST).map_err(unreadable)?;
-    String::from_utf8(bytes).map_err(|error| {
-        let at = error.utf8_error().valid_up_to();
-        format!("expected UTF-8 text, found invalid bytes at offset {at}")
-    })
+    decode(&bytes).map_err(|refusal| refusal.problem)
 }
 
 /// Everything there is, or the refusal of more than that many bytes.

@@ -52,7 +52,7 @@ pub fn Share(props: &ShareProps) -> Html {
     };
     let link = address::link(&props.state, *moment, &[]);
     let length = link.chars().count();
-    let title = props.state.outline.title.replace(['[', ']'], "");
+    let title = formats::markdown_text(&props.state.outline.title);
     html! {
         <Modal title="Share" on_close={close}>
             <label class="check">
@@ -158,8 +158,8 @@ fn open(props: &ShareProps) -> Html {
     });
     html! {
         <label class="file">
-            { "Open a .json file" }
-            <input type="file" accept=".json,application/json" onchange={chosen} />
+            { "Open a JSON or YAML file" }
+            <input type="file" accept=".json,.jsonc,.yaml,.yml,application/json" onchange={chosen} />
         </label>
     }
 }

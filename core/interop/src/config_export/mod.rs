@@ -6,6 +6,8 @@
 mod envoy;
 mod grpc;
 mod istio;
+#[cfg(test)]
+mod library_tests;
 mod policies;
 mod polly;
 mod resilience4j;
@@ -77,6 +79,12 @@ const TIED: Difference = (
     |call| call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
     "hedge.tied: no equivalent; the callee processes both attempts",
 );
+
+/// Differences of every product.
+const ALL_PRODUCTS: &[Difference] = &[(
+    |call| call.discovery.is_some(),
+    "discovery: no equivalent; configure service discovery separately",
+)];
 
 /// For products inside the caller, which know neither its connections nor single processes of the callee.
 const INSIDE: &[Difference] = &[
@@ -180,6 +188,7 @@ impl Product {
         }
         let mut said: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
+        let differences = differences.chain(ALL_PRODUCTS);
         let mut told = differences.filter_map(|one| told(one, all)).peekable();
         if told.peek().is_some() {
             said.push("Differences from the simulation:".to_owned());

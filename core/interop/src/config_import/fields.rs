@@ -1,42 +1,17 @@
-//! Entries of a configuration, taken one by one, and the policies that come of them.
-
-use std::cell::RefCell;
+//! The fields of a configuration object, taken one by one, and the call policies built from them.
 
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Failed;
 use serde_json::{Map, Value};
 
-/// Notes on what was not understood, in the order of their places.
-#[derive(Default)]
-pub(super) struct Notes(RefCell<Vec<String>>);
-
-/// The most notes that anybody reads.
-const MOST: usize = 30;
-
-impl Notes {
-    pub(super) fn add(&self, path: &str, problem: &str) {
-        let note = format!("{}: {problem}", shorten(path));
-        let mut notes = self.0.borrow_mut();
-        if !notes.contains(&note) {
-            notes.push(note);
-        }
-    }
-
-    pub(super) fn said(self) -> Vec<String> {
-        let mut notes = self.0.into_inner();
-        let more = notes.len().saturating_sub(MOST);
-        notes.truncate(MOST);
-        notes.extend((more > 0).then(|| format!("and {more} more")));
-        notes
-    }
-}
+pub(super) use super::notes::Notes;
 
 /// Entries of one place. Names are compared without hyphens, underscores and capitals, as products do themselves.
 pub(super) struct Fields<'a> {
-    left: Vec<(&'a str, &'a Value)>,
-    path: String,
-    notes: &'a Notes,
+    pub(super) left: Vec<(&'a str, &'a Value)>,
+    pub(super) path: String,
+    pub(super) notes: &'a Notes,
 }
 
 impl<'a> Fields<'a> {
@@ -48,25 +23,16 @@ impl<'a> Fields<'a> {
         Self { left, path, notes }
     }
 
-    /// Entries that nobody has taken.
-    pub(super) fn left(self) -> Vec<(&'a str, &'a Value)> {
-        self.left
-    }
-
-    /// Tells of the entries that nobody has taken.
-    pub(super) fn close(self) {
-        for (key, _) in &self.left {
-            self.note(key, "not understood");
-        }
-    }
-
     pub(super) fn note(&self, key: &str, problem: &str) {
-        let path = if self.path.is_empty() {
-            key.to_owned()
+        self.notes.add(&self.path_of(key), problem);
+    }
+
+    pub(super) fn path_of(&self, key: &str) -> String {
+        if self.path.is_empty() {
+            shorten(key)
         } else {
-            format!("{}.{key}", self.path)
-        };
-        self.notes.add(&path, problem);
+            format!("{}.{}", self.path, shorten(key))
+        }
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
@@ -74,21 +40,8 @@ impl<'a> Fields<'a> {
         Some(self.left.remove(place).1)
     }
 
-    /// The entries of an object, or of the first one of a list.
-    pub(super) fn inner(&mut self, name: &str) -> Option<Self> {
-        let value = self.take(name)?;
-        let first = value.as_array().and_then(|items| items.first());
-        let path = format!("{}.{name}", self.path);
-        let map = first.unwrap_or(value).as_object();
-        let inner = map.map(|map| Fields::new(map, path.trim_matches('.').to_owned(), self.notes));
-        if inner.is_none() {
-            self.refuse(name, value, "an object");
-        }
-        inner
-    }
-
     /// A value that `read` can read.
-    fn value<T>(
+    pub(super) fn value<T>(
         &mut self,
         name: &str,
         allowed: &str,
@@ -102,13 +55,9 @@ impl<'a> Fields<'a> {
         read
     }
 
-    fn refuse(&self, name: &str, value: &Value, allowed: &str) {
+    pub(super) fn refuse(&self, name: &str, value: &Value, allowed: &str) {
         let found = shorten(&value.to_string());
         self.note(name, &format!("expected {allowed}, found {found}"));
-    }
-
-    pub(super) fn text(&mut self, name: &str) -> Option<&'a str> {
-        self.take(name)?.as_str()
     }
 
     pub(super) fn flag(&mut self, name: &str) -> Option<bool> {
@@ -118,41 +67,24 @@ impl<'a> Fields<'a> {
         })
     }
 
-    pub(super) fn count(&mut self, name: &str) -> Option<u32> {
-        let count = |value: &Value| value.as_u64().and_then(|count| u32::try_from(count).ok());
-        self.value(name, "a whole number", |value| match value.as_str() {
-            Some(text) => text.parse().ok(),
-            None => count(value),
-        })
-    }
-
     pub(super) fn number(&mut self, name: &str) -> Option<f64> {
         self.value(name, "a number", number)
-    }
-
-    /// A time with its unit, or in milliseconds.
-    pub(super) fn time(&mut self, name: &str) -> Option<Span> {
-        self.value(name, "a duration", |value| match value.as_str() {
-            Some(text) => {
-                let text = text.trim_start_matches("PT").replace('S', "s");
-                // Go and Java write 5m.
-                let minutes = text.strip_suffix('m').map(|number| format!("{number}min"));
-                minutes.unwrap_or(text).parse().ok()
-            }
-            None => number(value).map(|millis| Span::from_secs(millis / 1000.0)),
-        })
     }
 
     /// A share in percent: a number, or an object that holds one.
     pub(super) fn percent(&mut self, name: &str) -> Option<Share> {
         self.value(name, "a percentage", |value| {
-            let percent = number(value.get("value").unwrap_or(value))?;
+            let percent = match value.as_object() {
+                // Protocol Buffers omit a zero.
+                Some(map) if map.is_empty() => 0.0,
+                _ => number(value.get("value").unwrap_or(value))?,
+            };
             Some(Share(percent / 100.0))
         })
     }
 }
 
-fn number(value: &Value) -> Option<f64> {
+pub(super) fn number(value: &Value) -> Option<f64> {
     let read = match value.as_str() {
         Some(text) => text.parse().ok(),
         None => value.as_f64(),
@@ -160,16 +92,17 @@ fn number(value: &Value) -> Option<f64> {
     read.filter(|number: &f64| number.is_finite() && *number >= 0.0)
 }
 
-fn is_same(key: &str, name: &str) -> bool {
-    let plain = |text: &str| -> String {
-        let letters = text.chars().filter(|c| !matches!(c, '-' | '_'));
-        letters.map(|c| c.to_ascii_lowercase()).collect()
-    };
-    plain(key) == plain(name)
+/// Whether two keys are equal, ignoring case, hyphens and underscores.
+pub(super) fn is_same(key: &str, name: &str) -> bool {
+    fn plain(text: &str) -> impl Iterator<Item = u8> {
+        let letters = text.bytes().filter(|c| !matches!(c, b'-' | b'_'));
+        letters.map(|c| c.to_ascii_lowercase())
+    }
+    plain(key).eq(plain(name))
 }
 
 /// Policies of a call, as a scenario has them.
-#[derive(Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(super) struct Found(pub(super) Value);
 
 impl Default for Found {
@@ -219,11 +152,6 @@ impl Found {
             here = &mut here[group];
         }
         here[name] = value;
-    }
-
-    /// Takes a policy away.
-    pub(super) fn take(&mut self, name: &str) -> Option<Value> {
-        self.0.as_object_mut()?.remove(name)
     }
 
     /// Failures that are worth another attempt, each once and in the order of their declaration.
