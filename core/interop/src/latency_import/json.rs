@@ -1,5 +1,7 @@
 //! JSON: summaries with percentiles, and records of single requests in an array or one per line.
 
+use std::collections::BTreeMap;
+
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use serde::de::IgnoredAny;
@@ -9,7 +11,7 @@ use super::fit::{COORDINATED_OMISSION, Extracted, quoted};
 use super::names::{Name, PLAIN_SUBJECT, percentile_groups};
 use super::percentiles::{Series, UNNAMED, select};
 use super::reports::K6_REQUESTS;
-use super::request::Request;
+use super::request::{Request, only};
 use super::samples::{Samples, SeriesFilter};
 use super::stream::Input;
 use super::table::{Column, choose_column};
@@ -91,7 +93,7 @@ fn sole_array(document: &Json) -> Option<(&str, &Vec<Json>)> {
     let fields = document.as_object().into_iter().flatten();
     let arrays = fields.filter_map(|(key, value)| Some((key.as_str(), value.as_array()?)));
     let root = document.as_array().map(|items| ("value", items));
-    root.or_else(|| super::request::only(arrays))
+    root.or_else(|| only(arrays))
 }
 
 fn value(json: &Json) -> Option<Value> {
@@ -303,7 +305,7 @@ fn choose_field(
     preview: &[Json],
     request: &Request<'_>,
 ) -> Result<(String, Option<Span>), Refusal> {
-    let mut fields = std::collections::BTreeMap::<&str, Vec<Value>>::new();
+    let mut fields = BTreeMap::<&str, Vec<Value>>::new();
     for (key, json) in preview.iter().filter_map(Json::as_object).flatten() {
         fields.entry(key).or_default().extend(value(json));
     }

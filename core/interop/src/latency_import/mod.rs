@@ -7,9 +7,10 @@
 //! | tables | CSV and TSV, lists of samples, and the CSV files of k6, `JMeter`, Locust, ab, hey, oha and vegeta |
 //! | text reports | k6, Locust, ab, hey, oha, wrk, wrk2, vegeta, `HdrHistogram`, and percentiles such as `p50=20ms p99=180ms` |
 //! | JSON | the summaries of k6, oha and vegeta, arrays, and JSON Lines |
+//! | XML | `JMeter` results |
 //! | Prometheus and `OpenMetrics` | histograms and summaries |
 //!
-//! Tables, JSON Lines and Prometheus metrics are streamed. Other formats, and each line, may have at most 2,000,000 bytes.
+//! Tables, JSON Lines, XML and Prometheus metrics are streamed. Other formats, and each line, may have at most 2,000,000 bytes.
 //!
 //! # Example
 //!
@@ -24,6 +25,7 @@
 //! ```
 
 mod fit;
+mod jmeter_xml;
 mod json;
 mod names;
 mod percentiles;
@@ -98,6 +100,9 @@ fn read_request(input: &mut dyn BufRead, request: &Request<'_>) -> Result<Readin
 fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
     if let Some(shape) = json::detect(&input) {
         return json::read(shape, input, request);
+    }
+    if jmeter_xml::detect(input.head()) {
+        return jmeter_xml::read(input, request);
     }
     if prometheus::detect(input.head()) {
         return prometheus::read(input, request);

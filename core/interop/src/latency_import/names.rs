@@ -69,7 +69,7 @@ impl Name {
     pub(super) fn unit(&self) -> Option<Span> {
         let mut words = self.words.iter().rev().enumerate();
         let unit = words.find_map(|(from_end, word)| {
-            values::unit(word).filter(|_| from_end == 0 || !is_among("us s second ns", word))
+            values::unit(word).filter(|_| from_end == 0 || !is_among("us s second ns h", word))
         });
         unit.filter(|_| !self.is_rate && !self.has("per"))
     }

@@ -63,6 +63,7 @@ const JMETER: &str = "timeStamp,elapsed,label,responseCode,Latency
 fn results_of_load_generators_are_read_in_their_own_unit() {
     for text in [
         JMETER,
+        r#"<testResults><sample t="30" lb="a"><httpSample t="1"/></sample><httpSample t="10" lt="5"/><httpSample t="20"/></testResults>"#,
         "1700000000000,30,a,200,OK,t,text,true\n1700000000001,10,a,200,OK,t,text,true\n1700000000002,20,a,200,OK,t,text,true",
         "starttime\tseconds\tctime\tdtime\tttime\twait\nMon\t1\t1\t29\t30\t5\nMon\t1\t1\t9\t10\t5\nMon\t1\t1\t19\t20\t5",
         "response-time,DNS+dialup,Response-delay\n0.0300,0,0.001\n0.0100,0,0.001\n0.0200,0,0.001",
@@ -96,6 +97,7 @@ fn summaries_give_their_percentiles_and_ends() {
         "Value Percentile TotalCount 1/(1-Percentile)\n\n2.0 0.0 1 1.0\n20.0 0.5 50 2.0\n180.0 0.99 99 100.0\n65000.0 1.0 100\n#[Mean = 30]",
         "Label,# Samples,Average,Median,99% Line,Min,Max,Error %\na,1,1,1,1,1,1,0%\nTOTAL,9,25,20,180,2,65000,0.00%",
         "Timestamp,User Count,Name,50%,99%,Total Request Count,Total Min Response Time,Total Max Response Time\n1,1,Aggregated,5,6,1,5,6\n2,1,Aggregated,20,180,9,2,65000",
+        "Name,Request Count,Median Response Time,Min Response Time,50%,99%,100%\nAggregated,9,17,2,20,180,65000",
         "Percentage served,Time in ms\n0,2.000\n50,20.000\n99,180.000\n100,65000.000",
         "metric,seconds\nmin,0.002\nmean,0.03\np50,0.02\np99,0.18\nmax,65",
         r#"{"metrics":{"http_req_waiting":{"values":{"min":1,"med":2}},"http_req_duration":{"values":{"min":2,"med":20,"p(99)":180,"max":65000}}}}"#,
@@ -228,6 +230,7 @@ fn unknown_and_malformed_files_are_refused() {
         ("p50=20ms p99=10ms", "do not decrease"),
         ("10ms p50, 20ms p90, 30ms p99", "after p99"),
         ("bytes\n100\n200", "names a column"),
+        ("latency\n950\n1.200\n3.400", "thousands separator"),
         ("latency,count\n10,5\n20,900", "histogram"),
         ("latency\n\"1,200\"\n\"3,400\"", "thousands separator"),
         ("latency,note\n1,a\n2,b\n3,\"c\n4,d", "closing quote"),

@@ -39,7 +39,7 @@ impl Value {
     }
 }
 
-/// A unit of a second or less, by any usual name in lower case.
+/// A unit of time, by any usual name in lower case.
 pub(super) fn unit(word: &str) -> Option<Span> {
     match word {
         "ns" | "nsec" | "nanos" | "nanosecond" | "nanoseconds" => Some(NANOSECOND),
@@ -48,7 +48,8 @@ pub(super) fn unit(word: &str) -> Option<Span> {
         "ms" | "msec" | "msecs" | "millis" | "millisec" | "millisecond" | "milliseconds"
         | "millisekunden" => Some(MILLISECOND),
         "s" | "sec" | "secs" | "second" | "seconds" | "sek" | "sekunden" => Some(SECOND),
-        "minutes" => Some(MINUTE),
+        "mins" | "minutes" => Some(MINUTE),
+        "h" | "hours" => Some(HOUR),
         _ => None,
     }
 }
@@ -56,8 +57,8 @@ pub(super) fn unit(word: &str) -> Option<Span> {
 /// A unit that follows a number, where `m` and `min` cannot mean anything else.
 pub(super) fn suffix(word: &str) -> Option<Span> {
     match word {
-        "m" | "min" | "mins" => Some(MINUTE),
-        "h" | "hr" => Some(HOUR),
+        "m" | "min" => Some(MINUTE),
+        "hr" => Some(HOUR),
         _ => unit(&word.to_lowercase()),
     }
 }
@@ -79,13 +80,14 @@ impl Notation {
     /// # Errors
     /// The first cell that could be read either way.
     pub(super) fn infer<'a>(cells: impl Iterator<Item = &'a str>) -> Result<Self, &'a str> {
-        let (mut points, mut commas, mut whole, mut total) = (false, false, 0, 0);
+        // The most digits in a whole number.
+        let (mut points, mut commas, mut whole) = (false, false, 0);
         let (mut open_point, mut open_comma) = (None, None);
         for cell in cells.filter(|cell| Self::DecimalPoint.value(cell).is_some()) {
             let digits = cell.trim_end_matches(|c: char| !c.is_ascii_digit());
-            total += 1;
+
             match separator(digits) {
-                Separator::None => whole += 1,
+                Separator::None => whole = whole.max(digits.len()),
                 Separator::Decimal('.') => points = true,
                 Separator::Decimal(_) => commas = true,
                 Separator::Either('.') => open_point = open_point.or(Some(cell)),
@@ -97,7 +99,7 @@ impl Notation {
             (false, true, ..) => Ok(Self::DecimalComma),
             (false, false, None, Some(_)) if whole > 0 => Ok(Self::DecimalPoint),
             (.., Some(cell)) => Err(cell),
-            (false, false, Some(cell), None) if whole * 2 > total => Err(cell),
+            (false, false, Some(cell), None) if (2..=3).contains(&whole) => Err(cell),
             _ => Ok(Self::DecimalPoint),
         }
     }
@@ -133,7 +135,7 @@ impl Notation {
         if let Some(number) = self.number(text) {
             return Some(Value::Plain(number));
         }
-        let (mut rest, mut total) = (text, None);
+        let (mut rest, mut total, mut previous) = (text, None, None::<Span>);
         while !rest.is_empty() {
             let Some(start) = rest.find(char::is_alphabetic) else {
                 return clock(text).map(Value::Time);
@@ -141,7 +143,13 @@ impl Notation {
             let (number, tail) = rest.split_at(start);
             let end = tail.find(|c: char| !c.is_alphabetic());
             let (name, tail) = tail.split_at(end.unwrap_or(tail.len()));
-            let span = suffix(name)?.scaled(self.number(number.trim())?);
+            let unit = suffix(name)?;
+            // Only hours and minutes are followed by a smaller unit: `1s 20ms` is two values.
+            if previous.is_some_and(|previous| previous < MINUTE || previous <= unit) {
+                return None;
+            }
+            previous = Some(unit);
+            let span = unit.scaled(self.number(number.trim())?);
             total = Some(total.unwrap_or(Span::ZERO) + span);
             rest = tail;
         }

@@ -3,7 +3,7 @@
 use crate::input::Refusal;
 use crate::latency_import::names::Name;
 use crate::latency_import::request::{Request, missing, numbered, only, position};
-use crate::latency_import::values::{NANOSECOND, Value};
+use crate::latency_import::values::{MILLISECOND, Value};
 
 /// A column of a table, or a field of JSON records.
 pub(in crate::latency_import) struct Column {
@@ -28,7 +28,7 @@ impl Column {
         let is_clock = self.values.len() > 3
             && self
                 .values
-                .is_sorted_by_key(|value| value.in_unit(NANOSECOND * 1_000_000));
+                .is_sorted_by_key(|value| value.in_unit(MILLISECOND));
         (has_units || self.name.unit().is_some() || self.name.has("time delay")) && !is_clock
     }
 }

@@ -12,7 +12,7 @@ use super::fit::{Extracted, quoted};
 use super::request::{Request, missing, position};
 use super::samples::{Samples, SeriesFilter};
 use super::stream::Input;
-use super::values::{Notation, unit};
+use super::values::{Notation, Value, unit};
 use crate::input::Refusal;
 pub(super) use columns::{Column, choose_column};
 pub(super) use layout::Layout;
@@ -29,6 +29,16 @@ const SERIES_TITLES: [&str; 8] = [
     "url",
     "operation",
     "transaction",
+];
+
+/// Titles of the second column of a histogram.
+const COUNT_TITLES: [&str; 6] = [
+    "count",
+    "counts",
+    "frequency",
+    "freq",
+    "requests",
+    "samples",
 ];
 
 /// First cells of the rows that a spreadsheet adds below its data.
@@ -89,7 +99,7 @@ fn notation<'a>(layout: &Layout, cells: impl Iterator<Item = &'a str>) -> Result
             return Ok(Notation::DecimalComma);
         }
         Err(format!(
-            "cannot tell whether \"{}\" has a decimal or a thousands separator; write numbers as 1234.5",
+            "cannot tell whether \"{}\" has a decimal or a thousands separator; write numbers without thousands separators, and one with a fraction such as 12.0",
             shorten(cell)
         ))
     })
@@ -161,7 +171,7 @@ fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refus
         refusal
     })?;
     let is_count = |title: &&str| layout.find(title).is_some() && layout.columns.len() <= 3;
-    if let Some(title) = ["count", "frequency", "freq"].into_iter().find(is_count)
+    if let Some(title) = COUNT_TITLES.into_iter().find(is_count)
         && request.column.is_none()
     {
         let problem = format!(
@@ -210,9 +220,7 @@ fn read_samples(
         } else if series_column.is_none_or(|index| filter.accepts(cell(index))) {
             let own_unit = unit_column.and_then(|index| unit(cell(index)));
             match (notation.value(cell(column)), own_unit) {
-                (Some(value), Some(unit)) => {
-                    samples.add(line, super::values::Value::Time(value.in_unit(unit)))?
-                }
+                (Some(value), Some(unit)) => samples.add(line, Value::Time(value.in_unit(unit)))?,
                 (Some(value), None) => samples.add(line, value)?,
                 (None, _) => samples.skip(line, || format!("\"{}\"", shorten(cell(column)))),
             }

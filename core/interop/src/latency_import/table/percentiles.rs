@@ -1,5 +1,7 @@
 //! Tables of percentiles: one per column, as from Locust and `JMeter`, or one per row, as from `ab -e`.
 
+use std::collections::BTreeMap;
+
 use netsplit_base::params::shorten;
 
 use super::columns::{choose_among, titles};
@@ -29,6 +31,16 @@ pub(super) fn columns(
         .map(|column| Name::new(&column.title))
         .collect();
     let mut groups = percentile_groups(&names);
+    for members in groups.values_mut() {
+        // Locust has both a median and a 50% column, which it computes differently.
+        let is_median = |index: usize| names[index].has("median med");
+        if members
+            .iter()
+            .any(|(index, at)| *at == 0.5 && !is_median(*index))
+        {
+            members.retain(|(index, _)| !is_median(*index));
+        }
+    }
     if let Some(wanted) = request.column {
         let is_title = position(&titles(&layout.columns), wanted).is_some();
         return Ok(groups
@@ -99,7 +111,7 @@ pub(super) fn read_columns(
     let label = series_column(layout)
         .or_else(|| (0..layout.columns.len()).find(is_text))
         .or(first);
-    let (mut all, mut latest) = (Vec::new(), std::collections::BTreeMap::new());
+    let (mut all, mut latest) = (Vec::new(), BTreeMap::new());
     data_rows(layout, input, |line, cells| {
         let values = members
             .iter()
@@ -181,7 +193,13 @@ pub(super) fn read_rows(
     request: &Request<'_>,
 ) -> Result<Extracted, Refusal> {
     request.forbid_series(FORMAT)?;
-    let column = choose_among(&layout.columns, |index| index != label, request)?;
+    let is_value = |index: &usize| *index != label && !layout.columns[*index].values.is_empty();
+    let column = match only((0..layout.columns.len()).filter(is_value)) {
+        Some(column) if request.column.is_none() && !layout.columns[column].name.is_other() => {
+            column
+        }
+        _ => choose_among(&layout.columns, |index| index != label, request)?,
+    };
     let notation = notation(layout, layout.cells(column))?;
     let number = |cell: &str| Notation::DecimalPoint.number(&cell.replace(',', "."));
     let is_fraction = layout

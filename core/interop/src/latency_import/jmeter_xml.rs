@@ -1,0 +1,77 @@
+//! `JMeter` results in XML.
+
+use std::io::Read;
+
+use netsplit_base::params::shorten;
+use quick_xml::Reader;
+use quick_xml::events::{BytesStart, Event};
+
+use super::fit::Extracted;
+use super::request::Request;
+use super::samples::{Samples, SeriesFilter};
+use super::stream::{Input, MAX_BYTES};
+use super::values::{MILLISECOND, Notation};
+use crate::input::Refusal;
+
+const FORMAT: &str = "JMeter XML results";
+
+/// Maximum nesting of elements.
+const MAX_DEPTH: usize = 128;
+
+pub(super) fn detect(text: &str) -> bool {
+    text.trim_start().starts_with('<') && text.contains("<testResults")
+}
+
+/// Reads the elapsed time `t` of each top-level sample. Nested samples, such as redirects, are part of their parent's time.
+pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
+    request.forbid_column(FORMAT)?;
+    let mut samples = Samples::new(request.unit(Some(MILLISECOND)))?;
+    let mut filter = SeriesFilter::new(request.series);
+    let mut reader = Reader::from_reader(input.into_reader().take(0));
+    let (mut buffer, mut depth, mut line) = (Vec::new(), 0_usize, 1);
+    loop {
+        buffer.clear();
+        reader.get_mut().set_limit(MAX_BYTES as u64 + 1);
+        let event = reader.read_event_into(&mut buffer);
+        if reader.get_ref().limit() == 0 || depth > MAX_DEPTH {
+            let problem = format!(
+                "line {line}: expected at most {MAX_BYTES} bytes in an element and {MAX_DEPTH} levels, found more"
+            );
+            return Err(problem.into());
+        }
+        let event = event.map_err(|error| {
+            format!("line {line}: invalid XML: {}", shorten(&error.to_string()))
+        })?;
+        if let Event::Start(element) | Event::Empty(element) = &event
+            && depth == 1
+            && filter.accepts(&attribute(element, "lb"))
+        {
+            let elapsed = attribute(element, "t");
+            match Notation::Unknown.value(&elapsed) {
+                Some(value) => samples.add(line, value)?,
+                None => samples.skip(line, || format!("t=\"{}\"", shorten(&elapsed))),
+            }
+        }
+        match event {
+            Event::Start(_) => depth += 1,
+            Event::End(_) => depth = depth.saturating_sub(1),
+            Event::Eof => break,
+            _ => {}
+        }
+        line += buffer.split(|byte| *byte == b'\n').count() as u64 - 1;
+    }
+    let series = filter.finish()?;
+    let mut extracted = samples.finish(FORMAT)?;
+    extracted.selection.extend(series);
+    Ok(extracted)
+}
+
+/// The value of an attribute; empty if it is missing or malformed.
+fn attribute(element: &BytesStart<'_>, name: &str) -> String {
+    let mut attributes = element.attributes();
+    let mut attributes = attributes.with_checks(false).map_while(Result::ok);
+    let found = attributes.find(|attribute| attribute.key.as_ref() == name.as_bytes());
+    let value =
+        found.and_then(|attribute| attribute.decode_and_unescape_value(element.decoder()).ok());
+    value.unwrap_or_default().into_owned()
+}
