@@ -72,7 +72,7 @@ fn latencies(path: &str, bytes: &[u8], chosen: &Options) -> Result<Value, Refusa
     options.unit = unit.transpose()?;
     let read = latency_import::read(BufReader::new(Decoder::new(bytes)), &options)?;
     Ok(json!({
-        "summary": read.summary.to_string(),
+        "summary": read.summary,
         "settings": [[path, read.measured.distribution().to_string()]],
         "notes": read.measured.notes,
     }))
