@@ -65,7 +65,7 @@ fn the_present_value_of_a_control_changes_nothing() {
     for preset in presets::all() {
         let document = preset.document();
         let states = controls(&document, &document);
-        for control in document.scenario().expect("a preset").controls {
+        for control in &document.scenario().expect("a preset").controls {
             let is_shown = states.iter().any(|state| state.name == control.name);
             let is_conditional = !control.when.is_empty();
             assert!(

@@ -379,7 +379,7 @@ fn cumulative(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
             match points.last().copied() {
                 None => points.push((0.0, lower)),
                 Some((_, end)) if end < lower && steps > reached + 1.0 => {
-                    points.push((reached + 1.0, lower))
+                    points.push((reached + 1.0, lower));
                 }
                 Some(_) => {}
             }

@@ -79,12 +79,12 @@ impl<'a> Request<'a> {
             None if names.len() == 1 => Some(0),
             None => only((0..names.len()).filter(|index| is_usual(names[*index]))),
         };
-        chosen.ok_or_else(|| match self.series {
-            Some(wanted) => missing("series", wanted, distinct),
-            None => {
-                let problem = format!("expected one series of latencies, found {}", names.len());
-                Refusal::ambiguous(problem, "series", distinct)
+        chosen.ok_or_else(|| {
+            if let Some(wanted) = self.series {
+                return missing("series", wanted, distinct);
             }
+            let problem = format!("expected one series of latencies, found {}", names.len());
+            Refusal::ambiguous(problem, "series", distinct)
         })
     }
 }

@@ -299,7 +299,7 @@ impl Simulation {
     pub(super) fn report_to_breaker(&mut self, call: &Call, outcome: Outcome) {
         if let Some(ticket) = call.breaker_ticket {
             self.at_gate(call.by(), BREAKER, |own, run| {
-                own.ended(ticket, outcome, run)
+                own.ended(ticket, outcome, run);
             });
         }
     }

@@ -40,6 +40,21 @@ fn is_istio(document: &Value) -> bool {
         || (spec["http"].as_array()).is_some_and(|routes| routes.iter().any(is_route))
 }
 
+/// True for a resource of Istio's networking API that may hold call policies, such as one with a misspelt kind.
+fn is_networking(document: &Value) -> bool {
+    let group = document["apiVersion"].as_str().unwrap_or_default();
+    let has_no_policies = matches!(
+        kind(document),
+        "Gateway" | "ServiceEntry" | "Sidecar" | "WorkloadEntry" | "WorkloadGroup" | "ProxyConfig"
+    );
+    group.starts_with("networking.istio.io") && !has_no_policies
+}
+
+fn unknown_kind(kind: &str) -> String {
+    let found = shorten(kind);
+    format!("expected the kind VirtualService or DestinationRule, found \"{found}\"")
+}
+
 /// The kind of a resource. Other service meshes have a `VirtualService` too.
 fn kind(document: &Value) -> &str {
     let kind = document["kind"].as_str().unwrap_or_default();
@@ -88,6 +103,7 @@ pub(super) fn read(
             "" if spec.has_any("http timeout retries route") => {
                 virtual_service::read(spec, &resource, &mut routes);
             }
+            _ if is_networking(document) => notes.add(&spec.path, &unknown_kind(kind)),
             _ => {}
         }
     }

@@ -221,7 +221,7 @@ impl<'a> Interpreter<'a> {
                 };
                 match self.pipelines[pipeline].strategies.last().copied() {
                     Some(handler) if name == "Configure" => {
-                        self.configure_handler(pipeline, name, handler.options, arguments)
+                        self.configure_handler(pipeline, name, handler.options, arguments);
                     }
                     _ => self.configure_client(pipeline, arguments),
                 }
@@ -431,7 +431,7 @@ fn predicate<'a>(
     let condition = arguments.values().next().cloned();
     match step.name {
         "Handle" | "Or" | "HandleInner" | "OrInner" => {
-            clauses.push(Clause::Exception(step.generic, condition))
+            clauses.push(Clause::Exception(step.generic, condition));
         }
         "HandleResult" | "OrResult" => clauses.push(Clause::Result(arguments.first())),
         "HandleTransientHttpError" | "OrTransientHttpError" => {

@@ -83,7 +83,7 @@ impl<'a> Interpreter<'a> {
         for &(name, kind) in layout {
             match object.get(name) {
                 Some(&Value::Object(options)) => {
-                    self.expand(Strategy { kind, options }, name, into, unknown)
+                    self.expand(Strategy { kind, options }, name, into, unknown);
                 }
                 _ => unknown.push(name),
             }

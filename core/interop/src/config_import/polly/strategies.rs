@@ -76,7 +76,7 @@ pub(super) fn policies<'a>(
         };
         match kind {
             Kind::Timeout => {
-                timeouts.extend(timeout(&mut options).map(|time| (encloses_retries, time)))
+                timeouts.extend(timeout(&mut options).map(|time| (encloses_retries, time)));
             }
             Kind::Retry => retry(&mut options, &mut call),
             Kind::CircuitBreaker => breaker(&mut options, &mut call),

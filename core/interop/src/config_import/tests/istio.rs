@@ -95,3 +95,18 @@ subsets:
     assert_eq!(names(&found), ["shop:a", "shop:b"]);
     assert!(found.settings_for("web->shop").is_err());
 }
+
+#[test]
+fn a_misspelt_kind_is_reported() {
+    let found = read(
+        "
+apiVersion: networking.istio.io/v1
+kind: VIRTUALSERVICE
+spec: { http: [{ timeout: 1s }] }
+---
+kind: DestinationRule
+spec: { host: shop, trafficPolicy: { loadBalancer: { simple: RANDOM } } }
+",
+    );
+    assert_note(&found, "found \"VIRTUALSERVICE\"");
+}

@@ -93,7 +93,9 @@ fn exports_import_without_notes() {
         json!({ "breaker": {}, "hedge": {}, "timeout": "1s", "deadline": "3s", "retry": { "attempts": 3, "tokens": {} } }),
         json!({ "limit": { "by": "token-bucket" }, "retry": { "attempts": 9, "idempotent_only": true, "budget": {} } }),
     ];
-    let labs = presets::all().iter().map(|preset| preset.document());
+    let labs = presets::all()
+        .iter()
+        .map(netsplit_model::presets::Preset::document);
     for document in labs.chain(calls.iter().map(scenario)) {
         for format in [Format::Envoy, Format::Istio, Format::Grpc] {
             let text = export(&document, format).unwrap().text;

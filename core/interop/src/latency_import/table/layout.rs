@@ -160,7 +160,7 @@ impl Layout {
         if header.is_some() && data.first().is_some_and(|(_, cells)| is_unit_row(cells)) {
             let (line, units) = data.remove(0);
             for (title, unit) in titles.iter_mut().zip(units) {
-                *title = format!("{title} {unit}").trim().to_owned();
+                format!("{title} {unit}").trim().clone_into(title);
             }
             header_line = line;
         }
