@@ -115,7 +115,7 @@ export const tests = {
     await page.getByRole("link", { name: "three layers of 4 attempts, the last layer fails" }).click();
     await settled(page);
     assert.equal(await page.locator("html").getAttribute("data-state"), "ready");
-    await page.locator(".claim").getByText("Expected: attempts at the first layer 4,").waitFor();
+    await page.locator(".claim").getByText("Expected over all runs: attempts at the first layer 4,").waitFor();
     assert.equal(await page.locator('[data-metric="amplification"] .v').innerText(), "64.00");
   },
 

@@ -63,7 +63,7 @@ fn one_slot() {
 #[test]
 fn one_slot_with_any_work() {
     let wait = |load: f64, square: f64| load * square / (2.0 * (1.0 - load));
-    let uneven = "M/G/1 at 0.6, service time 5 ms, or for one request in ten 55 ms";
+    let uneven = "M/G/1 at 0.6, service time 5 ms, or 55 ms for one request in ten";
     let figures = [
         ("M/D/1 at 0.5", MEAN, 1.0 + wait(0.5, 1.0)),
         ("M/D/1 at 0.5", WAIT, 0.5 * wait(0.5, 1.0)),

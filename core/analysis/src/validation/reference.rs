@@ -179,7 +179,7 @@ impl Reference {
         let figures = figures.map(|figure| format!("{} {}", figure.name, figure.expected));
         let figures: Vec<_> = figures.collect();
         format!(
-            "A single run out of {}. Expected: {}.",
+            "This is one of {} runs. Expected over all runs: {}.",
             self.runs,
             figures.join(", ")
         )

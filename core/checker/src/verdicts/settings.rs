@@ -48,7 +48,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
         return refuse("--nil unknown", "--nil absent");
     }
     if options.failed_cas == FailedCas::NoEffect {
-        return refuse("--failed-cas", "no compare-and-set option");
+        return refuse("--failed-cas", "no --failed-cas option");
     }
     if reading
         .read_value

@@ -10,7 +10,7 @@ use crate::verdicts::evidence::client;
 pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
     let how = match guarantee {
         Guarantee::Linearizable | Guarantee::Sequential => {
-            "a total order that preserves each client's order explains every read"
+            "every read is consistent with a total order that preserves each client's program order"
         }
         Guarantee::Causal => "no client observed an effect without its causes",
         Guarantee::ReadYourWrites => "no client read a value older than its own last write",

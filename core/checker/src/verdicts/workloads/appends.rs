@@ -137,7 +137,7 @@ impl<'a> Lists<'a> {
             if let Some(unfinished) = unfinished {
                 let line = self.analysis.step(unfinished.writer).line;
                 let text = format!(
-                    "where {} interrupts the appends of line {line}",
+                    "where {} interrupts the elements appended by the transaction on line {line}",
                     append.value
                 );
                 return Err(read.anomaly_with(Kind::DirtyWrite, unfinished.writer, &text));

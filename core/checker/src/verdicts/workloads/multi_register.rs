@@ -231,7 +231,7 @@ impl<'a> Search<'a> {
             "No transaction wrote the values that it read".to_owned()
         } else {
             format!(
-                "Its keys were last written by {}",
+                "The keys that it read were last written by {}",
                 listed(lines.iter().map(String::as_str))
             )
         };
@@ -240,7 +240,7 @@ impl<'a> Search<'a> {
         Fault::shown_by(
             &shown,
             format!(
-                "Line {line}, {told}, is inconsistent with every order of the transactions up to its completion. {sources}."
+                "Line {line}, {told}, returned values that no valid order of the transactions up to its completion explains. {sources}."
             ),
         )
     }
