@@ -12,7 +12,7 @@ const NOW_AND_THEN: u64 = 256;
 /// A request inside a process, with its place in the queue before the slots.
 const TASK: u64 = 136;
 /// A call that somebody waits for.
-const CALL: u64 = 208;
+const CALL: u64 = 216;
 /// The lineage of an ended call, with its share of a B-tree node.
 const LINEAGE: u64 = 32;
 /// An event to come, or one that waits at a process that stands still.
