@@ -69,7 +69,7 @@ impl Notice {
     #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
-            "`serve` is not below the number of instances ({processes}), so the rollout cannot replace any"
+            "`serve` is at least the number of instances ({processes}), so the rollout cannot replace any instance"
         );
         Self::new(path, problem, "lower `serve` or add a replica")
     }

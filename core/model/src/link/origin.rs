@@ -117,7 +117,7 @@ impl Link {
             }
             Ok(engine) => format!(
                 "expected engine {ENGINE} or older, found engine {engine}: this link was made by a newer Netsplit, whose labs and \
-                 results may differ; upgrade Netsplit, or remove e from the link to accept that"
+                 results may differ; upgrade Netsplit, or remove the `e` parameter from the link to run it anyway"
             ),
             Err(_) => format!(
                 "expected an engine version such as {ENGINE}, found \"{}\"",

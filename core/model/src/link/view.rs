@@ -134,7 +134,7 @@ impl Link {
         let is_known = number
             .parse()
             .is_ok_and(|number| (1..=tries).contains(&number));
-        (!is_known).then(|| format!("the number of one of the things to try, from 1 to {tries}"))
+        (!is_known).then(|| format!("the number of a suggested experiment, from 1 to {tries}"))
     }
 
     fn unknown_part(&self, name: &str) -> Option<String> {
@@ -202,7 +202,7 @@ mod tests {
             ("from=5s&to=5s", "a time after `from` (5s)"),
             ("stretch=5s", "a time range such as 3.1s-3.4s"),
             ("stretch=5s-4s", "a time range"),
-            ("step=9", "one of the things to try"),
+            ("step=9", "a suggested experiment"),
             (
                 &format!("name-a={}", "a".repeat(41)),
                 "at most 40 characters",

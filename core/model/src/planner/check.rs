@@ -180,7 +180,7 @@ fn check_known<'a>(
         issues.add(
             &path.child(key),
             format!(
-                "expected a call that a node makes ({}), found \"{}\"",
+                "expected an existing call ({}), found \"{}\"",
                 listed(known.iter().map(String::as_str)),
                 shorten(key)
             ),
@@ -243,7 +243,7 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
             issues.add(
                 &path.child("name"),
                 format!(
-                    "expected a name that no other control or link parameter has, found {}",
+                    "expected a name not already used by another control or a link parameter, found {}",
                     shorten(&control.name)
                 ),
             );
@@ -273,7 +273,7 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
             let refused = kind.parse(&text).err();
             let refused = refused.unwrap_or_else(|| {
                 format!(
-                    "expected a value of the parameter, found {}",
+                    "expected a valid value for the parameter, found {}",
                     shorten(&text)
                 )
             });

@@ -56,7 +56,7 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
     if !compares && (!claim.price.is_empty() || !claim.than.is_empty()) {
         issues.add(
             path,
-            "expected `improves` beside `price` or `than`, found none",
+            "expected `improves` when `price` or `than` is set, found none",
         );
     }
     for (key, ids) in [("improves", &claim.improves), ("price", &claim.price)] {

@@ -70,8 +70,9 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             && let Some(other) = before.find(|other| other.replaces == Some(slot))
         {
             let (slot, first, second) = (slot.word(), &other.name, &control.name);
-            let problem =
-                format!("expected one control that replaces {slot}, found {first} and {second}");
+            let problem = format!(
+                "expected at most one control that replaces {slot}, found {first} and {second}"
+            );
             issues.add(&path.child("replaces"), problem);
         }
         if let Some(state) = states.iter().find(|state| state.name == control.name) {

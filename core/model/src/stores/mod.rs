@@ -67,9 +67,9 @@ fn even_majority(replicas: u32) -> Option<String> {
     let needed = majority(replicas);
     let spare = replicas - needed;
     match replicas {
-        2 => Some("a majority of two replicas is both of them, so one failure stops the store and availability is lower than with a single replica".to_owned()),
+        2 => Some("with two replicas, a majority needs both, so one failure stops the store and availability is lower than with a single replica".to_owned()),
         even if even % 2 == 0 => Some(format!(
-            "{even} replicas need a majority of {needed}, so their fault tolerance ({spare}) is no better than that of {} replicas",
+            "{even} replicas need a majority of {needed}, so they tolerate no more failures ({spare}) than {} replicas do",
             even - 1
         )),
         _ => None,

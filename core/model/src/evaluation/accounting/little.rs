@@ -28,7 +28,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         requests: Vec::new(),
         processes: nodes[index].processes().collect(),
         says: format!(
-            "Mean concurrency L differs from arrival rate times mean time in {}.",
+            "Mean concurrency L differs from arrival rate times mean residence time in {}.",
             sides(index)
         ),
     });
@@ -38,7 +38,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             sides(index)
         ),
         (None, Some(index)) => format!(
-            "Mean concurrency equals arrival rate times mean time (L = lambda T) in every node; {}.",
+            "Mean concurrency equals arrival rate times mean residence time (L = lambda T) in every node; {}.",
             sides(index)
         ),
         (None, None) => "The scenario has no nodes.".to_owned(),

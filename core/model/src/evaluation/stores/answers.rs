@@ -52,8 +52,7 @@ pub(super) fn if_reads_have_values(
     {
         return check(facts);
     }
-    let says =
-        "Some reads reach no store, so they return no value on which to check session guarantees.";
+    let says = "Session guarantees cannot be checked, because some reads reach no store and so return no value.";
     Judgement::inconclusive(says.to_owned())
 }
 

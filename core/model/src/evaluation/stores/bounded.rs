@@ -44,7 +44,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let mut bounds = bounds(facts.plan).peekable();
     if bounds.peek().is_none() {
         return Judgement::inconclusive(
-            "No store guarantees bounded staleness; use mode `leader-follower` with `reads` set to `bounded`."
+            "No store in this scenario guarantees bounded staleness; use mode `leader-follower` with `reads` set to `bounded`."
                 .to_owned(),
         );
     }

@@ -92,7 +92,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("staleness", "stale")),
-        text: "Percentage of successful store reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. A write is newer if it began after the write of the returned value was acknowledged. Concurrent writes do not make a read stale.",
+        text: "Percentage of successful store reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. A write is newer if it began after the store acknowledged the value that the read returned. Concurrent writes do not make a read stale.",
         applies: has_stores,
         measure: stale_reads,
         note: no_note,

@@ -253,8 +253,9 @@ impl NodeKind for Broker {
         let (all, types) = (site.topics(), &site.scenario.requests);
         if self.topics.is_empty() || all.len() + types.len() > TOPICS {
             let found = all.len();
-            let problem =
-                format!("expected 1 to {TOPICS} topics, minus one per request type, found {found}");
+            let problem = format!(
+                "expected at least 1 topic and at most {TOPICS} topics and request types combined, found {found} topics"
+            );
             issues.add(&path, problem);
         }
         for (name, topic) in &self.topics {

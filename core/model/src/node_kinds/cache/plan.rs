@@ -130,7 +130,7 @@ impl NodeKind for Cache {
         if self.zones.is_empty() || self.zone == default_zone || self.zones.contains(&self.zone) {
             return Vec::new();
         }
-        let problem = "`zones` takes the place of `zone`, so `zone` has no effect".to_owned();
+        let problem = "`zones` overrides `zone`, so `zone` has no effect".to_owned();
         vec![Notice::new(&path.child("zone"), problem, "remove `zone`")]
     }
 

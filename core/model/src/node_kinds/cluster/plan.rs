@@ -78,8 +78,9 @@ impl NodeKind for Cluster {
         };
         if timeout > self.interval {
             let interval = self.interval;
-            let problem =
-                format!("expected a timeout of at most the interval ({interval}), found {timeout}");
+            let problem = format!(
+                "expected a timeout no longer than the interval ({interval}), found {timeout}"
+            );
             issues.add(&path.child("detector").child("timeout"), problem);
         }
     }

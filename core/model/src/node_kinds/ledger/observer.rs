@@ -28,7 +28,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "99th percentile of the time from placing an order until the last ledger change for that order. Only orders in the measurement window on which the ledgers agree are included.",
+            text: "99th percentile of the time from placing an order until the last ledger change for that order. An order is included only if it is in the measurement window and the ledgers agree on it.",
             applies: has_ledgers,
             measure: p99,
             note: no_note,

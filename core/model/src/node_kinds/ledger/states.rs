@@ -101,13 +101,13 @@ impl<'a> States<'a> {
             let all = self.names.iter().copied();
             let known = listed(all.filter(|name| reachable & self.bit(name) != 0));
             return Some(format!(
-                "expected a reachable state ({known}), found {found}; no events lead from {first} to {found}"
+                "expected a reachable state ({known}), found {found}; no sequence of events leads from {first} to {found}"
             ));
         }
         let mut before = self.transitions[..index].iter();
         let other = before.position(|one| one.on == on && one.from & bit != 0)?;
         Some(format!(
-            "expected one transition per event and state, found a second for state {found}; transition {other} is for the same event"
+            "expected one transition per event and state, found a second for state {found}; transition {other} already handles this event in that state"
         ))
     }
 }

@@ -144,7 +144,7 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
         (
             "transitions.0.into",
             json!("void"),
-            "transitions.1.from: expected a reachable state (new, void), found held; no events lead from new to held",
+            "transitions.1.from: expected a reachable state (new, void), found held; no sequence of events leads from new to held",
         ),
         ("transitions.1.from", json!(["void"]), "from new to void"),
         (
@@ -163,7 +163,11 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
             "into: expected a known state",
         ),
         ("transitions.1.on", json!("x"), "on: expected a known topic"),
-        ("transitions.1", again, "transition 0 is for the same event"),
+        (
+            "transitions.1",
+            again,
+            "transition 0 already handles this event in that state",
+        ),
         (
             "transitions",
             json!([]),

@@ -154,7 +154,7 @@ impl Router {
         let found = self.borders.len();
         if found + 1 != active {
             let problem = format!(
-                "expected one split point fewer than the number of active shards ({active}), found {found}"
+                "expected one fewer split point than active shards (active shards: {active}), found {found}"
             );
             issues.add(&path, problem);
         }

@@ -160,7 +160,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.borders",
             json!([5]),
-            "active shards (3), found 1",
+            "(active shards: 3), found 1",
         ),
         (
             "nodes.router.borders",

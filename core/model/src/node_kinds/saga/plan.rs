@@ -80,7 +80,7 @@ impl NodeKind for Orchestrator {
         if self.copies > 1 && self.protocol != Protocol::TwoPhase {
             let (found, protocol) = (self.copies, self.protocol.word());
             let problem = format!(
-                "expected 1 with protocol {protocol}, found {found}; a replicated coordinator needs protocol two-phase"
+                "expected 1 coordinator replica with protocol {protocol}, found {found}; a replicated coordinator needs protocol two-phase"
             );
             issues.add(&path.child("copies"), problem);
         }
@@ -224,7 +224,7 @@ impl Orchestrator {
         {
             issues.add(
                 path,
-                "expected at least one shard that a step names, found none",
+                "expected at least one of these shards to be a participant in a step, found none",
             );
         }
     }

@@ -70,7 +70,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time that a replica took to become ready, including restarts by its startup probe. A replica that never becomes ready is measured up to the end of the run.",
+        text: "The longest time that a replica took to become ready, including restarts by its startup probe. For a replica that never becomes ready, the time is measured up to the end of the run.",
         applies: has_probes,
         measure: longest_start,
         note: no_note,

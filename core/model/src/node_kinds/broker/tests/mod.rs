@@ -287,7 +287,7 @@ fn topics_that_lead_nowhere_are_refused() {
             json!(["worker", "worker"]),
             "each subscriber once",
         ),
-        ("nodes.events.topics", json!({}), "request type, found 0"),
+        ("nodes.events.topics", json!({}), "combined, found 0"),
         (
             "nodes.events.topics.any",
             json!({ "to": ["worker"] }),

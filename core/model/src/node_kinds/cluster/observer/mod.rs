@@ -52,7 +52,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Detection time: the mean time from a member's crash until any other member declared it failed. An undetected crash is measured up to the end of the run, unless the member restarted first.",
+        text: "Detection time: the mean time from a member's crash until any other member declared it failed. For an undetected crash, the time is measured up to the end of the run, unless the member restarted first.",
         applies: has_clusters,
         measure: |facts| mean_time(facts, |crash| crash.noticed),
         note: unnoticed,

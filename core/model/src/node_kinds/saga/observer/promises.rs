@@ -99,7 +99,7 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     let (waiting, wrong) = (sum(&under_way), sum(&over));
     let first = over.iter().find(|saga| saga.moved() != 0);
     let balance = format!(
-        "The accounts held {} at the start and {} at the end, and open sagas hold {}",
+        "The accounts held {} at the start and {} at the end, and in-flight sagas hold {}",
         dollars(opened),
         dollars(opened + waiting + wrong),
         dollars(-waiting)
@@ -138,11 +138,11 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
     let under_way = sagas.iter().filter(|saga| saga.is_under_way()).count();
     let says = match stuck.len() {
         0 => format!(
-            "No saga was abandoned or stalled for longer than all attempts of a step take (started: {}, still open: {under_way}).",
+            "No saga was abandoned, and none stalled beyond a step's total retry time (started: {}, still in flight: {under_way}).",
             sagas.len()
         ),
         count => format!(
-            "Stuck sagas: {count} of {}. A saga is stuck if it was abandoned, or stalled for longer than all attempts of a step take.",
+            "Stuck sagas: {count} of {}. A saga is stuck if it was abandoned or stalled beyond a step's total retry time (the timeouts of all attempts, added up).",
             sagas.len()
         ),
     };
@@ -311,13 +311,13 @@ mod tests {
         assert_eq!(verdict.holds, Holds::Yes);
         assert_eq!(
             verdict.says,
-            "The accounts held $60,000 at the start and $59,900 at the end, and open sagas hold $100."
+            "The accounts held $60,000 at the start and $59,900 at the end, and in-flight sagas hold $100."
         );
         let verdict = money_conserved(&plan(), &[given_up(turning_back())]);
         assert_eq!(verdict.holds, Holds::No);
         assert_eq!(
             verdict.says,
-            "The accounts held $60,000 at the start and $59,900 at the end, and open sagas hold $0: $100 is unaccounted for."
+            "The accounts held $60,000 at the start and $59,900 at the end, and in-flight sagas hold $0: $100 is unaccounted for."
         );
     }
 

@@ -34,7 +34,7 @@ impl NodeTable for Orchestrator {
         let row = |saga: &Saga| saga_row(moment, saga);
         StateTable {
             title: "Sagas".to_owned(),
-            help: "Each row is a saga, and each cell is a step: A = applied, R = rejected, C = compensated, dots = in progress. Open sagas come first, oldest on top, followed by the most recently finished."
+            help: "Each row is a saga, and each cell is a step: A = applied, R = rejected, C = compensated, dots = in progress. In-flight sagas come first, oldest on top, followed by the most recently finished."
                 .to_owned(),
             rows: shown(own).iter().map(row).collect(),
         }

@@ -43,7 +43,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of the transactions started in the measurement window that involve more than one participant.",
+        text: "Of the transactions that started in the measurement window, the percentage that involve more than one participant.",
         applies: has_shards,
         measure: cross_shard,
         note: no_note,

@@ -39,7 +39,7 @@ fn loss(plan: &Plan, one: &Transaction) -> Option<Evidence> {
     let mut parts = one.parts.iter();
     let (at, participant) = parts.find_map(|part| Some((part.lost?, part.participant)))?;
     let says = format!(
-        "The transaction of request {} committed, but {} has lost its part: its store lost an acknowledged write.",
+        "The transaction of request {} committed, but {} no longer has its write: the participant's store acknowledged the write and then lost it.",
         one.request(),
         label(plan, participant)
     );

@@ -114,7 +114,10 @@ fn a_store_that_loses_what_it_has_confirmed_tears_a_transaction() {
     // Promise and commit are confirmed, and neither has left the leader.
     let run = failover("async", 2028);
     let evidence = verdict(&run, "atomic").evidence.as_ref().unwrap();
-    assert!(evidence.says.contains("has lost its part"), "{evidence:?}");
+    assert!(
+        evidence.says.contains("no longer has its write"),
+        "{evidence:?}"
+    );
     for at in (2005..2095).step_by(5) {
         assert!(holds(&failover("sync", at), "atomic"), "at {at} ms");
     }

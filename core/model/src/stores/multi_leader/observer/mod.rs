@@ -107,7 +107,7 @@ const METRICS: [MetricDefinition; 6] = [
         better: Better::Higher,
         shown: Shown::Later,
         line: None,
-        text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last write wins detects no conflicts, because it silently discards one of the writes.",
+        text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last-write-wins (LWW) detects no conflicts, because it silently discards one of the writes.",
         applies: is_there,
         measure: |facts| {
             let (conflicting, _, found) = conflicts(facts);
@@ -134,7 +134,7 @@ const METRICS: [MetricDefinition; 6] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("differing", "keys")),
-        text: "Time from the end of the last fault until every replica of a multi-leader store had all writes accepted before then. It has no value if the replicas never caught up.",
+        text: "Time from the end of the last fault until every replica of a multi-leader store had received all writes that were accepted before the fault ended. It has no value if the replicas never caught up.",
         applies: |plan| is_there(plan) && healed(plan).is_some(),
         measure: |facts| convergence(facts).map(Span::as_secs),
         note: no_note,

@@ -23,7 +23,7 @@ pub(super) enum Wrong {
     RefusedWhileClosed,
     /// It refused a call though it had been open long enough, or had room for a probe.
     RefusedProbe,
-    /// It changed its state without meeting the condition.
+    /// It changed its state although the condition for that transition was not met.
     NoReason(BreakerState, BreakerState),
     /// It probed before its time.
     TooEarly,
@@ -40,7 +40,7 @@ impl Wrong {
             Self::RefusedProbe => "rejected a call that should have been a probe".to_owned(),
             Self::NoReason(from, to) => {
                 format!(
-                    "went from {} to {} without meeting the condition",
+                    "went from {} to {} although the condition for that transition was not met",
                     from.word(),
                     to.word()
                 )

@@ -177,7 +177,7 @@ fn it_opens_at_the_threshold_and_only_there() {
     let mut early = History::default();
     early.call(1, false);
     early.change(1, Open, Cause::Calls);
-    early.breaks("from closed to open without meeting the condition");
+    early.breaks("from closed to open although the condition for that transition was not met");
     let mut late = History::default();
     late.call(1, false);
     late.call(2, false);
@@ -205,7 +205,7 @@ fn while_open_no_call_passes_and_none_probes_early() {
     stubborn.breaks("rejected a call that should have been a probe");
     let mut jump = History::opened();
     jump.change(12, Closed, Cause::Time);
-    jump.breaks("from open to closed without meeting the condition");
+    jump.breaks("from open to closed although the condition for that transition was not met");
 }
 
 #[test]
@@ -220,11 +220,12 @@ fn half_open_lets_its_probes_pass_and_no_more() {
     let mut blind = History::half_open();
     blind.call(12, false);
     blind.change(12, Closed, Cause::Calls);
-    blind.breaks("from half open to closed without meeting the condition");
+    blind.breaks("from half open to closed although the condition for that transition was not met");
     let mut hopeful = History::half_open();
     hopeful.ask(12, true);
     hopeful.change(13, Closed, Cause::Calls);
-    hopeful.breaks("from half open to closed without meeting the condition");
+    hopeful
+        .breaks("from half open to closed although the condition for that transition was not met");
 }
 
 #[test]
@@ -234,7 +235,8 @@ fn while_closed_every_call_passes_and_states_follow_each_other() {
     closed.breaks("rejected a call while closed");
     let mut broken = History::default();
     broken.change(1, HalfOpen, Cause::Time);
-    broken.breaks("from closed to half open without meeting the condition");
+    broken
+        .breaks("from closed to half open although the condition for that transition was not met");
 }
 
 #[test]
