@@ -133,6 +133,11 @@ impl Design<'_> {
         self.is("cache", "through") || self.is("cache", "behind")
     }
 
+    /// True if the database has a single leader.
+    fn has_leader(&self) -> bool {
+        !self.is("replication", "leaders") && !self.is("replication", "quorum")
+    }
+
     fn has_read_model(&self) -> bool {
         self.is("model", "cqrs") || self.is("model", "events-and-views")
     }
@@ -185,7 +190,8 @@ impl Design<'_> {
         let careful = json!({
             "timeout": "3s", "propagate": true, "balance": nearest, "eject": eject(3)
         });
-        let rate = 90 / cell.users.len();
+        // Reports come on top of the other requests.
+        let rate = if self.has_read_model() { 180 } else { 90 } / cell.users.len();
         for (zone, suffix) in &cell.users {
             let users = format!("users{suffix}");
             self.add(
@@ -285,13 +291,12 @@ impl Design<'_> {
         let may_be_stale = ["followers", "bounded", "quorum"];
         let may_be_stale = may_be_stale.iter().any(|mode| self.is("replication", mode));
         all.push(match () {
-            () if self.has_read_model() => "stale_reads <= 5%",
             () if self.is("consistency", "strong") => "linearizable",
             () if self.is("replication", "leaders") => "converges",
             () if may_be_stale => "stale_reads <= 5%",
             () => "stale_reads <= 0%",
         });
-        if !self.is("replication", "leaders") && !self.is("cache", "behind") {
+        if self.has_leader() && !self.is("cache", "behind") {
             all.push("nothing-lost");
         }
         if self.is("transactions", "saga") {

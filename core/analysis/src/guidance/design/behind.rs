@@ -13,11 +13,15 @@ impl Design<'_> {
             "app"
         };
         let (caller, db) = (cell.name(caller), cell.name("db"));
-        let store = json!({
+        let mut store = json!({
             "kind": "store", "zones": cell.zones, "queue": 160,
             "read": "exp(1ms)", "write": "exp(1ms)", "fsync": "exp(2ms)",
             "replication": self.part("replication")
         });
+        if cell.is_wide() && self.is("replication", "bounded") {
+            // Failure detection must outlast several round trips between regions.
+            store["replication"]["timeout"] = json!("400ms");
+        }
         let balance = if cell.is_wide() {
             "nearest"
         } else {
@@ -58,8 +62,7 @@ impl Design<'_> {
     /// The first database loses its leader, or a replica if none leads.
     fn add_failure(&mut self, db: &str) {
         if self.faults.is_empty() {
-            let led = !self.is("replication", "leaders") && !self.is("replication", "quorum");
-            let target = if led {
+            let target = if self.has_leader() {
                 format!("leader:{db}")
             } else {
                 format!("{db}/1")
@@ -120,6 +123,7 @@ impl Design<'_> {
             });
             let mut policies = side();
             policies["eject"] = eject(2);
+            policies["balance"] = json!("nearest");
             self.add_call(&app, &reports, policies);
             self.add(reports, projection, &label("Read model", &cell.suffix));
         }
