@@ -115,7 +115,7 @@ Getting started:
   netsplit run start --set rate=400/s --seed 7   run it with more load and another seed
   netsplit why start                             explain its tail latency
   netsplit new web-app > mine.json               create your own design
-  netsplit run mine.json                         check its SLOs, which set the exit code
+  netsplit run mine.json                         check its SLOs; the exit code gives the result
   netsplit lint mine.json                        find design risks and measure fixes
   netsplit compare start --with rate=400/s       test whether a change is significant
   netsplit search mine.json                      find faults that break the design
@@ -141,7 +141,7 @@ Examples:
   netsplit labs --verbose                        include control names for --set, and their ranges
   netsplit labs --json | jq -r '.[].id'")]
 pub(crate) struct Labs {
-    /// Shows each lab's controls with their ranges, and its things to try with their answers.
+    /// Shows each lab's controls with their ranges, and its suggested experiments with their answers.
     #[arg(long, short)]
     pub(crate) verbose: bool,
     /// Prints JSON.
@@ -236,7 +236,8 @@ pub(crate) struct Selection {
     #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
     source: String,
     /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated. Every scenario also accepts
-    /// "global.latency=50ms" (added one way on every link), "global.loss=1%" (packet loss), "global.errors=5%" (error rate) and "global.load=2" (load multiplier).
+    /// "global.latency=50ms" (one-way latency added to every link), "global.loss=1%" (packet loss), "global.errors=5%" (error
+    /// rate) and "global.load=2" (load multiplier).
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     set: Vec<(String, String)>,
     /// Random seed. Defaults to the link's seed, or 1.

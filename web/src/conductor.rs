@@ -153,7 +153,7 @@ fn without_finding(search: &Search) -> String {
     if search.outcome() == Holds::No {
         let violated = search.violated_before().join(", ");
         sentences.push(format!(
-            "These checks already fail without added faults, so the search excludes them: {violated}"
+            "These checks already fail without injected faults, so the search excludes them: {violated}"
         ));
     }
     let (inconclusive, runs) = (search.inconclusive().runs, search.tried());

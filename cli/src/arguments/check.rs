@@ -42,7 +42,7 @@ Examples:
   netsplit check jepsen.log                  Jepsen's etcd test: keys start absent, nil means absent,
                                              a failed cas saw another value
   netsplit check history.edn --initial 0 --nil unknown --failed-cas no-effect
-                                             Knossos semantics: keys start at 0, nil reads are ignored, a failed cas only has no effect
+                                             Knossos semantics: keys start at 0, nil reads are ignored, a failed cas is a no-op
   netsplit check history.edn --keys tuples   independent keys: values are [key value]
   netsplit check kv.edn --model kv           get, put and append on strings
   netsplit check history.edn --model list-append --consistency snapshot-isolation
@@ -105,7 +105,8 @@ pub(crate) struct Check {
     /// Meaning of a read that returns nil: absent (the key has no value) or unknown (the read gives no information).
     #[arg(long, value_name = "MEANING", default_value = "absent")]
     pub(crate) nil: Nil,
-    /// Meaning of a compare-and-set that fails without an error: observed (it saw a different value) or no-effect (it only changed nothing).
+    /// Meaning of a compare-and-set that fails without an error: observed (it saw a different value) or no-effect (it changed
+    /// nothing, and gives no information about the value).
     #[arg(long, value_name = "MEANING", default_value = "observed")]
     pub(crate) failed_cas: FailedCas,
     /// Location of each operation's key: tuples (values are [key value]), field (the "key" field), none (a single register),

@@ -23,7 +23,7 @@ unbounded queues, an even number of voting replicas, stale reads where
 fresh reads are required, payments on an eventually consistent store, a shared database, and call chains. It measures each fix on the same seeds as the
 original, and lists the advice by benefit.
 
-Exit codes: 0 if every setting has an effect, 1 if a setting has none, 2 if the scenario is invalid. A failed SLO does not change the exit code:
+Exit codes: 0 if every setting has an effect, 1 if a setting has no effect, 2 if the scenario is invalid. A failed SLO does not change the exit code:
 use `netsplit run` to gate a build on SLOs.")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]

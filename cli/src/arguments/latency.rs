@@ -12,7 +12,7 @@ Formats (detected automatically):
   output of k6, JMeter, Locust, ab, hey, wrk, wrk2, vegeta, oha and HdrHistogram
   Prometheus and OpenMetrics histograms and summaries
 
-Standard error says what was read. An ambiguous file is refused with the option that settles it.
+A summary of the parsed input goes to standard error. If the input is ambiguous, the error names the option that resolves the ambiguity.
 
 Examples:
   echo 'p50=20ms p90=45ms p99=180ms' | netsplit latency -
@@ -23,13 +23,13 @@ pub(crate) struct Latency {
     /// The measurements: a file, or - for standard input.
     #[arg(value_name = "FILE|-")]
     pub(crate) source: String,
-    /// Column of a table, by name or position from 1, or field of JSON records.
+    /// Table column to read (a name or a 1-based index), or the field to read from JSON records.
     #[arg(long, value_name = "NAME")]
     column: Option<String>,
-    /// Unit of plain numbers, such as s or 1us. Default: the unit that the file states, else 1ms.
+    /// Unit for numbers that have none, such as s or 1us. Defaults to the unit stated in the file, or else 1ms.
     #[arg(long, value_name = "TIME", value_parser = unit)]
     unit: Option<Span>,
-    /// Metric, request name or run to read; also COLUMN=VALUE, or a Prometheus selector.
+    /// Series to read: a metric name, a request name, a run, a COLUMN=VALUE filter or a Prometheus selector.
     #[arg(long, value_name = "NAME")]
     series: Option<String>,
     /// Compares the distribution with the data.

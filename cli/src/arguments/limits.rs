@@ -31,10 +31,10 @@ static GIVEN: OnceLock<Limits> = OnceLock::new();
 #[derive(Args, Clone, Copy, Default)]
 #[command(next_help_heading = "Limits")]
 struct Limits {
-    /// Memory at which a run is truncated, such as 4GB; each parallel run may use this much [default: 1GB]
+    /// Memory limit per run, such as 4GB; a run that reaches the limit is truncated [default: 1GB]
     #[arg(long, value_name = "SIZE", value_parser = memory, allow_negative_numbers = true)]
     max_memory: Option<Bytes>,
-    /// Number of events at which a run is truncated [default: 100000000, none with --sample]
+    /// Event limit per run; a run that reaches the limit is truncated [default: 100000000, none with --sample]
     #[arg(long, value_name = "N", value_parser = events, allow_negative_numbers = true)]
     max_events: Option<u64>,
 }

@@ -36,7 +36,7 @@ pub(crate) struct Search {
     /// Maximum number of runs, each with its own seed.
     #[arg(long, alias = "seeds", value_name = "N", value_parser = seeds, default_value = "1000", allow_negative_numbers = true)]
     pub(crate) runs: u32,
-    /// Number of faults to add to each run, or a range.
+    /// Number of faults to inject into each run, or a range such as 0..3.
     #[arg(long, value_name = "N|FROM..TO", value_parser = faults, default_value = "0..3", allow_negative_numbers = true)]
     pub(crate) faults: (u32, u32),
     /// Number of parallel runs. Defaults to one per core.

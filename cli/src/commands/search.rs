@@ -78,7 +78,7 @@ fn nothing(search: &Search) -> String {
     let (headline, held) = match search.outcome() {
         Holds::Yes => ("No failure was found.", "Passed"),
         Holds::No => (
-            "Failed: the scenario fails an SLO without added faults. No other violation was found.",
+            "Failed: the scenario fails an SLO without injected faults. No other violation was found.",
             "Passed where checked",
         ),
         Holds::Undecided => (
@@ -158,7 +158,7 @@ fn causes(search: &Search, finding: &Finding, told: &Told) -> String {
     let is_as_it_is = search.tried() == 1;
     match told.faults.len() {
         0 if is_as_it_is => format!("The unchanged scenario fails on seed {seed}.\n"),
-        0 => format!("The scenario fails on seed {seed} without added faults.\n"),
+        0 => format!("The scenario fails on seed {seed} without injected faults.\n"),
         1 => format!(
             "The failure needs one fault on seed {seed}{beside}\n{}",
             lines(&told.faults)
@@ -188,7 +188,7 @@ fn effort(search: &Search, finding: &Finding) -> String {
         return String::new();
     }
     let faults = match finding.faults_at_first {
-        0 => "without added faults".to_owned(),
+        0 => "without injected faults".to_owned(),
         1 => "with one fault".to_owned(),
         count => format!("with {count} faults"),
     };

@@ -43,7 +43,10 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
         }
     };
     let mut status = TestCaseStatus::skipped();
-    status.set_message(format!("{result}, but not an objective. {}", verdict.says));
+    status.set_message(format!(
+        "{result}, but this verdict is not an SLO. {}",
+        verdict.says
+    ));
     TestCase::new(&verdict.id, status)
 }
 

@@ -99,7 +99,7 @@ fn junit_has_a_failure_exactly_if_the_exit_code_does() {
             unwanted.to_string(),
             &[],
             0,
-            "<skipped message=\"Failed, but not an objective.",
+            "<skipped message=\"Failed, but this verdict is not an SLO.",
         ),
         (wanted.to_string(), &[], 1, "<failure"),
         (

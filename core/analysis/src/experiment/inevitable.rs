@@ -214,7 +214,7 @@ impl Inquest {
             let [from, to] = [one, other].map(|turn| turn.at.as_secs());
             let (before, behind) = (share(one), share(other));
             format!(
-                "The failure was determined between {from:.3} s and {to:.3} s: {before} of runs fail when reseeded at the start of this range, and {behind} when reseeded at its end."
+                "The failure was determined between {from:.3} s and {to:.3} s: {before} of runs fail when reseeded at the start of this range, and {behind} fail when reseeded at its end."
             )
         } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
             format!(
@@ -244,7 +244,7 @@ impl Inquest {
             let [(from, before), (to, behind)] =
                 [turns[rises], ends.unwrap_or(last)].map(|turn| (turn.at.as_secs(), share(turn)));
             format!(
-                "The failure became likely gradually: {before} of runs fail when reseeded at {from:.3} s, and {behind} when reseeded at {to:.3} s."
+                "The failure became likely gradually: {before} of runs fail when reseeded at {from:.3} s, and {behind} fail when reseeded at {to:.3} s."
             )
         })
     }

@@ -332,7 +332,7 @@ impl Design<'_> {
         match single.collect::<Vec<_>>().join(", ").as_str() {
             "" => "It also survives the loss of any one zone.".to_owned(),
             names => format!(
-                "It also survives the loss of a zone, except for requests that need a single point of failure in that zone: {names}."
+                "It also survives the loss of a zone, except for requests that depend on a single point of failure in that zone: {names}."
             ),
         }
     }
@@ -350,7 +350,7 @@ impl Design<'_> {
             "claim": claim,
             "tries": [
                 { "says": "At 6 s an app server crashes. Watch the effect on availability and latency.", "at": "6500ms" },
-                { "says": "At 14 s a database replica crashes: the leader, if there is a single leader.", "at": "14500ms" },
+                { "says": "At 14 s a database replica crashes. In a single-leader database, it is the leader.", "at": "14500ms" },
                 "Rename the nodes, enter your own request rates and service times, and check that the SLOs still pass."
             ],
             "watch": format!("Design decisions: {}", choices.join(" ")),

@@ -63,7 +63,7 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Health checks",
-                "Probes detect a failed instance, so that traffic can avoid it.",
+                "Health checks detect a failed instance, so that traffic is routed around it.",
                 "failure-detection",
             ),
             pattern(
@@ -182,7 +182,7 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Graceful degradation",
-                "The service answers with cached or partial data.",
+                "The service responds with cached or partial data when a dependency fails.",
                 "graceful-degradation",
             ),
             pattern(

@@ -42,7 +42,7 @@ pub(super) const PROXY: &[Difference] = &[
     ),
     (
         |call| call.breaker.is_some() && call.eject.is_some(),
-        "breaker: no equivalent in addition to eject; only eject is exported",
+        "breaker: no equivalent while eject is set, because both map to outlier detection; only eject is exported",
     ),
     (
         |call| call.breaker.is_some() && call.eject.is_none(),
@@ -94,14 +94,14 @@ pub(super) const PROXY: &[Difference] = &[
     ),
     (
         |call| retries_on(call, Failed::Timeout) && !retries_on(call, Failed::Refused),
-        "retry.on: the reset condition, which retries timeouts, also retries refused connections",
+        "retry.on: timeouts are retried with the reset condition, which also retries refused connections",
     ),
     (
         |call| {
             let retried = STATUS_503.map(|failed| retries_on(call, failed));
             retried.contains(&true) && retried.contains(&false)
         },
-        "retry.on: rejected, not leader, deposed, unavailable and service unavailable are all HTTP 503, so all are retried",
+        "retry.on: the outcomes rejected, not leader, deposed, unavailable and service unavailable all map to HTTP 503, so retrying any of them retries all of them",
     ),
 ];
 
@@ -483,7 +483,7 @@ fn retries(call: &Call) -> Map {
         .because(
             "retry_host_predicate",
             previous_hosts,
-            "another attempt avoids the instances already tried",
+            "each new attempt avoids the instances already tried",
         )
         .with("host_selection_retry_max_attempts", 10)
         .with("retry_back_off", backoff(call))

@@ -23,7 +23,7 @@ pub(super) const PRODUCT: Product = Product {
 const DIFFERENCES: &[Difference] = &[
     (
         |call| is_retried(call) && call.timeout.is_some(),
-        "timeout: gRPC has no per-attempt timeout; the call uses its deadline, or the total time of all attempts",
+        "timeout: gRPC has no per-attempt timeout; the exported timeout is the call's deadline, or else the total time of all attempts",
     ),
     (
         |call| {

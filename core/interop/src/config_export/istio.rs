@@ -29,7 +29,7 @@ pub(super) const PRODUCT: Product = Product {
 const OWN: &[Difference] = &[
     (
         breaks_by_share,
-        "breaker: no equivalent for a breaker based on breaker.rate; it is not exported",
+        "breaker: no equivalent for the failure rate threshold in breaker.rate, so the breaker is not exported",
     ),
     (
         |call| call.breaker.is_some() && !breaks_by_share(call),
@@ -37,7 +37,7 @@ const OWN: &[Difference] = &[
     ),
     (
         |call| call.eject.is_some(),
-        "eject.most: Istio ejects no instance if one instance exceeds maxEjectionPercent; raise it if the callee has fewer replicas than simulated",
+        "eject.most: Istio ejects nothing if a single instance is a larger share of the callee than maxEjectionPercent; raise that setting if the callee has fewer replicas than simulated",
     ),
     (
         |call| call.eject.is_some(),

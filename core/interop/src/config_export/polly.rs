@@ -14,7 +14,7 @@ use super::{BREAKERS, Difference, Export, INSIDE, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("//"),
     about: &[
-        "For Polly 8, as of 8.7 (packages Polly.Core and Polly.RateLimiting).",
+        "Written for Polly 8.7. Requires the packages Polly.Core and Polly.RateLimiting.",
         "Usage: await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), creating a new request for each attempt.",
     ],
     differences: &[DIFFERENCES, BREAKERS, INSIDE],
@@ -63,7 +63,7 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         is_below_minimum,
-        "timeout, deadline, breaker: raised to Polly's minimums of 10 ms for a timeout, 500 ms for a breaker's durations and 2 calls",
+        "timeout, deadline, breaker: values below Polly's minimums are raised (10 ms for a timeout, 500 ms for a breaker's durations, 2 calls for a breaker's minimum throughput)",
     ),
     (
         |call| matches!(call.limit, Some(Limit::LeakyBucket(_))),
@@ -88,7 +88,7 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| call.breaker.as_ref().is_some_and(|own| own.rate.is_none()),
-        "breaker.failures: Polly does not count consecutive failures; the breaker opens when all calls in 30 seconds fail and there are at least this many (minimum 2)",
+        "breaker.failures: Polly does not count consecutive failures; the breaker opens when a 30-second window has at least breaker.failures calls (minimum 2) and all of them fail",
     ),
     (
         probes_more,

@@ -74,7 +74,7 @@ const DIFFERENCES: &[Difference] = &[
                     .as_ref()
                     .is_some_and(|own| own.failed_probes > 1)
         },
-        "breaker.probes, breaker.successes, breaker.failed_probes: all half-open probes can be in flight at the same time, and failureRateThreshold decides on their results",
+        "breaker.probes, breaker.successes, breaker.failed_probes: all half-open probes can be in flight at the same time, and the breaker reopens if their failure rate reaches failureRateThreshold",
     ),
     (
         |call| {

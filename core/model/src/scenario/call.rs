@@ -16,11 +16,10 @@ declare! {
         /// Deadline for the whole call, including retries. No deadline if omitted.
         deadline: Option<Span> = None, in 0.000_01..=3600.0;
         /// Deadline propagation: requests carry the caller's remaining time, and the callee stops
-        /// work when that time runs out. Deadline propagation must also be enabled on each
-        /// downstream call.
+        /// work when that time runs out. To pass the deadline further, enable propagation on each downstream call.
         propagate: bool = false;
-        /// Cancellation: the callee stops work when the caller abandons an attempt. Cancellation
-        /// must also be enabled on each downstream call.
+        /// Cancellation: the callee stops work when the caller abandons an attempt. To stop downstream work too, enable
+        /// cancellation on each downstream call.
         cancel: bool = false;
         /// The retry policy.
         retry: Retry = Retry::none();
@@ -118,8 +117,8 @@ declare! {
         lasts: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Maximum ejection time.
         longest: Span = Span::from_millis(300_000), in 0.001..=86400.0;
-        /// Maximum percentage of instances ejected at once. Ejecting a single instance is always
-        /// allowed, unless the callee has no other instance.
+        /// Maximum percentage of instances ejected at once. One instance can be ejected regardless of this limit, unless it is
+        /// the callee's only instance.
         most: Share = Share(0.1), in 0.0..=1.0;
     }
 }

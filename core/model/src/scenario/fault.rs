@@ -224,7 +224,7 @@ declare! {
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica.
         from: Vec<String>;
-        /// Targets on the other side. If omitted, all other nodes.
+        /// Targets on the other side. Defaults to all other nodes.
         to: Option<Vec<String>> = None;
         /// Makes the partition asymmetric: only messages sent from the `from` side to the `to` side
         /// are blocked.
@@ -238,9 +238,9 @@ declare! {
         /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
         /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// Targets on one side of the affected links. If omitted, any node.
+        /// Targets on one side of the affected links. Defaults to all nodes.
         from: Option<Vec<String>> = None;
-        /// Targets on the other side. If omitted, all other nodes.
+        /// Targets on the other side. Defaults to all other nodes.
         to: Option<Vec<String>> = None;
         /// One-way latency added to each message.
         add: Span = Span::from_millis(100), in 0.0..=3600.0;
@@ -253,9 +253,9 @@ declare! {
         /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
         /// of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// Targets on one side of the affected links. If omitted, any node.
+        /// Targets on one side of the affected links. Defaults to all nodes.
         from: Option<Vec<String>> = None;
-        /// Targets on the other side. If omitted, all other nodes.
+        /// Targets on the other side. Defaults to all other nodes.
         to: Option<Vec<String>> = None;
         /// Applies the packet loss in one direction only: to messages sent from the `from` side to
         /// the `to` side.

@@ -23,24 +23,24 @@ declare! {
         help: String = String::new();
         /// Path of the parameter to edit.
         path: Option<String> = None;
-        /// Paths of further parameters that get the same value.
+        /// Paths of additional parameters that the control sets to the same value.
         also: Vec<String> = Vec::new();
-        /// A string to insert the value into, such as `exp({})`. `{*3}` inserts three times the value.
+        /// A string to insert the value into, such as `exp({})`. `{*3}` inserts the value multiplied by 3.
         template: Option<String> = None;
         /// Lower end of the slider. Users can type in a lower value, down to the parameter's
         /// minimum.
         from: Option<Value> = None;
-        /// Upper end of the slider. A typed value may go up to the parameter's limit.
+        /// Upper end of the slider. Users can type in a higher value, up to the parameter's maximum.
         to: Option<Value> = None;
         /// Step size of the slider. If omitted, the slider uses round numbers.
         step: Option<Value> = None;
         /// Name of another control whose value is the upper bound of this control.
         at_most: Option<String> = None;
-        /// Parameter values, keyed by path, that the control depends on. While any of them differs, the control is hidden and
-        /// cannot be set.
+        /// Condition for showing the control: required parameter values, keyed by path. If any parameter has a different value,
+        /// the control is hidden and cannot be set.
         when: BTreeMap<String, Value> = BTreeMap::new();
-        /// Initial value of a control with a template, where it also determines the unit, or of a control whose parameter
-        /// exists only under `when`.
+        /// Initial value of the control. Used if the control has a `template`, or if its parameter exists only while the `when`
+        /// condition holds. With a template, this value also sets the unit.
         default: Option<Value> = None;
         /// The standard slider that this control replaces, so that the page shows one slider instead of two.
         replaces: Option<StandardSlider> = None;
@@ -81,7 +81,8 @@ declare! {
         /// An SLO that must fail for the default seed and for at least the percentage of seeds
         /// given by `share`.
         violates: Option<String> = None;
-        /// Ids of the metrics or verdicts that `set` makes better, compared with `than` on the same seed. The claim also
+        /// Ids of the metrics or verdicts that must be better with the settings in `set` than with the baseline settings in
+        /// `than`, on the same seed. The claim also
         /// fails if a headline metric that is not in `price` gets clearly worse.
         improves: Vec<String> = Vec::new();
         /// Ids of the metrics that the improvement may make worse.
@@ -177,7 +178,7 @@ declare! {
     pub struct Cue {
         /// Time of the event.
         at: Span, in 0.0..=86400.0;
-        /// Duration of the event. Playback slows down so that it takes a few seconds.
+        /// Duration of the event. Playback slows down so that the event stays on screen for a few seconds.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// A short description of the event.
         says: String;
@@ -199,7 +200,7 @@ declare! {
         /// overrides this time.
         at: Option<Span> = None, in 0.0..=86400.0;
         /// Parts of the page to open or highlight. The experiment must change each listed metric.
-        /// Each listed verdict must either change or have evidence.
+        /// The experiment must also change each listed verdict, unless that verdict has evidence to show.
         shows: Vec<Shown> = Vec::new();
     }
 }

@@ -18,8 +18,7 @@ tagged! {
         /// Sliding window counter: estimates the request count from the current window and part of
         /// the previous window.
         SlidingWindow(Window) = "sliding-window",
-        /// Adaptive concurrency limit (AIMD): the limit rises by one after a timely response, and
-        /// otherwise falls by 10%.
+        /// Adaptive concurrency limit (AIMD): the limit rises by one after a timely response, and falls by 10% after a slow or failed call.
         Aimd(Adaptive) = "aimd",
         /// Adaptive concurrency limit that falls when latency rises above its usual level.
         Gradient(Adaptive) = "gradient",

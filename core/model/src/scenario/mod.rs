@@ -79,7 +79,7 @@ declare! {
     pub struct Scenario {
         /// Version of the scenario format.
         v: u32, in 1.0..=1.0, @fixed;
-        /// Id of the lab, if the scenario is one.
+        /// Id of the lab, if the scenario is a lab.
         id: Option<String> = None, @fixed;
         /// The lab family under which the gallery lists this scenario.
         family: String = "own".to_owned(), @fixed;
@@ -87,9 +87,9 @@ declare! {
         title: String = "Untitled".to_owned();
         /// Simulated duration of the run.
         duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
-        /// Warm-up period: requests that arrive in this first part of the run are not measured.
+        /// Warm-up period: requests that arrive within this time of the start of the run are not measured.
         warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
-        /// Cool-down period: requests that arrive in this last part of the run are not measured, because they may not finish.
+        /// Cool-down period: requests that arrive within this time of the end of the run are not measured, because they may not finish.
         cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
         /// The nodes of the system, by name.
         nodes: BTreeMap<String, Node>;

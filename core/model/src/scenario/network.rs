@@ -15,7 +15,7 @@ declare! {
         zones: Distribution = Distribution::Constant(Span::from_millis(1));
         /// One-way latency between pairs of regions, keyed like `eu~us`.
         regions: BTreeMap<String, Distribution> = BTreeMap::new();
-        /// One-way latency between regions that `regions` does not list.
+        /// Default one-way latency for any pair of regions that `regions` does not list.
         wide: Distribution = Distribution::Constant(Span::from_millis(40));
         /// Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram
         /// (UDP-like) link, a lost message never arrives.

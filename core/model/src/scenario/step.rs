@@ -65,9 +65,8 @@ declare! {
         /// Number of responses that the handler needs before it continues. If omitted or larger
         /// than `calls`, all responses are needed. A partial result counts as a fallback.
         need: Option<u32> = None, in 0.0..=1000.0;
-        /// How long the handler waits for all responses. After this time, the number of responses
-        /// given by `need` is enough. If omitted, the handler continues as soon as it has that
-        /// number.
+        /// How long the handler waits for all responses. After this time, it continues as soon as it has `need` responses. If
+        /// omitted, the handler continues as soon as it has `need` responses.
         within: Option<Span> = None, in 0.000_01..=3600.0;
     }
 }
@@ -125,7 +124,7 @@ declare! {
     pub struct TryElse {
         /// The steps to try.
         r#try: Steps, @fixed;
-        /// The steps that run if a tried step fails. If empty, the failure is ignored.
+        /// The steps that run if a step in `try` fails. If the list is empty, the failure is ignored.
         r#else: Steps = Steps(Vec::new()), @fixed;
         /// Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to
         /// false if they give the full response, as a failover to another region does.

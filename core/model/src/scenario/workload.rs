@@ -31,7 +31,8 @@ declare! {
         ramp: Option<Ramp> = None;
         /// A traffic spike: a different request rate for a limited time.
         spike: Option<Spike> = None;
-        /// Number of returning users; each request comes from a random one. If omitted, each request comes from a new user with no
+        /// Number of returning users. Each request comes from a randomly chosen user. If omitted, each request comes from a new
+        /// user with no
         /// session history.
         users: Option<u32> = None, in 1.0..=100_000.0, @fixed;
         /// The read/write mix and the key distribution.

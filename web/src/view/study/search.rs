@@ -60,7 +60,7 @@ fn found(props: &StudyCardProps, finding: &Found) -> Html {
     let takes = match faults.len() {
         0 => "The failure occurs without any added fault.",
         1 => "One added fault triggers the failure:",
-        _ => "These added faults trigger the failure:",
+        _ => "These injected faults trigger the failure:",
     };
     let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());
     let open = move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), Manner::Own));

@@ -63,7 +63,7 @@ impl Coverage {
         let count = match self.faults {
             (_, 0) => {
                 return vec![format!(
-                    "Runs of {duration} on different seeds, without added faults."
+                    "Runs of {duration} on different seeds, without injected faults."
                 )];
             }
             (min, max) if min == max => max.to_string(),
@@ -104,7 +104,7 @@ impl Coverage {
             &times(&self.timeouts_not_reached),
             None,
         );
-        add("Calls that get network faults", &self.calls, None);
+        add("Calls targeted by network faults", &self.calls, None);
         add(
             "Zone loss",
             &self.zones,

@@ -147,7 +147,7 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
         let settings = call.settings;
         let careless = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
         (settings.retry.attempts > 1 && careless && system.writes(call)).then(|| {
-            let problem = "a write that is not idempotent is retried: if the first attempt took effect but its response came too late, the write takes effect twice";
+            let problem = "the call retries a non-idempotent write: if the first attempt took effect but its response came too late, the write takes effect twice";
             let callee = &system.node(call.to).name;
             let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];

@@ -161,7 +161,7 @@ impl Distribution {
             ),
             Self::Lognormal { p50, p99 } => (
                 positive(*p50) && p50 < p99 && *p99 <= LONGEST,
-                "a p50 above zero and a p99 above it, at most 1h",
+                "a p50 above zero and a larger p99 of at most 1h",
             ),
             Self::Pareto { minimum, alpha } => (
                 positive(*minimum) && (0.1..=100.0).contains(alpha),
@@ -174,7 +174,7 @@ impl Distribution {
             ),
             Self::Quantiles(points) => (
                 rising(points),
-                "percentages that rise from 0% to 100% with times that never fall, at most 1h",
+                "percentages that increase from 0% to 100%, with non-decreasing times of at most 1h",
             ),
         };
         (!holds).then_some(rule)

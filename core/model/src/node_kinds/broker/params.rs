@@ -17,7 +17,7 @@ declare! {
         keeps: Keeps = Keeps::Disk, @fixed;
         /// Service time to accept an event.
         work: Distribution = Distribution::Constant(Span(100_000));
-        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
+        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Threads: the maximum number of publish requests served concurrently.
         concurrency: u32 = 64, in 1.0..=100_000.0;
@@ -42,9 +42,9 @@ declare! {
     pub struct Replicated {
         /// Replication factor, including the leader. A separate controller elects the leader.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
-        /// Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the
-        /// controller in a specific zone, add one extra entry. Otherwise, the controller spans the replicas' zones and fails
-        /// only if a majority of those zones fail.
+        /// Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the controller
+        /// in a specific zone, list one zone per replica, then that zone. Otherwise, the controller spans the replicas' zones and
+        /// fails only if a majority of those zones fail.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Producer acks: the replicas that must store an event before the broker acknowledges it.
         acknowledge: Copies = Copies::All;
@@ -97,7 +97,7 @@ declare! {
         /// unlimited.
         retention: Option<Span> = None, in 0.001..=31_536_000.0, @fixed;
         /// Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to
-        /// this broker so that its instances send heartbeats. If omitted, any instance may receive any event.
+        /// this broker so that its instances send heartbeats. Without a consumer group, any instance may receive any event.
         group: Option<Group> = None, @fixed;
     }
 }

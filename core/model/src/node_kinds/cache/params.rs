@@ -9,8 +9,8 @@ use crate::scenario::{Queueing, defaults};
 declare! {
     /// An in-memory LRU cache with a TTL. A crash empties it.
     pub struct Cache {
-        /// Number of instances. Each has its own entries, and a write reaches only one of them. Call them with `consistent-hash`
-        /// load balancing to shard the keys.
+        /// Number of instances. Each instance has its own entries, and a write reaches only one instance. To shard the keys
+        /// across instances, use `consistent-hash` load balancing.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
         /// The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load
         /// missing values with the `cached` step.
@@ -42,7 +42,7 @@ declare! {
         queueing: Queueing = defaults();
         /// Availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
-        /// Availability zones of a cache that spans several, in place of `zone`. Instances are assigned to the zones round-robin.
+        /// Availability zones of a multi-zone cache. Use this instead of `zone`. Instances are assigned to the zones round-robin.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Monthly price per instance.
         price: Money = Money(100.0), in 0.0..=1e6;

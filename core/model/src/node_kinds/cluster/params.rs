@@ -63,8 +63,8 @@ declare! {
     /// The phi accrual failure detector. It suspects a member when the time since its last heartbeat is improbable given
     /// earlier intervals.
     pub struct Phi {
-        /// Suspicion threshold. At phi 1, a member is suspected when a heartbeat delay this long has a probability of 1 in 10.
-        /// At phi 3 the probability is 1 in 1,000, and at phi 8 it is 1 in 100 million.
+        /// Suspicion threshold. At phi 1, a member is suspected once its heartbeat is so late that only 1 in 10 heartbeats would
+        /// be later. At phi 3 this is 1 in 1,000, and at phi 8 it is 1 in 100 million.
         phi: f64 = 8.0, in 0.1..=100.0;
         /// Number of heartbeat intervals in the sliding window.
         window: u32 = 100, in 2.0..=10_000.0;

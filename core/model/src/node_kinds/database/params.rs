@@ -24,14 +24,15 @@ declare! {
         /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. Violations are reported, but the
         /// database does not prevent them.
         rules: Vec<Condition> = Vec::new(), @fixed;
-        /// Invariants that every row must satisfy at the end of the run, for operations that span several transactions. Rows with
+        /// Invariants that every row must satisfy at the end of the run. Use them to check operations that span several
+        /// transactions. Rows with
         /// an unfinished request are skipped.
         at_rest: Vec<Condition> = Vec::new(), @fixed;
         /// Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder.
         fencing: bool = false;
         /// Service time of a statement.
         statement: Distribution = Distribution::Constant(Span(200_000));
-        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
+        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Threads: the maximum number of concurrent transactions, including those waiting for a lock.
         concurrency: u32 = 100, in 1.0..=100_000.0;

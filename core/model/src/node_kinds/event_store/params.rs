@@ -25,7 +25,7 @@ declare! {
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Service time of a write, excluding the fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
+        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Threads: the maximum number of requests served concurrently.
         concurrency: u32 = 32, in 1.0..=100_000.0;
@@ -43,7 +43,7 @@ declare! {
 choices! {
     /// Which snapshots the event store may load after a restart.
     pub enum Trusts {
-        /// Loads a snapshot only if the current code version computed all of it. Otherwise, the event store replays the whole
+        /// Loads a snapshot only if it was built entirely by the current code version. Otherwise, the event store replays the whole
         /// log. Changing `bug` counts as a new code version.
         SameCode = "same-code",
         /// Loads the latest snapshot, regardless of the code version that wrote it.
@@ -69,7 +69,8 @@ declare! {
         apply: Distribution = Distribution::Constant(Span(100_000));
         /// Where the projection stores its state.
         keeps: Keeps = Keeps::Disk;
-        /// Checkpoint time: at the first poll after this time, the projection saves its state and log offset. A rebuild after a
+        /// Time of the checkpoint, measured from the start of the run. At the first poll after this time, the projection saves
+        /// its state and log offset. A rebuild after a
         /// flush or crash replays only the events after the checkpoint. If omitted, a rebuild replays the whole log.
         checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;
         /// Service time of a read.

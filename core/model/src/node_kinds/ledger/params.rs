@@ -17,8 +17,8 @@ declare! {
         /// The topic whose events make the ledger reserve stock or funds. This is a shorthand for defining `states` and
         /// `transitions`.
         takes: Option<String> = None, @fixed;
-        /// A second topic whose event must also arrive before the reservation is made. Used with `takes` when `rule` is
-        /// `state`.
+        /// Confirmation topic: the ledger makes a reservation only after it has received events from both this topic and the
+        /// `takes` topic. Applies when `rule` is `state`.
         confirms: Option<String> = None, @fixed;
         /// The topics whose events release the reservation. Used with `takes`.
         returns: Vec<String> = Vec::new(), @fixed;
@@ -30,7 +30,7 @@ declare! {
         tells: Option<Tells> = None, @fixed;
         /// Processing time per event.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
-        /// Time to flush changes to disk. Changes that arrive during a flush share the next one (group commit).
+        /// Time to flush changes to disk. Changes that arrive during a flush are batched into the next flush (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Number of threads.
         concurrency: u32 = 32, in 1.0..=100_000.0;

@@ -19,8 +19,8 @@ declare! {
         points: u32 = 100, in 1.0..=1000.0;
         /// Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset.
         bound: Option<f64> = None, in 1.0..=100.0;
-        /// Split points for range partitioning: the key at which each active shard's range starts, from the second shard on. If
-        /// empty, all ranges have the same size.
+        /// Split points for range partitioning: the first key of each active shard's range, omitting the first shard. If the list
+        /// is empty, all ranges have the same size.
         borders: Vec<u32> = Vec::new();
         /// The number of keys, numbered from 0. A request for any other key fails as not found.
         keys: u32 = 1000, in 1.0..=100_000.0, @fixed;

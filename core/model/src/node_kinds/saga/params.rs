@@ -32,7 +32,7 @@ declare! {
         compensations: Option<u32> = None, in 1.0..=1000.0;
         /// Timeout of the first attempt at a step. The timeout doubles with each retry, and up to 50 % jitter is added.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Upper limit on the timeout of an attempt, which doubles with each retry.
+        /// Maximum timeout of an attempt. The timeout doubles with each retry until it reaches this value.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline.
         limit: Option<Span> = None, in 0.001..=86_400.0;

@@ -31,7 +31,8 @@ declare! {
         /// Authentication: the service verifies the credentials of each request before its handler runs, and rejects forged requests
         /// with HTTP 401. If omitted, the service trusts every caller.
         authenticate: Option<Authenticate> = None, @fixed;
-        /// The steps that handle a request. The handler is chosen by request type, then by operation (`read`, `write`), then `any`. An
+        /// The steps that handle a request. A request uses the handler named after its request type, or else the handler for its
+        /// operation (`read`, `write`), or else the `any` handler. An
         /// event uses the handler named after its topic, or else the handler for writes.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
         /// Heartbeats that each replica sends to a service registry (for callers with `discovery`) or to a broker (to join a consumer
@@ -49,7 +50,7 @@ declare! {
     /// connections to be open. A replica that fails too many probes is restarted: immediately the first time, then with
     /// exponential backoff (CrashLoopBackOff).
     pub struct Startup {
-        /// Boot time, before the replica starts to open connections.
+        /// Boot time of a replica. The replica starts to open connections after it has booted.
         takes: Distribution = Distribution::Constant(Span::from_millis(2_000));
         /// Initial delay: the time from the end of the boot to the first probe.
         delay: Span = Span::ZERO, in 0.0..=3600.0;
@@ -57,7 +58,7 @@ declare! {
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;
         /// Failure threshold: the number of failed probes after which the replica is restarted.
         failures: u32 = 3, in 1.0..=10_000.0;
-        /// Delay before the second consecutive restart. It doubles with each further restart.
+        /// Restart backoff: the delay before the second consecutive restart. The delay doubles with each further restart.
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
         /// Maximum delay before a restart.
         longest: Span = Span::from_millis(300_000), in 0.0..=86400.0;

@@ -27,8 +27,9 @@ declare! {
         write: Distribution = Distribution::Constant(Span::from_millis(1));
         /// The time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones
-        /// and fails only if a majority of those zones fail. To put the monitor in a specific zone, add one extra entry.
+        /// Zones, written `region/zone` and assigned to the processes round-robin. By default, the failover monitor spans the
+        /// replicas' zones and fails only if a majority of those zones fail. To put the monitor in a specific zone, list one
+        /// zone per replica, then that zone.
         zones: Vec<String> = vec!["home/a".to_owned()], @fixed;
         /// The monthly price of one process.
         price: Money = Money(200.0), in 0.0..=1e6;

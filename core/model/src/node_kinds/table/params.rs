@@ -15,7 +15,7 @@ declare! {
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Service time of a write, excluding the fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Duration of an fsync. Writes that arrive during one fsync share the next (group commit).
+        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Threads: the maximum number of requests served concurrently.
         concurrency: u32 = 32, in 1.0..=100_000.0;

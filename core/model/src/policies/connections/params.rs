@@ -20,7 +20,8 @@ declare! {
         wait: Span = Span::from_millis(30_000), in 0.000_01..=3600.0;
         /// Delay before reconnecting after a refused connection.
         pause: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// TLS version. Its handshake adds round trips to each new connection. The callee's `connections.work` sets the CPU time.
+        /// TLS version. The TLS handshake adds round trips to each new connection. The callee's `connections.work` sets the CPU
+        /// time of the handshake.
         tls: Tls = Tls::Off, @fixed;
         /// Connection reuse (keep-alive). If false, each connection is closed after one attempt.
         reuse: bool = true;

@@ -45,8 +45,8 @@ choices! {
     pub enum Acknowledge {
         /// Asynchronous replication: only the leader must store the write.
         Async = "async",
-        /// Semi-synchronous replication: the leader and one follower must store the write. If the
-        /// failover monitor cannot reach any follower, the leader alone is enough.
+        /// Semi-synchronous replication: the leader and one follower must store the write. If the failover monitor cannot reach
+        /// any follower, only the leader must store the write.
         SemiSync = "semi-sync",
         /// Synchronous replication: the write must be stored by the leader and by every follower
         /// that the failover monitor can reach.

@@ -23,8 +23,8 @@ declare! {
         /// Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits
         /// for the latest version that its user has seen. Also enables hybrid logical clocks.
         sessions: bool = false, @fixed;
-        /// Causal dependencies: each write records the versions that its user has read or written,
-        /// and their dependencies. Users who read the write then wait for those versions. Tracking
+        /// Causal dependencies: each write records the versions that its user has read or written, including transitive
+        /// dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking
         /// dependencies provides all four session guarantees.
         dependencies: bool = false, @fixed;
         /// With `sessions`, how long a read waits for a missing version before it fails.

@@ -33,7 +33,7 @@ choices! {
     pub enum Reads {
         /// The leader, after confirming its leadership with a write quorum.
         Leader = "leader",
-        /// Any replica that has applied everything the client has read or written (causal consistency).
+        /// Causal consistency: a read is served by any replica that has applied every write that the client has made or seen.
         Causal = "causal",
     }
 }

@@ -13,10 +13,10 @@ declare! {
         /// coordinate requests. The entries of `zones` are assigned to the replicas first, then to
         /// the coordinators.
         coordinators: u32 = 0, in 0.0..=9.0, @fixed;
-        /// Write quorum (W): the number of replicas that must store a write on disk before it is
-        /// acknowledged. At most N.
+        /// Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. W must not exceed
+        /// the replication factor N.
         write: u32 = 2, in 1.0..=9.0;
-        /// Read quorum (R): the number of replicas that must respond to a read. At most N. If W + R
+        /// Read quorum (R): the number of replicas that must respond to a read. R must not exceed the replication factor N. If W + R
         /// > N, every read sees all earlier acknowledged writes.
         read: u32 = 2, in 1.0..=9.0;
         /// Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards
@@ -35,8 +35,8 @@ declare! {
         /// that has the latest version seen by the user. The guarantees hold even if W + R does not
         /// exceed N.
         sessions: bool = false;
-        /// Causal dependencies: each write records the versions that its user has read or written,
-        /// and their dependencies. Users who read the write then wait for those versions. Tracking
+        /// Causal dependencies: each write records the versions that its user has read or written, including transitive
+        /// dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking
         /// dependencies provides all four session guarantees.
         dependencies: bool = false, @fixed;
         /// How long a coordinator waits for a quorum before it fails the request.

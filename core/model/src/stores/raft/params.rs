@@ -35,8 +35,8 @@ declare! {
         /// New members join as non-voting learners until they have almost caught up with the
         /// leader's log.
         learners: bool = true, @fixed;
-        /// Log compaction: the number of entries between snapshots. If the store has more keys than
-        /// this, the number of keys is used instead. If omitted, no snapshots are taken.
+        /// Log compaction: the number of entries between snapshots. If the store has more keys than this, the snapshot interval
+        /// equals the number of keys. If omitted, no snapshots are taken.
         snapshot_after: Option<u32> = None, in 10.0..=1_000_000.0, @fixed;
     }
 }
@@ -87,7 +87,7 @@ choices! {
         ReadIndex = "read-index",
         /// Any replica reads its local state, which may be stale.
         Any = "any",
-        /// Any replica that has applied everything the client has read or written (causal consistency).
+        /// Causal consistency: a read is served by any replica that has applied every write that the client has made or seen.
         Causal = "causal",
         /// The leader reads its local state while it holds a lease, which heartbeats renew, and uses `read-index` otherwise. Reads
         /// are linearizable only while clock drift stays within `drift_bound`.

@@ -95,7 +95,7 @@ fn faults(
     let named = origins.iter().take(MAX_PER_KIND);
     let named: Vec<_> = named.map(|origin| fault(system, run, *origin)).collect();
     vec![format!(
-        "{}; without any of the {} faults {without_all}",
+        "{}; with all {} faults removed, {without_all}",
         named.join(", "),
         origins.len()
     )]

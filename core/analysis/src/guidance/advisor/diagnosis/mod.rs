@@ -102,8 +102,9 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
                 failure.no_cure = Some(found.to_string());
             }
         } else {
-            failure.no_cure =
-                Some("No fix was searched for, because this verdict is not an SLO".to_owned());
+            failure.no_cure = Some(
+                "The search for a fix was skipped, because this verdict is not an SLO".to_owned(),
+            );
         }
         failures.push(failure);
     }

@@ -53,7 +53,7 @@ fn what_has_no_meaning_is_refused_in_a_sentence() {
         ("uniform(10ms, 5ms)", "minimum no greater than the maximum"),
         ("normal(10ms, 0s)", "deviation above zero"),
         ("lognormal(20ms, 90ms)", "p50="),
-        ("lognormal(p50=20ms, p99=20ms)", "p99 above"),
+        ("lognormal(p50=20ms, p99=20ms)", "larger p99"),
         ("pareto(50ms, 0.01)", "0.1 to 100"),
         ("pareto(50ms, 1e1)", "number such as 1.5"),
         ("pareto(50ms, inf)", "number such as 1.5"),
@@ -69,7 +69,7 @@ fn what_has_no_meaning_is_refused_in_a_sentence() {
         ("2h + exp(1ms)", "at most 1h"),
         ("quantiles(0%: 1ms)", "from 0% to 100%"),
         ("quantiles(0%: 1ms, 99%: 2ms)", "from 0% to 100%"),
-        ("quantiles(0%: 1ms, 50%: 9ms, 100%: 2ms)", "never fall"),
+        ("quantiles(0%: 1ms, 50%: 9ms, 100%: 2ms)", "non-decreasing"),
         ("quantiles(0%: 1ms, 50%: 2ms, 50%: 3ms, 100%: 4ms)", "rise"),
         ("é(5ms)", "250ms"),
     ] {
