@@ -30,6 +30,7 @@ pub(super) struct Strategy {
 }
 
 #[derive(Clone, Default, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Pipeline<'a> {
     pub(super) name: &'a str,
     /// The outermost strategy comes first.
@@ -40,14 +41,20 @@ pub(super) struct Pipeline<'a> {
     /// Whether it is a part of another pipeline.
     pub(super) is_nested: bool,
     /// The number of unknown conditions around the code that created it.
-    conditions: usize,
+    pub(super) conditions: usize,
+    /// Whether it is an HTTP client's, which `ConfigureHttpClientDefaults` applies to.
+    is_client: bool,
+    /// Whether the first strategy is `HttpClient.Timeout`.
+    has_client_timeout: bool,
+    /// Whether `RemoveAllResilienceHandlers` has removed the default handlers.
+    removes_defaults: bool,
 }
 
 pub(super) const UNKNOWN: &str = "not imported; the file does not determine its argument";
 
 impl<'a> Interpreter<'a> {
     pub(super) fn pipeline(&mut self, name: &'a str, is_http: bool) -> usize {
-        let conditions = self.conditions;
+        let conditions = self.conditions + self.early_returns;
         self.pipelines.push(Pipeline {
             name,
             is_http,
@@ -89,22 +96,50 @@ impl<'a> Interpreter<'a> {
         }
     }
 
+    /// Whether the running code depends on an unknown condition that the pipeline as a whole does not.
+    fn is_conditional(&self, pipeline: usize) -> bool {
+        self.conditions + self.early_returns > self.pipelines[pipeline].conditions
+    }
+
     pub(super) fn add(&mut self, pipeline: usize, method: &'a str, strategy: Strategy) {
-        let own = &mut self.pipelines[pipeline];
-        if own.strategies.len() == MAX_PARTS {
-            return self.problem(
-                pipeline,
-                method,
-                "not imported; the pipeline has too many strategies",
-            );
-        }
-        own.strategies.push(strategy);
-        if self.conditions > own.conditions {
-            self.problem(
-                pipeline,
-                method,
-                "imported, although it depends on a condition that cannot be evaluated",
-            );
+        let problem = if self.is_conditional(pipeline) {
+            "not imported; it depends on a condition that cannot be evaluated"
+        } else if self.pipelines[pipeline].strategies.len() >= MAX_PARTS {
+            "not imported; the pipeline has too many strategies"
+        } else {
+            return self.pipelines[pipeline].strategies.push(strategy);
+        };
+        self.problem(pipeline, method, problem);
+    }
+
+    /// The pipeline that all calls of `ConfigureHttpClientDefaults` extend.
+    fn defaults_pipeline(&mut self) -> usize {
+        let pipeline = self
+            .client_defaults
+            .unwrap_or_else(|| self.pipeline("defaults", true));
+        self.pipelines[pipeline].conditions = 0;
+        self.client_defaults = Some(pipeline);
+        pipeline
+    }
+
+    /// Puts the default handlers around each client's own. A client's `Timeout` replaces the default one and stays outermost.
+    pub(super) fn apply_client_defaults(&mut self) {
+        let Some(defaults) = self.client_defaults else {
+            return;
+        };
+        let defaults = self.pipelines[defaults].clone();
+        let (timeout, handlers) = defaults
+            .strategies
+            .split_at(usize::from(defaults.has_client_timeout));
+        for client in self.pipelines.iter_mut().filter(|one| one.is_client) {
+            if !client.removes_defaults {
+                let at = usize::from(client.has_client_timeout);
+                client.strategies.splice(at..at, handlers.iter().copied());
+                client.problems.extend(&defaults.problems);
+            }
+            if !client.has_client_timeout {
+                client.strategies.splice(..0, timeout.iter().copied());
+            }
         }
     }
 
@@ -212,9 +247,24 @@ impl<'a> Interpreter<'a> {
             "AddHttpClient" | "AddRefitClient" | "AddGrpcClient" => {
                 let key = Some(arguments.first()).filter(|_| step.generic.is_empty());
                 let pipeline = self.pipeline(key.as_ref().map_or(step.generic, text), true);
+                self.pipelines[pipeline].is_client = true;
                 self.configure_client(pipeline, arguments);
                 pipeline
             }
+            "ConfigureHttpClientDefaults" => {
+                let pipeline = self.defaults_pipeline();
+                self.configure(pipeline, name, arguments);
+                return Some(Value::Unknown);
+            }
+            "RemoveAllResilienceHandlers" => match *receiver {
+                Value::Pipeline(pipeline) if !self.is_conditional(pipeline) => {
+                    let own = &mut self.pipelines[pipeline];
+                    own.strategies.truncate(usize::from(own.has_client_timeout));
+                    own.removes_defaults = true;
+                    pipeline
+                }
+                _ => return None,
+            },
             "Configure" | "ConfigureHttpClient" => {
                 let Value::Pipeline(pipeline) = *receiver else {
                     return None;
@@ -343,6 +393,7 @@ impl<'a> Interpreter<'a> {
         }
         if let Some(timeout) = self.objects[client].get("Timeout").cloned() {
             let options = self.object("", [("Timeout", timeout)]);
+            let count = self.pipelines[pipeline].strategies.len();
             self.add(
                 pipeline,
                 "Timeout",
@@ -351,7 +402,13 @@ impl<'a> Interpreter<'a> {
                     options,
                 },
             );
-            self.pipelines[pipeline].strategies.rotate_right(1);
+            let own = &mut self.pipelines[pipeline];
+            if own.strategies.len() > count {
+                // The last assignment wins.
+                own.strategies.drain(..usize::from(own.has_client_timeout));
+                own.strategies.rotate_right(1);
+                own.has_client_timeout = true;
+            }
         }
     }
 

@@ -25,6 +25,8 @@ enum Flow<'a> {
     Return(Value<'a>),
     /// It may have returned, depending on an unknown condition.
     Uncertain,
+    /// It may have thrown. The result is unknown, but a guard clause does not make later strategies conditional.
+    MayThrow,
 }
 
 #[derive(Default)]
@@ -33,6 +35,10 @@ pub(super) struct Interpreter<'a> {
     pub(super) pipelines: Vec<Pipeline<'a>>,
     /// The number of unknown conditions around the running code.
     pub(super) conditions: usize,
+    /// The number of running blocks that may already have returned, depending on an unknown condition.
+    pub(super) early_returns: usize,
+    /// The pipeline of `ConfigureHttpClientDefaults`.
+    pub(super) client_defaults: Option<usize>,
     /// The addresses in the source of the method names whose calls have run.
     pub(super) call_sites: BTreeSet<usize>,
     scopes: Vec<Scope<'a>>,
@@ -105,7 +111,7 @@ impl<'a> Interpreter<'a> {
         }
         self.depth += 1;
         self.hoist(statements, scope);
-        let mut flow = Flow::Next;
+        let (mut flow, early_returns) = (Flow::Next, self.early_returns);
         for statement in statements {
             match (self.statement(statement, scope), &flow) {
                 (Flow::Next, _) => {}
@@ -113,9 +119,18 @@ impl<'a> Interpreter<'a> {
                     flow = Flow::Return(value);
                     break;
                 }
-                _ => flow = Flow::Uncertain,
+                (Flow::MayThrow, Flow::Next | Flow::MayThrow) => flow = Flow::MayThrow,
+                (Flow::Return(_), Flow::MayThrow) => {
+                    flow = Flow::Return(Value::Unknown);
+                    break;
+                }
+                _ => {
+                    flow = Flow::Uncertain;
+                    self.early_returns = early_returns + 1;
+                }
             }
         }
+        self.early_returns = early_returns;
         self.depth -= 1;
         flow
     }
@@ -155,6 +170,7 @@ impl<'a> Interpreter<'a> {
             }
             Statement::Evaluate(expression) => drop(self.evaluate(expression, scope)),
             Statement::Return(value) => return Flow::Return(self.evaluate(value, scope)),
+            Statement::Throw => return Flow::MayThrow,
             Statement::Function(_) | Statement::Class(..) => {}
             Statement::Block(inner) => {
                 let scope = self.scope(Some(scope));
@@ -167,9 +183,11 @@ impl<'a> Interpreter<'a> {
                 self.conditions += 1;
                 let flows = [self.block(then, scope), self.block(otherwise, scope)];
                 self.conditions -= 1;
-                if !matches!(flows, [Flow::Next, Flow::Next]) {
-                    return Flow::Uncertain;
-                }
+                return match flows {
+                    [Flow::Next, Flow::Next] => Flow::Next,
+                    [Flow::Next | Flow::MayThrow, Flow::Next | Flow::MayThrow] => Flow::MayThrow,
+                    _ => Flow::Uncertain,
+                };
             }
         }
         Flow::Next
@@ -464,7 +482,10 @@ impl<'a> Interpreter<'a> {
 
     /// Makes later uses of a variable with an unknown value refer to a pipeline.
     pub(super) fn bind(&mut self, name: &'a str, pipeline: usize, scope: usize) {
-        let owner = self.owner(name, scope).unwrap_or(scope);
-        self.declare(name, Value::Pipeline(pipeline), owner);
+        let owner = self.owner(name, scope);
+        // The builder is as old as its variable, so a condition around its first use counts.
+        self.pipelines[pipeline].conditions =
+            owner.map_or(0, |owner| self.scopes[owner].conditions) + self.early_returns;
+        self.declare(name, Value::Pipeline(pipeline), owner.unwrap_or(scope));
     }
 }

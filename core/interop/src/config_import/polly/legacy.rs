@@ -109,37 +109,7 @@ impl<'a> Interpreter<'a> {
                     ),
                 ],
             ),
-            "WaitAndRetry" => match arguments.get(0, "sleepDurations") {
-                Some(Value::Object(backoff)) if self.objects[backoff].class == "Backoff" => (
-                    Kind::Retry,
-                    self.objects[backoff]
-                        .fields
-                        .values()
-                        .take(8)
-                        .cloned()
-                        .collect(),
-                ),
-                Some(Value::List(delays)) => {
-                    let count = Value::integer(delays.len() as u64);
-                    (
-                        Kind::Retry,
-                        vec![
-                            ("MaxRetryAttempts", count),
-                            ("sleepDurations", Value::List(delays)),
-                        ],
-                    )
-                }
-                _ => (
-                    Kind::Retry,
-                    vec![
-                        ("MaxRetryAttempts", argument(0, "retryCount")),
-                        (
-                            "sleepDurationProvider",
-                            argument(1, "sleepDurationProvider"),
-                        ),
-                    ],
-                ),
-            },
+            "WaitAndRetry" => (Kind::Retry, self.wait_and_retry(arguments)),
             "CircuitBreaker" => {
                 let failures = arguments.get(0, "exceptionsAllowedBeforeBreaking");
                 let failures =
@@ -165,6 +135,31 @@ impl<'a> Interpreter<'a> {
             _ => return None,
         };
         Some((kind, self.object("", fields)))
+    }
+
+    /// The options of `WaitAndRetry`, which takes a backoff, a list of delays, or a count and a callback.
+    fn wait_and_retry(&self, arguments: &Arguments<'a>) -> Vec<(&'a str, Value<'a>)> {
+        let argument = |index, name| arguments.get(index, name).unwrap_or(Value::Unknown);
+        match arguments.get(0, "sleepDurations") {
+            Some(Value::Object(backoff)) if self.objects[backoff].class == "Backoff" => self
+                .objects[backoff]
+                .fields
+                .values()
+                .take(8)
+                .cloned()
+                .collect(),
+            Some(Value::List(delays)) => vec![
+                ("MaxRetryAttempts", Value::integer(delays.len() as u64)),
+                ("sleepDurations", Value::List(delays)),
+            ],
+            _ => vec![
+                ("MaxRetryAttempts", argument(0, "retryCount")),
+                (
+                    "sleepDurationProvider",
+                    argument(1, "sleepDurationProvider"),
+                ),
+            ],
+        }
     }
 
     fn contrib_backoff(&mut self, name: &str, arguments: &Arguments<'a>) -> Option<usize> {

@@ -92,7 +92,7 @@ pub(super) fn read(
         for section in &sections {
             interpreter.bind_section(section);
         }
-        return Ok(convert(interpreter, route, notes)?);
+        return Ok(convert(interpreter, route, Problems::new(), notes)?);
     }
     let tokens = tokens::tokenize(text)?;
     if text
@@ -109,32 +109,33 @@ pub(super) fn read(
     if interpreter.pipelines.is_empty() {
         interpreter.adopt_options();
     }
-    report_skipped(text, &tokens, &interpreter, notes);
-    Ok(convert(interpreter, route, notes)?)
+    interpreter.apply_client_defaults();
+    let skipped = skipped_calls(text, &tokens, &interpreter);
+    Ok(convert(interpreter, route, skipped, notes)?)
 }
 
-/// Reports the first few calls that add a strategy but did not run, such as those in unsupported syntax.
-fn report_skipped(
+/// The first few calls that add a strategy but did not run, such as those in unsupported syntax.
+fn skipped_calls(
     text: &str,
     tokens: &[tokens::Token<'_>],
     interpreter: &Interpreter<'_>,
-    notes: &Notes,
-) {
+) -> Problems {
     let mut skipped = Vec::new();
     tokens::visit_names(tokens, &mut |name| {
         if adds_strategy(name) && !interpreter.call_sites.contains(&name.as_ptr().addr()) {
             skipped.push(name);
         }
     });
-    for name in skipped.into_iter().take(5) {
+    let describe = |name: &str| {
         let offset = name.as_ptr().addr() - text.as_ptr().addr();
         let line = text[..offset].matches('\n').count() + 1;
         let path = format!("{} on line {line}", shorten(name));
-        notes.add(
-            &path,
-            "not imported; the code around it is unreachable or not understood",
-        );
-    }
+        (
+            path,
+            "not imported; the code around it is unreachable or not understood".to_owned(),
+        )
+    };
+    skipped.into_iter().take(5).map(describe).collect()
 }
 
 /// Whether a method name is specific to Polly.
@@ -152,6 +153,7 @@ fn adds_strategy(name: &str) -> bool {
 fn convert(
     mut interpreter: Interpreter<'_>,
     route: Option<&str>,
+    mut problems: Problems,
     notes: &Notes,
 ) -> Result<BTreeMap<String, Found>, String> {
     interpreter.check_limit()?;
@@ -165,7 +167,7 @@ fn convert(
             pipelines.len()
         ));
     }
-    let (mut found, mut problems) = (BTreeMap::new(), Problems::new());
+    let mut found = BTreeMap::new();
     for pipeline in &pipelines {
         let base = if pipeline.name.is_empty() {
             "pipeline".to_owned()
@@ -185,18 +187,31 @@ fn convert(
         found.insert(name, call);
     }
     interpreter.check_limit()?;
+    let is_route_defined = route.is_some_and(|route| found.contains_key(route));
     found.retain(|_, call: &mut Found| {
         call.0
             .as_object()
             .is_some_and(|policies| !policies.is_empty())
     });
-    if let (true, Some((path, problem))) = (found.is_empty(), problems.first()) {
-        return Err(format!(
-            "expected a Polly strategy with constant options, found none; {path}: {problem}"
-        ));
+    let is_route_empty = is_route_defined && route.is_some_and(|route| !found.contains_key(route));
+    if (found.is_empty() || is_route_empty) && !problems.is_empty() {
+        return Err(refusal(problems));
     }
     for (path, problem) in &problems {
         notes.add(path, problem);
     }
     Ok(found)
+}
+
+/// The refusal of a file or route without policies, with the problems that explain it.
+fn refusal(mut problems: Problems) -> String {
+    const MAX_PROBLEMS: usize = 10;
+    problems.dedup();
+    let mut parts = vec!["expected a Polly strategy with constant options, found none".to_owned()];
+    let listed = problems.iter().take(MAX_PROBLEMS);
+    parts.extend(listed.map(|(path, problem)| format!("{path}: {problem}")));
+    if problems.len() > MAX_PROBLEMS {
+        parts.push(format!("and {} more", problems.len() - MAX_PROBLEMS));
+    }
+    parts.join("; ")
 }

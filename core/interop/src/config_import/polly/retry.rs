@@ -174,7 +174,9 @@ fn fit(options: &mut Options<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
         .get(1)
         .filter(|_| first > 0.0)
         .map_or(1.0, |second| (second / first).max(1.0));
-    let mut is_capped = seconds.iter().filter(|delay| **delay == max).count() > 1;
+    let mut is_capped = series(first, factor)
+        .take(seconds.len().saturating_sub(1))
+        .any(|delay| delay * factor > max * (1.0 + 1e-6));
     if series(first, factor)
         .zip(&seconds)
         .any(|(fitted, delay)| (fitted - delay).abs() > delay * 1e-6)

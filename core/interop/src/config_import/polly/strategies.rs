@@ -74,23 +74,34 @@ pub(super) fn policies<'a>(
             problems,
             fields,
         };
-        match kind {
-            Kind::Timeout => {
-                timeouts.extend(timeout(&mut options).map(|time| (encloses_retries, time)));
-            }
-            Kind::Retry => retry(&mut options, &mut call),
-            Kind::CircuitBreaker => breaker(&mut options, &mut call),
-            Kind::Hedging => hedging(&mut options, &mut call),
-            Kind::RateLimiter => limiter(&mut options, &mut call),
-            Kind::Fallback => {
-                check_predicate(&mut options, "fallback");
-                options.take("FallbackAction");
-                call.set("fallback", Some("static"));
-            }
-            Kind::StandardHandler | Kind::StandardHedgingHandler => {}
-        }
+        timeouts
+            .extend(convert(kind, &mut options, &mut call).map(|time| (encloses_retries, time)));
         options.finish();
     }
+    set_timeouts(timeouts, &kinds, &mut call);
+    call
+}
+
+/// Sets the policy of a strategy. A timeout is returned instead, because its policy depends on the other strategies.
+fn convert(kind: Kind, options: &mut Options<'_, '_>, call: &mut Found) -> Option<Span> {
+    match kind {
+        Kind::Timeout => return timeout(options),
+        Kind::Retry => retry(options, call),
+        Kind::CircuitBreaker => breaker(options, call),
+        Kind::Hedging => hedging(options, call),
+        Kind::RateLimiter => limiter(options, call),
+        Kind::Fallback => {
+            check_predicate(options, "fallback");
+            options.take("FallbackAction");
+            call.set("fallback", Some("static"));
+        }
+        Kind::StandardHandler | Kind::StandardHedgingHandler => {}
+    }
+    None
+}
+
+/// Sets the deadline and the timeout. Each time comes with whether it encloses the retries.
+fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut Found) {
     // A timeout around the retries is a deadline. So is the outer of two timeouts.
     if timeouts.len() > 1 && !kinds.contains(&Kind::Retry) {
         timeouts[0].0 = true;
@@ -99,7 +110,6 @@ pub(super) fn policies<'a>(
         let times = timeouts.iter().filter(|(own, _)| *own == is_deadline);
         call.set(policy, times.map(|(_, time)| *time).min());
     }
-    call
 }
 
 /// The simulation has a fixed order of policies.
@@ -176,15 +186,17 @@ fn hedging(options: &mut Options<'_, '_>, call: &mut Found) {
             "the simulation sends at most one hedged attempt",
         );
     }
-    let Some(delay) = options.time("Delay", Some(2.0)) else {
+    let expected = "a TimeSpan such as 00:00:05";
+    let Some(seconds) = options.read("Delay", Some(2.0), expected, Value::seconds) else {
         return;
     };
-    if delay > UNLIMITED {
+    if !(0.0..=UNLIMITED.as_secs()).contains(&seconds) {
         return options.note(
             "Delay",
-            "not imported; hedging only after a failure cannot be simulated",
+            "not imported; a negative or infinite delay hedges only after a failure, which cannot be simulated",
         );
     }
+    let delay = Span::from_secs(seconds);
     // A delay of zero sends all attempts at once; a scenario's shortest delay is 10 µs.
     call.set("hedge.after", Some(delay.max(Span::from_nanos(10_000))));
     call.set("hedge.budget", Some(Share(1.0)));

@@ -9,6 +9,7 @@ pub(super) enum Statement<'a> {
     Declare(&'a str, Expression<'a>),
     Evaluate(Expression<'a>),
     Return(Expression<'a>),
+    Throw,
     Function(Function<'a>),
     Class(&'a str, Vec<Statement<'a>>),
     /// A block that always runs, such as a namespace or `try`.
@@ -138,7 +139,9 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
         [Name(keyword @ ("return" | "throw")), rest @ ..] => {
             *tokens = rest;
             let value = until(tokens, ";");
-            let value = if *keyword == "throw" { &[] } else { value };
+            if *keyword == "throw" {
+                return Some(Statement::Throw);
+            }
             Some(Statement::Return(expressions::parse(value, depth)))
         }
         _ => declaration(tokens, depth),

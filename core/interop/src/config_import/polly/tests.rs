@@ -186,3 +186,50 @@ fn nothing_is_dropped_or_replaced_silently() {
     assert_values(&call, &json!({ "/retry/attempts": 4, "/retry/base": null }));
     assert!(notes[0].contains("retry.base"), "{notes:?}");
 }
+
+#[test]
+fn client_defaults_enclose_each_client() {
+    let text = r#"s.AddHttpClient("db").AddResilienceHandler("t", b => b.AddTimeout(TimeSpan.FromSeconds(3)));
+        s.ConfigureHttpClientDefaults(http => http.AddStandardResilienceHandler());
+        s.AddHttpClient("quick", c => c.Timeout = TimeSpan.FromSeconds(20));
+        s.AddHttpClient("own").RemoveAllResilienceHandlers().AddResilienceHandler("t", b => b.AddTimeout(TimeSpan.FromSeconds(3)));"#;
+    let policies = import(text, Format::Polly).unwrap().policies;
+    for (name, deadline, timeout) in [
+        ("defaults", "30s", "10s"),
+        ("db", "30s", "3s"),
+        ("quick", "20s", "10s"),
+    ] {
+        let expected = json!({ "/deadline": deadline, "/timeout": timeout, "/retry/attempts": 4 });
+        assert_values(&policies[name], &expected);
+    }
+    assert_eq!(policies["own"], json!({ "timeout": "3s" }));
+}
+
+#[test]
+fn conditional_strategies_are_reported_and_left_out() {
+    for body in [
+        "if (dev) b.AddTimeout(slow); else b.AddTimeout(fast); b.AddConcurrencyLimiter(4);",
+        "b.AddConcurrencyLimiter(4); if (dev) { b.AddTimeout(slow); return; } b.AddTimeout(fast);",
+        "if (dev) throw new Exception(); b.AddConcurrencyLimiter(4); if (dev) { b.AddTimeout(slow); }",
+    ] {
+        let (call, notes) = only(&format!(
+            "var slow = TimeSpan.FromSeconds(9); var fast = TimeSpan.FromSeconds(1); s.AddResiliencePipeline(\"g\", b => {{ {body} }});"
+        ));
+        assert_eq!(
+            call,
+            json!({ "bulkhead": { "permits": 4, "queue": 0 } }),
+            "{body}"
+        );
+        assert!(notes[0].contains("depends on a condition"), "{notes:?}");
+    }
+}
+
+#[test]
+fn a_refusal_lists_its_causes() {
+    let text =
+        "b.AddHedging(new() { MaxHedgedAttempts = 2, Delay = TimeSpan.FromMilliseconds(-1) });";
+    let refusal = import(text, Format::Polly).unwrap_err();
+    for cause in ["MaxHedgedAttempts", "Delay: not imported; a negative"] {
+        assert!(refusal.contains(cause), "{refusal}");
+    }
+}

@@ -18,7 +18,6 @@ pub(super) fn active<'a>(
 ) -> Result<Vec<&'a Document>, Refusal> {
     let unconditional = documents.iter().filter(|one| condition(one).is_none());
     let base = Environment::of(&unconditional.collect::<Vec<_>>());
-    let setting = |name: &str| base.resolve(base.get(name)?);
     let offered: BTreeSet<_> = documents
         .iter()
         .filter_map(condition)
@@ -43,18 +42,8 @@ pub(super) fn active<'a>(
             Refusal::ambiguous(problem, "profile", choices())
         });
     }
-    let list = chosen
-        .map(str::to_owned)
-        .or_else(|| setting("spring.profiles.active"));
-    let list = list.or_else(|| setting("spring.profiles.default"));
-    let list = list.unwrap_or_else(|| "default".to_owned());
-    let implied = names(&list).filter_map(|name| setting(&group(name)));
-    let implied: Vec<_> = implied.chain(setting("spring.profiles.include")).collect();
-    let profiles = implied
-        .iter()
-        .chain([&list])
-        .flat_map(|list| names(list))
-        .collect();
+    let lists = profile_lists(&base, chosen);
+    let profiles = lists.iter().flat_map(|list| names(list)).collect();
 
     let (mut selected, mut skipped) = (Vec::new(), Vec::new());
     for document in documents {
@@ -86,6 +75,20 @@ pub(super) fn active<'a>(
         notes.add(CONDITION, &problem);
     }
     Ok(selected)
+}
+
+/// The comma-separated lists of active profiles: the selected ones, their groups and the included ones.
+fn profile_lists(base: &Environment<'_>, chosen: Option<&str>) -> Vec<String> {
+    let setting = |name: &str| base.resolve(base.get(name)?);
+    let list = chosen
+        .map(str::to_owned)
+        .or_else(|| setting("spring.profiles.active"))
+        .or_else(|| setting("spring.profiles.default"))
+        .unwrap_or_else(|| "default".to_owned());
+    let groups = names(&list).filter_map(|name| setting(&group(name)));
+    let mut lists: Vec<_> = groups.chain(setting("spring.profiles.include")).collect();
+    lists.push(list);
+    lists
 }
 
 fn group(profile: &str) -> String {
