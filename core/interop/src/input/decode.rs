@@ -159,15 +159,21 @@ fn detect(start: &[u8]) -> Result<Encoding, String> {
     }
     // In UTF-16, every ASCII character has a zero byte on the same side.
     let units = || start[..start.len().min(SAMPLE)].chunks_exact(2);
-    let is_mostly_ascii = |high: usize| {
-        let ascii = units().filter(|unit| unit[high] == 0 && unit[1 - high] != 0);
-        2 * ascii.count() > units().len()
+    let ascii = |high: usize| {
+        units()
+            .filter(|unit| unit[high] == 0 && unit[1 - high] != 0)
+            .count()
+    };
+    // Text in another script has fewer of them, so nearly all zero bytes must be on one side.
+    let is_utf16 = |high: usize| {
+        let (own, other, total) = (ascii(high), ascii(1 - high), units().len());
+        2 * own > total || (4 * own >= total && own >= 8 * (other + 1))
     };
     Ok(match start {
         [0xff, 0xfe, ..] => Encoding::Utf16 { big_endian: false },
         [0xfe, 0xff, ..] => Encoding::Utf16 { big_endian: true },
-        _ if is_mostly_ascii(1) => Encoding::Utf16 { big_endian: false },
-        _ if is_mostly_ascii(0) => Encoding::Utf16 { big_endian: true },
+        _ if is_utf16(1) => Encoding::Utf16 { big_endian: false },
+        _ if is_utf16(0) => Encoding::Utf16 { big_endian: true },
         _ => Encoding::Ascii,
     })
 }

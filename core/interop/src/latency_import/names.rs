@@ -69,7 +69,7 @@ impl Name {
     pub(super) fn unit(&self) -> Option<Span> {
         let mut words = self.words.iter().rev().enumerate();
         let unit = words.find_map(|(from_end, word)| {
-            values::unit(word).filter(|_| from_end == 0 || !is_among("us s second ns h", word))
+            values::unit(word).filter(|_| from_end == 0 || !is_among("us s second ns h с", word))
         });
         unit.filter(|_| !self.is_rate && !self.has("per"))
     }
@@ -113,6 +113,23 @@ impl Name {
         let words = self.words.iter().map(String::as_str).filter(is_subject);
         words.collect::<Vec<_>>().join(" ")
     }
+}
+
+/// The bracketed word that ends a title without a known unit, unless it names a statistic or a latency.
+pub(super) fn unknown_unit(title: &str) -> Option<&str> {
+    let (_, inside) = title
+        .trim_end()
+        .strip_suffix([')', ']'])?
+        .rsplit_once(['(', '['])?;
+    let inside = inside.trim().trim_end_matches('.');
+    let word = inside
+        .strip_prefix("in ")
+        .or_else(|| inside.strip_prefix("en "))
+        .unwrap_or(inside);
+    let is_word = !word.is_empty() && word.chars().all(char::is_alphabetic);
+    let name = Name::new(word);
+    let is_known = name.has(FILLER) || name.has(LATENCY) || name.has("avg average mean median max");
+    (is_word && !is_known && Name::new(title).unit().is_none()).then_some(word)
 }
 
 /// The subject of percentiles whose names say no more than "latency".

@@ -286,3 +286,33 @@ fn thinning_keeps_the_usual_percentiles_and_a_step() {
         assert!(points.contains(point), "{points}");
     }
 }
+
+#[test]
+fn header_units_are_translated_or_refused() {
+    let table = |title: &str| format!("id;{title}\n1;1,25\n2;2,5\n3;4\n");
+    let seconds = "0=1.25s 50=2.5s 100=4s";
+    for title in [
+        "Durée (secondes)",
+        "Duración (segundos)",
+        "Durata [secondi]",
+        "Время (с)",
+    ] {
+        assert_eq!(points(&table(title), ""), seconds, "{title}");
+    }
+    for title in [
+        "Durée (millisecondes)",
+        "Duração (milissegundos)",
+        "Latency (total)",
+    ] {
+        assert_eq!(
+            points(&table(title), ""),
+            "0=1.25ms 50=2.5ms 100=4ms",
+            "{title}"
+        );
+    }
+    let unknown = table("Duration (ticks)");
+    assert_eq!(points(&unknown, "unit=1s"), seconds);
+    for text in [unknown.as_str(), "p50 (ticks),p99 (ticks)\n1,2\n"] {
+        assert_eq!(refusal(text, "").choice.unwrap().option, "unit", "{text}");
+    }
+}

@@ -45,12 +45,65 @@ pub(super) fn unit(word: &str) -> Option<Span> {
         "ns" | "nsec" | "nanos" | "nanosecond" | "nanoseconds" => Some(NANOSECOND),
         "us" | "µs" | "μs" | "usec" | "usecs" | "µsec" | "micros" | "microsecond"
         | "microseconds" => Some(MICROSECOND),
-        "ms" | "msec" | "msecs" | "millis" | "millisec" | "millisecond" | "milliseconds"
-        | "millisekunden" => Some(MILLISECOND),
-        "s" | "sec" | "secs" | "second" | "seconds" | "sek" | "sekunden" => Some(SECOND),
+        "ms" | "msec" | "msecs" | "millis" | "millisec" | "millisecond" | "milliseconds" => {
+            Some(MILLISECOND)
+        }
+        "s" | "sec" | "secs" | "second" | "seconds" => Some(SECOND),
         "mins" | "minutes" => Some(MINUTE),
         "h" | "hours" => Some(HOUR),
-        _ => None,
+        _ => translated_unit(word),
+    }
+}
+
+/// A unit of time in another European language. Singulars such as `segundo` are left out, because they are also ordinals.
+fn translated_unit(word: &str) -> Option<Span> {
+    const SECONDS: [&str; 17] = [
+        "sek",
+        "seg",
+        "sekunden",
+        "secondes",
+        "segundos",
+        "secondi",
+        "seconden",
+        "sekunder",
+        "sekund",
+        "sekundy",
+        "sekuntia",
+        "secunde",
+        "segons",
+        "с",
+        "сек",
+        "секунд",
+        "секунды",
+    ];
+    const PREFIXES: [(&str, Span); 13] = [
+        ("", SECOND),
+        ("milli", MILLISECOND),
+        ("mili", MILLISECOND),
+        ("милли", MILLISECOND),
+        ("м", MILLISECOND),
+        ("micro", MICROSECOND),
+        ("micros", MICROSECOND),
+        ("mikro", MICROSECOND),
+        ("микро", MICROSECOND),
+        ("мк", MICROSECOND),
+        ("nano", NANOSECOND),
+        ("нано", NANOSECOND),
+        ("н", NANOSECOND),
+    ];
+    match word {
+        // Portuguese doubles the s.
+        "milissegundos" => Some(MILLISECOND),
+        "nanossegundos" => Some(NANOSECOND),
+        "minuten" | "minutos" | "minuti" | "minuter" | "minutter" | "minuty" | "мин" => {
+            Some(MINUTE)
+        }
+        "stunden" | "heures" | "horas" => Some(HOUR),
+        _ => PREFIXES.into_iter().find_map(|(prefix, unit)| {
+            SECONDS
+                .contains(&word.strip_prefix(prefix)?)
+                .then_some(unit)
+        }),
     }
 }
 

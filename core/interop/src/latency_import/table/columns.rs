@@ -1,8 +1,10 @@
 //! Chooses the column that holds the latencies.
 
+use netsplit_base::params::shorten;
+
 use crate::input::Refusal;
-use crate::latency_import::names::Name;
-use crate::latency_import::request::{Request, missing, numbered, only, position};
+use crate::latency_import::names::{Name, unknown_unit};
+use crate::latency_import::request::{Request, ambiguous_unit, missing, numbered, only, position};
 use crate::latency_import::values::{MILLISECOND, Value};
 
 /// A column of a table, or a field of JSON records.
@@ -19,6 +21,19 @@ impl Column {
             title: title.to_owned(),
             name: Name::new(title),
             values,
+        }
+    }
+
+    /// Refuses plain numbers under a title such as `Duration (ticks)`, unless the unit is requested.
+    pub(super) fn check_unit(&self, request: &Request<'_>) -> Result<(), Refusal> {
+        let needs_unit = request.unit.is_none() && self.values.iter().any(|value| value.is_plain());
+        match unknown_unit(&self.title) {
+            Some(word) if needs_unit => Err(ambiguous_unit(format!(
+                "expected a unit of time in the header \"{}\", found \"{}\"",
+                shorten(&self.title),
+                shorten(word)
+            ))),
+            _ => Ok(()),
         }
     }
 

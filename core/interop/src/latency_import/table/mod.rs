@@ -204,6 +204,9 @@ fn read_samples(
         .unit()
         .or(schema.map(|schema| schema.unit));
     let (unit_column, width) = (layout.find("unit"), layout.columns.len());
+    if unit_column.is_none() {
+        layout.columns[column].check_unit(request)?;
+    }
     let mut samples = Samples::new(request.unit(stated))?;
     let mut filter = SeriesFilter::new(series);
     data_rows(layout, input, |line, cells| {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
 
 use super::columns::{choose_among, titles};
 use super::layout::Layout;
@@ -74,31 +75,8 @@ pub(super) fn read_columns(
     input: Input<'_>,
     request: &Request<'_>,
 ) -> Result<Extracted, Refusal> {
-    let is_history = layout
-        .find("User Count")
-        .and(layout.find("Total Request Count"))
-        .is_some();
-    let is_locust = is_history
-        || ["Request Count", "# requests", "# reqs"]
-            .iter()
-            .any(|title| layout.find(title).is_some());
-    let format = match (is_history, is_locust, layout.find("# Samples")) {
-        (true, ..) => "a Locust history",
-        (_, true, _) => "Locust statistics",
-        (.., Some(_)) => "a JMeter aggregate report",
-        _ => FORMAT,
-    };
-    let units = members
-        .iter()
-        .filter_map(|(index, _)| layout.columns[*index].name.unit());
-    if units.clone().min() != units.clone().max() {
-        return Err(
-            "expected one unit in the headers of the percentile columns, found several"
-                .to_owned()
-                .into(),
-        );
-    }
-    let unit = units.min().or((format != FORMAT).then_some(MILLISECOND));
+    let (format, is_locust, is_history) = detect(layout);
+    let unit = common_unit(layout, members, request)?.or((format != FORMAT).then_some(MILLISECOND));
     let notation = notation(
         layout,
         members.iter().flat_map(|(index, _)| layout.cells(*index)),
@@ -149,6 +127,47 @@ pub(super) fn read_columns(
         extracted.notes.push(note.to_owned());
     }
     Ok(extracted)
+}
+
+/// The name of the format, whether Locust wrote the table, and whether it is a history.
+fn detect(layout: &Layout) -> (&'static str, bool, bool) {
+    let is_history = layout
+        .find("User Count")
+        .and(layout.find("Total Request Count"))
+        .is_some();
+    let is_locust = is_history
+        || ["Request Count", "# requests", "# reqs"]
+            .iter()
+            .any(|title| layout.find(title).is_some());
+    let format = match (is_history, is_locust, layout.find("# Samples")) {
+        (true, ..) => "a Locust history",
+        (_, true, _) => "Locust statistics",
+        (.., Some(_)) => "a JMeter aggregate report",
+        _ => FORMAT,
+    };
+    (format, is_locust, is_history)
+}
+
+/// The unit that the headers of the percentile columns state.
+fn common_unit(
+    layout: &Layout,
+    members: &[Member],
+    request: &Request<'_>,
+) -> Result<Option<Span>, Refusal> {
+    for (index, _) in members {
+        layout.columns[*index].check_unit(request)?;
+    }
+    let units = members
+        .iter()
+        .filter_map(|(index, _)| layout.columns[*index].name.unit());
+    if units.clone().min() != units.clone().max() {
+        return Err(
+            "expected one unit in the headers of the percentile columns, found several"
+                .to_owned()
+                .into(),
+        );
+    }
+    Ok(units.min())
 }
 
 /// Refuses a row whose cells have shifted, as by an unquoted comma.
@@ -231,6 +250,7 @@ pub(super) fn read_rows(
         Ok(())
     })?;
     let column = &layout.columns[column];
+    column.check_unit(request)?;
     let in_labels = || layout.cells(label).find_map(|cell| Name::new(cell).unit());
     let unit = request.unit(column.name.unit().or_else(in_labels));
     let mut extracted = Extracted::percentiles(FORMAT, &values, unit);
