@@ -37,7 +37,7 @@ class Configuration extends HTMLElement {
         { name: "method", label: "Method" },
         { name: "profile", label: "Profile" },
       ],
-      read: (bytes, options) => readConfiguration(this.getAttribute("call"), bytes, options),
+      read: (bytes, options) => readConfiguration(this.getAttribute("call"), this.getAttribute("policies"), bytes, options),
       apply: (settings) => announce(this, settings),
     });
     this.#details.append(

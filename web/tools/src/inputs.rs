@@ -7,6 +7,8 @@ use std::io::BufReader;
 use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, Refusal};
 use netsplit_core::latency_import::{self, LatencyOptions};
+use netsplit_core::params::{Field, Issues, Path};
+use netsplit_core::scenario::Call;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -20,10 +22,17 @@ pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
     json.map_err(|refusal| refusal.problem)
 }
 
-/// Reads product configuration into the policies of a call. Returns the JSON of a `Reading` of `static/import-form.js`.
+/// Merges product configuration into a call, whose `policies` are JSON. Returns the JSON of a `Reading` of `static/import-form.js`.
 #[wasm_bindgen(js_name = readConfiguration, skip_typescript)]
-pub fn read_configuration(call: &str, bytes: &[u8], options: &str) -> String {
-    reading(configuration(call, bytes, &Options::parse(options)))
+pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {
+    let policies = serde_json::from_str(policies).unwrap_or_default();
+    let existing = Call::read(&policies, &Path::root(), &mut Issues::default()).unwrap_or_default();
+    reading(configuration(
+        call,
+        &existing,
+        bytes,
+        &Options::parse(options),
+    ))
 }
 
 /// Reads measured latencies into the distribution at a path. Returns the JSON of a `Reading` of `static/import-form.js`.
@@ -45,7 +54,12 @@ impl Options {
     }
 }
 
-fn configuration(call: &str, bytes: &[u8], chosen: &Options) -> Result<Value, Refusal> {
+fn configuration(
+    call: &str,
+    existing: &Call,
+    bytes: &[u8],
+    chosen: &Options,
+) -> Result<Value, Refusal> {
     let text = input::decode(bytes)?;
     let format = match chosen.get("as") {
         Some(product) => product.parse()?,
@@ -57,10 +71,12 @@ fn configuration(call: &str, bytes: &[u8], chosen: &Options) -> Result<Value, Re
     options.method = chosen.get("method");
     options.profile = chosen.get("profile");
     let import = config_import::import_with(&text, &options)?;
+    let merge = import.merge(format, call, existing)?;
+    let notes = [import.notes, merge.notes].concat();
     Ok(json!({
         "summary": format!("Read {} configuration.", format.name()),
-        "settings": import.settings_for(call)?,
-        "notes": import.notes,
+        "settings": merge.settings,
+        "notes": notes,
     }))
 }
 
@@ -101,12 +117,26 @@ mod tests {
         let config = br#"{"methodConfig": [
             {"name": [{"service": "shop.Cart", "method": "Get"}], "timeout": "2s"},
             {"name": [{"service": "shop.Cart", "method": "Put"}], "timeout": "7s"}]}"#;
-        let refused = parsed(&read_configuration("lb->app", config, r#"{"as": ""}"#));
+        let refused = parsed(&read_configuration(
+            "lb->app",
+            "{}",
+            config,
+            r#"{"as": ""}"#,
+        ));
         assert_eq!(refused["choice"]["option"], "method", "{refused}");
         let options = json!({ "method": refused["choice"]["values"][1] }).to_string();
-        let read = parsed(&read_configuration("lb->app", config, &options));
+        let read = parsed(&read_configuration("lb->app", "{}", config, &options));
         assert_eq!(read["summary"], "Read gRPC configuration.");
         assert!(read["settings"].to_string().contains("\"7s\""), "{read}");
+    }
+
+    #[test]
+    fn the_import_is_merged_into_the_existing_policies() {
+        let config = br#"{"methodConfig": [{"name": [{}], "timeout": "30s"}]}"#;
+        let policies = r#"{"timeout": "200ms", "retry": {"attempts": 3}}"#;
+        let read = parsed(&read_configuration("a->b", policies, config, "{}"));
+        assert_eq!(read["settings"], json!([["calls.a->b.deadline", "30s"]]));
+        assert!(read["notes"].to_string().contains("Kept from"), "{read}");
     }
 
     #[test]

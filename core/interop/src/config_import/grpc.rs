@@ -56,6 +56,7 @@ pub(super) fn read(
     let mut channels = BTreeMap::<&str, Channel>::new();
     for (name, config) in documents.iter().flat_map(configs) {
         if let Some(config) = Fields::of(config, shorten(name), notes) {
+            config.section();
             channels.entry(name).or_default().add(config)?;
         }
     }
@@ -70,15 +71,22 @@ pub(super) fn read(
         for (method, call) in methods {
             let name = match channel {
                 _ if is_single => channel.to_owned(),
-                "" => method,
+                "" => method.clone(),
                 _ => format!("{}:{method}", shorten(channel)),
             };
             if config.uses_pick_first() {
                 notes.add_default(&name, "the load balancer is pick_first; it is not modelled");
             }
+            for section in config.sections.get(&method).into_iter().flatten() {
+                notes.add_user(section, &name, &[]);
+            }
+            notes.add_user(&shorten(channel), &name, &[]);
             found.insert(name, call);
         }
         check_count(found.len())?;
+    }
+    if options.method.is_some() {
+        notes.retain(|name| found.contains_key(name), None);
     }
     match &options.method {
         Some(wanted) if found.is_empty() && !offered.is_empty() => {
@@ -137,6 +145,8 @@ fn select(
 #[derive(Default)]
 struct Channel {
     methods: BTreeMap<String, Found>,
+    /// Paths of the entries that name each method.
+    sections: BTreeMap<String, Vec<String>>,
     balance: Option<&'static str>,
     has_balancer: bool,
     /// Whether this is a whole service config rather than a fragment.
@@ -182,6 +192,8 @@ impl Channel {
         }
         let call = method_policy(&mut entry);
         for name in names {
+            let sections = self.sections.entry(name.clone()).or_default();
+            sections.push(entry.section());
             if *self
                 .methods
                 .entry(name.clone())

@@ -67,7 +67,7 @@ pub(super) fn has_any(value: &Value, names: &str) -> bool {
     names.split(' ').any(|name| get(value, name).is_some())
 }
 
-fn is_listed(key: &str, names: &str) -> bool {
+pub(super) fn is_listed(key: &str, names: &str) -> bool {
     names.split(' ').any(|name| is_same(key, name))
 }
 
@@ -77,6 +77,11 @@ impl<'a> Fields<'a> {
         let mut fields = Self::new(value.as_object()?, path, notes);
         fields.left.retain(|(_, value)| !value.is_null());
         Some(fields)
+    }
+
+    /// Declares that the notes on this message concern only the policies that use it. Returns its path.
+    pub(super) fn section(&self) -> String {
+        self.notes.section(&self.path)
     }
 
     pub(super) fn peek(&self, name: &str) -> Option<&'a Value> {
@@ -174,7 +179,7 @@ impl<'a> Fields<'a> {
 }
 
 /// Whether a value disables its setting.
-fn is_off(value: &Value) -> bool {
+pub(super) fn is_off(value: &Value) -> bool {
     match value {
         Value::Object(map) => !map.is_empty() && map.values().all(is_off),
         Value::Array(items) => items.is_empty(),

@@ -7,6 +7,7 @@ mod envoy;
 mod fields;
 mod grpc;
 mod istio;
+mod merge;
 mod message;
 mod names;
 mod notes;
@@ -26,6 +27,7 @@ use serde_json::Value;
 use crate::config_export::Format;
 use crate::input::Refusal;
 use fields::{Found, Notes};
+pub use merge::Merge;
 
 /// Policies of a configuration.
 #[derive(Clone, PartialEq, Debug)]
@@ -191,7 +193,7 @@ fn remove(value: &mut Value, path: &str) -> bool {
 
 impl Import {
     /// The policies for a call of a scenario, as settings for [`netsplit_model::scenario::change`]: those that were exported from it, those of
-    /// its callee, or the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::settings_for`] merges instead.
+    /// its callee, or the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::merge`] merges instead.
     ///
     /// # Errors
     /// A sentence, if there are several and none is for this call.
@@ -211,18 +213,23 @@ impl Import {
     /// # Errors
     /// If several different policies could apply. The refusal offers their names as values for `route` or `method`.
     pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, Refusal> {
-        let mut policies = names::for_call(&self.policies, call)?.clone();
-        if let Some(Value::Object(breaker)) = policies.get_mut("breaker") {
-            // The scenario's own values would override the imported ones.
-            breaker.entry("enabled").or_insert(Value::Bool(true));
-            if breaker.contains_key("failures") {
-                breaker.entry("rate").or_insert(Value::Null);
-            }
-        }
-        let mut settings = Vec::new();
-        flatten(&format!("calls.{call}"), &policies, &mut settings);
-        Ok(settings)
+        let policies = names::for_call(&self.policies, call)?.clone();
+        Ok(value_settings(call, policies))
     }
+}
+
+/// One setting for each value of a call's policies.
+fn value_settings(call: &str, mut policies: Value) -> Vec<(String, String)> {
+    if let Some(Value::Object(breaker)) = policies.get_mut("breaker") {
+        // The scenario's own values would override the imported ones.
+        breaker.entry("enabled").or_insert(Value::Bool(true));
+        if breaker.contains_key("failures") {
+            breaker.entry("rate").or_insert(Value::Null);
+        }
+    }
+    let mut settings = Vec::new();
+    flatten(&format!("calls.{call}"), &policies, &mut settings);
+    settings
 }
 
 /// Lists the values below a path. A limit and a failure rate stay whole, because their fields depend on each other.

@@ -70,8 +70,16 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Fou
             for default in &entry.policy.defaults {
                 notes.add_default(&name, default);
             }
-            for alias in entry.aliases.iter().chain([&entry.label, &entry.scope]) {
+            let aliases: Vec<_> = entry
+                .aliases
+                .iter()
+                .chain([&entry.label, &entry.scope])
+                .collect();
+            for alias in &aliases {
                 notes.add_alias(&name, alias);
+            }
+            for section in &entry.policy.sections {
+                notes.add_user(section, &name, &aliases);
             }
             found.insert(name, entry.policy.call.clone());
         }
@@ -106,7 +114,8 @@ pub(super) fn select(
         return Err(Refusal::ambiguous(problem, "route", names));
     }
     found.retain(|name, _| is_selected(name));
-    notes.retain(is_selected);
+    let is_alias = !is_exact && !found.keys().any(|name| name.starts_with(&prefix));
+    notes.retain(is_selected, is_alias.then_some(route));
     Ok(())
 }
 

@@ -20,30 +20,53 @@ pub(super) struct Notes(RefCell<Report>);
 
 #[derive(Default)]
 struct Report {
-    shown: Vec<String>,
-    seen: BTreeSet<String>,
-    repeats: BTreeMap<(String, String), usize>,
+    /// Paths and problems, in reading order.
+    problems: Vec<(String, String)>,
+    /// The parts of the file that apply to some policies only, by path.
+    sections: BTreeMap<String, Users>,
     /// Policy names by the product default that they use.
     defaults: BTreeMap<&'static str, BTreeSet<String>>,
     /// Policy names by an alternative name that `--route` accepts.
     aliases: BTreeMap<String, BTreeSet<String>>,
 }
 
+/// The policies that a section of the file applies to.
+#[derive(Default)]
+struct Users {
+    names: BTreeSet<String>,
+    aliases: BTreeSet<String>,
+    /// The section whose users apply instead.
+    merged_into: Option<String>,
+}
+
 impl Notes {
     /// Reports a problem with the setting at a path.
     pub(super) fn add(&self, path: &str, problem: &str) {
-        let path = tail(path);
-        let note = format!("{path}: {problem}");
-        let report = &mut *self.0.borrow_mut();
-        if !report.seen.insert(note.clone()) {
-            return;
+        let problems = &mut self.0.borrow_mut().problems;
+        problems.push((path.to_owned(), problem.to_owned()));
+    }
+
+    /// Declares that the notes below a path concern only the policies that use it. Returns the path.
+    pub(super) fn section(&self, path: &str) -> String {
+        let sections = &mut self.0.borrow_mut().sections;
+        if !path.is_empty() {
+            sections.entry(path.to_owned()).or_default();
         }
-        let key = path.rsplit('.').next().unwrap_or_default();
-        let kind = (key.to_owned(), problem.to_owned());
-        let repeats = report.repeats.entry(kind).or_default();
-        *repeats += 1;
-        if *repeats <= MAX_REPEATS && report.shown.len() < MAX_NOTES {
-            report.shown.push(note);
+        path.to_owned()
+    }
+
+    /// Makes the notes of a section concern the users of the section `into`.
+    pub(super) fn merge_section(&self, section: &str, into: &str) {
+        if let Some(users) = self.0.borrow_mut().sections.get_mut(section) {
+            users.merged_into = Some(into.to_owned());
+        }
+    }
+
+    /// Records that the policy `name`, which `aliases` also select, uses a section.
+    pub(super) fn add_user(&self, section: &str, name: &str, aliases: &[&String]) {
+        if let Some(users) = self.0.borrow_mut().sections.get_mut(section) {
+            users.names.insert(name.to_owned());
+            users.aliases.extend(aliases.iter().copied().cloned());
         }
     }
 
@@ -66,9 +89,28 @@ impl Notes {
         aliases.get(alias).cloned().unwrap_or_default()
     }
 
-    /// Drops the defaults of the policies that were not selected.
-    pub(super) fn retain(&self, is_selected: impl Fn(&str) -> bool) {
-        self.0.borrow_mut().defaults.retain(|_, names| {
+    /// Drops the notes of the policies that were not selected. An `alias` narrows the selection to the routes that have it.
+    pub(super) fn retain(&self, is_selected: impl Fn(&str) -> bool, alias: Option<&str>) {
+        let report = &mut *self.0.borrow_mut();
+        let is_used = |users: &Users| {
+            let merged = users.merged_into.as_ref();
+            let users = merged
+                .and_then(|path| report.sections.get(path))
+                .unwrap_or(users);
+            users.names.iter().any(|name| is_selected(name))
+                && alias.is_none_or(|alias| users.aliases.contains(alias))
+        };
+        let sections = report.sections.iter();
+        let used: BTreeMap<_, _> = sections
+            .map(|(path, users)| (path.as_str(), is_used(users)))
+            .collect();
+        report.problems.retain(|(path, _)| {
+            // The innermost section decides. A note outside all sections concerns the whole file.
+            let parents = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
+            let mut enclosing = [path.as_str()].into_iter().chain(parents);
+            enclosing.find_map(|path| used.get(path)) != Some(&false)
+        });
+        report.defaults.retain(|_, names| {
             names.retain(|name| is_selected(name));
             !names.is_empty()
         });
@@ -77,8 +119,21 @@ impl Notes {
     /// The unsupported settings in reading order, then the defaults.
     pub(super) fn said(self) -> Vec<String> {
         let report = self.0.into_inner();
-        let mut notes = report.shown;
-        let more = report.seen.len() - notes.len();
+        let (mut notes, mut seen) = (Vec::new(), BTreeSet::new());
+        let mut repeats = BTreeMap::<_, usize>::new();
+        for (path, problem) in &report.problems {
+            let note = format!("{}: {problem}", tail(path));
+            if seen.insert(note.clone()) {
+                let count = repeats
+                    .entry((path.rsplit('.').next(), problem))
+                    .or_default();
+                *count += 1;
+                if *count <= MAX_REPEATS && notes.len() < MAX_NOTES {
+                    notes.push(note);
+                }
+            }
+        }
+        let more = seen.len() - notes.len();
         notes.extend((more > 0).then(|| format!("and {more} more")));
         for (default, names) in report.defaults {
             notes.push(match listed(names.iter().map(String::as_str)).as_str() {

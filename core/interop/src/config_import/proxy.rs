@@ -21,6 +21,8 @@ const MAX_WAIT: Span = Span::from_millis(3_600_000);
 pub(super) struct Policy {
     pub(super) call: Found,
     pub(super) defaults: Vec<&'static str>,
+    /// Paths of the sections of the file that the policy comes from.
+    pub(super) sections: Vec<String>,
     /// The connect timeout. It is reported only if it can expire before the attempt does.
     pub(super) connect_timeout: Option<(Span, String)>,
 }
@@ -56,6 +58,7 @@ impl Policy {
     pub(super) fn merge(&mut self, other: &Self) {
         merge(&mut self.call.0, &other.call.0);
         self.defaults.extend(&other.defaults);
+        self.sections.extend_from_slice(&other.sections);
         if other.connect_timeout.is_some() {
             self.connect_timeout.clone_from(&other.connect_timeout);
         }

@@ -5,6 +5,7 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::route::is_high_priority;
+use super::unmodelled;
 use crate::config_import::fields::{Fields, is_same};
 use crate::config_import::message::{NOT_MODELLED, get};
 use crate::config_import::proxy::{Policy, Pool};
@@ -21,6 +22,10 @@ const UNRELATED: &str = "type cluster_type eds_cluster_config load_assignment ho
     upstream_connection_options close_connections_on_host_health_failure ignore_health_on_host_removal lrs_server \
     lrs_report_endpoint_metrics track_timeout_budgets track_cluster_stats ring_hash_lb_config maglev_lb_config \
     original_dst_lb_config";
+
+/// The messages of a cluster that hold further timeouts, limits and balancing settings.
+const NESTED: &str = "common_http_protocol_options http2_protocol_options typed_extension_protocol_options \
+    load_assignment load_balancing_policy";
 
 /// A cluster's call policies.
 pub(super) struct Cluster {
@@ -80,12 +85,15 @@ pub(super) fn is_cluster(fields: &Fields<'_>) -> bool {
 pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
     let is_configured = fields.has_any(KEYS);
     let mut shared = Policy::default();
+    shared.sections.push(fields.section());
+    unmodelled::report_nested(&fields, NESTED);
     read_balance(&mut fields, &mut shared, is_whole);
     let connect = fields.duration("connect_timeout");
     shared.connect_timeout = connect.map(|time| (time, fields.path_of("connect_timeout")));
     if let Some(outliers) = fields.message("outlier_detection") {
         read_outliers(outliers, &mut shared);
     }
+    read_common_balance(&mut fields, &shared);
     let is_http2 = is_http2(&fields);
     let mut configured = [None, None];
     if let Some(mut breakers) = fields.message("circuit_breakers") {
@@ -153,10 +161,20 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
         }
         config.finish("", "active_request_bias slow_start_config");
     }
+}
+
+fn read_common_balance(cluster: &mut Fields<'_>, policy: &Policy) {
+    const PANIC: &str = "healthy_panic_threshold";
     if let Some(mut config) = cluster.message("common_lb_config") {
-        let panic = config.percent("healthy_panic_threshold");
-        if panic.is_some_and(|share| share.0 > 0.01) {
-            config.note("healthy_panic_threshold", NOT_MODELLED);
+        // Ejecting every host without panic mode is Envoy's form of a circuit breaker.
+        let call = &policy.call.0;
+        let is_breaker = call["breaker"].is_object() || call["eject"]["most"] == "100%";
+        let differs = |share: Share| share.0 > 0.01 || share.0 <= 0.0 && !is_breaker;
+        if config.percent(PANIC).is_some_and(differs) {
+            config.note(
+                PANIC,
+                "not modelled; the simulation ignores ejections only if no instance is left",
+            );
         }
         config.finish(
             "update_merge_window ignore_new_hosts_until_first_hc close_connections_on_host_set_change \
@@ -169,6 +187,7 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
 fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool) -> Thresholds {
     const PENDING: &str = "max_pending_requests";
     let mut policy = Policy::default();
+    policy.sections.push(limits.section());
     let (connections, pending) = (limits.uint("max_connections"), limits.uint(PENDING));
     let requests = limits.uint("max_requests");
     if is_http2 && connections.is_some() && requests.is_none() {

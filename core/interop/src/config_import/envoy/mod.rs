@@ -5,6 +5,7 @@
 mod cluster;
 mod rate_limit;
 mod route;
+mod unmodelled;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -107,8 +108,8 @@ impl Config {
             // The timeouts and clusters of other filters are not those of HTTP routes.
             if is_policy_filter(url) {
                 fields.note("@type", "this filter is not modelled");
-            } else if fields.has_any("max_connect_attempts") {
-                fields.note("max_connect_attempts", NOT_MODELLED);
+            } else {
+                unmodelled::report(&fields);
             }
         } else if fields.has_any(route::FRAGMENT_KEYS) && !is_cluster_dump {
             let cluster = route::read_fragment(&mut fields, &mut self.routes);
@@ -142,6 +143,7 @@ impl Config {
         {
             return;
         }
+        unmodelled::report_own(&fields);
         for key in CONTAINERS.split(' ') {
             if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
                 for child in fields.messages(key) {
@@ -171,14 +173,17 @@ impl Config {
         for filter in manager.messages("http_filters") {
             if rate_limit::is_filter(&filter) {
                 inherited.limit = rate_limit::read_filter(filter);
-            } else {
-                report_filter(&filter);
+            } else if !report_filter(&filter) {
+                unmodelled::report(&filter);
             }
         }
-        if manager.has_any("scoped_routes") {
-            manager.note("scoped_routes", NOT_MODELLED);
-        }
+        unmodelled::report_own(&manager);
+        unmodelled::report_nested(
+            &manager,
+            "common_http_protocol_options http2_protocol_options http3_protocol_options",
+        );
         if let Some(routes) = manager.message("route_config") {
+            inherited.sections.push(manager.section());
             route::read_configuration(routes, &inherited, &mut self.routes);
         } else if let Some(limit) = inherited.limit {
             let rds = manager.message("rds");

@@ -48,12 +48,17 @@ pub(super) struct Inherited {
     path: String,
     retries: Option<Retries>,
     is_hedged: bool,
+    /// Paths of the enclosing messages.
+    pub(super) sections: Vec<String>,
+    /// Path of the retry policy in effect.
+    retry_section: Option<String>,
 }
 
 impl Inherited {
     /// These settings with the rate limit of a nested message.
     fn entering(&self, fields: &mut Fields<'_>) -> Self {
         let mut inner = self.clone();
+        inner.sections.push(fields.section());
         inner.limit = read_override(fields).or(inner.limit);
         inner
     }
@@ -61,6 +66,7 @@ impl Inherited {
     /// Reads the retry and hedge policies. Each replaces the inherited policy as a whole.
     fn override_retries(&mut self, fields: &mut Fields<'_>) {
         if let Some(mut policy) = fields.message("retry_policy") {
+            self.retry_section = Some(policy.section());
             self.retries = Some(retries(&mut policy));
             policy.finish("", "");
         }
@@ -145,6 +151,10 @@ fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec
             let name = cluster.string("name").unwrap_or_default();
             targets.push((name, read_override(&mut cluster)));
         }
+        if targets.len() > 1 {
+            let problem = "the traffic split is not modelled; each cluster gets its own policy";
+            action.note("weighted_clusters", problem);
+        }
     }
     let mut defaults = Policy::default();
     let mut timeout = action.duration("timeout");
@@ -159,6 +169,8 @@ fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec
     let retries = inherited.retries.as_ref();
     let mut policy = Policy::route(timeout, retries, inherited.is_hedged);
     policy.merge(&defaults);
+    policy.sections.append(&mut inherited.sections);
+    policy.sections.extend(inherited.retry_section.take());
     if inherited.is_hedged && !policy.call.0["hedge"].is_object() {
         let problem = "has no effect without a per_try_timeout and at least one retry";
         action.note("hedge_policy", problem);
@@ -184,8 +196,8 @@ pub(super) fn finish_action(action: Fields<'_>) {
          metadata_match prefix_rewrite regex_rewrite path_rewrite path_rewrite_policy host_rewrite host_rewrite_literal \
          auto_host_rewrite host_rewrite_header host_rewrite_path_regex append_x_forwarded_host early_data_policy \
          include_vh_rate_limits cors upgrade_configs internal_redirect_policy internal_redirect_action \
-         max_internal_redirects flush_timeout domains",
-        "idle_timeout max_stream_duration max_grpc_timeout grpc_timeout_offset rate_limits hash_policy \
+         max_internal_redirects domains",
+        "idle_timeout flush_timeout max_stream_duration max_grpc_timeout grpc_timeout_offset rate_limits hash_policy \
          request_mirror_policies retry_policy_typed_config",
     );
 }

@@ -18,6 +18,8 @@ pub(super) struct Rule {
     pub(super) host: Host,
     pub(super) caller: Option<String>,
     path: String,
+    /// Path of the whole rule.
+    section: String,
     policy: Option<TrafficPolicy>,
     /// The subsets that have their own traffic policy.
     subsets: BTreeMap<String, TrafficPolicy>,
@@ -25,6 +27,7 @@ pub(super) struct Rule {
 
 #[derive(Default)]
 struct TrafficPolicy {
+    path: String,
     sections: Sections,
     ports: BTreeMap<u32, Sections>,
 }
@@ -35,10 +38,12 @@ type Sections = [Option<Policy>; 4];
 impl Rule {
     /// Adds a later rule for the same host. Istio merges their subsets and uses the first traffic policy.
     pub(super) fn absorb(&mut self, later: Self, notes: &Notes) {
+        notes.merge_section(&later.section, &self.section);
         if self.policy.is_none() {
             self.policy = later.policy;
         } else if later.policy.is_some() {
             let name = &self.resource.name;
+            notes.merge_section(&later.path, &self.section);
             notes.add(
                 &later.path,
                 &format!("left out, because the earlier rule \"{name}\" has the same host"),
@@ -92,6 +97,10 @@ impl Rule {
         } else {
             Policy::default()
         };
+        policy.sections.push(self.section.clone());
+        policy
+            .sections
+            .extend(levels.iter().map(|level| level.path.clone()));
         for section in chosen.into_iter().flatten() {
             policy.merge(section);
         }
@@ -110,6 +119,7 @@ pub(super) fn read(mut spec: Fields<'_>, resource: &Resource) -> Rule {
         }),
         caller: selector.and_then(|selector| caller(get(selector, "matchLabels")?)),
         path: spec.path_of("trafficPolicy"),
+        section: spec.section(),
         policy: spec.message("trafficPolicy").map(traffic_policy),
         subsets: BTreeMap::new(),
     };
@@ -142,17 +152,25 @@ fn traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
         }
     }
     TrafficPolicy {
+        path: fields.section(),
         sections: sections(fields),
         ports,
     }
 }
 
 fn sections(mut fields: Fields<'_>) -> Sections {
+    let mut section = |key, read: fn(Fields<'_>) -> Policy| {
+        let message = fields.message(key)?;
+        let path = message.section();
+        let mut policy = read(message);
+        policy.sections.push(path);
+        Some(policy)
+    };
     let sections = [
-        fields.message("loadBalancer").map(load_balancer),
-        fields.message("connectionPool").map(connection_pool),
-        fields.message("outlierDetection").map(outlier_detection),
-        fields.message("retryBudget").map(retry_budget),
+        section("loadBalancer", load_balancer),
+        section("connectionPool", connection_pool),
+        section("outlierDetection", outlier_detection),
+        section("retryBudget", retry_budget),
     ];
     fields.finish("tls tunnel proxyProtocol", "");
     sections

@@ -45,7 +45,12 @@ pub(super) fn read(mut spec: Fields<'_>, resource: &Resource, into: &mut Vec<Rou
         return finish_route(spec);
     }
     for (index, mut route) in spec.messages("http").into_iter().enumerate() {
+        let first = into.len();
         read_route(&mut route, index, resource, into);
+        let sections = [spec.section(), route.section()];
+        for added in &mut into[first..] {
+            added.policy.sections.extend_from_slice(&sections);
+        }
         finish_route(route);
     }
     spec.finish("hosts gateways exportTo tcp tls", "");

@@ -3,6 +3,8 @@
 mod envoy;
 mod grpc;
 mod istio;
+mod merge;
+mod notes;
 
 use netsplit_model::presets;
 use netsplit_model::scenario::{Call, Document, change};

@@ -1,0 +1,58 @@
+//! Timeouts, limits and balancing settings in Envoy messages that are otherwise unrelated to call policies.
+
+use serde_json::Value;
+
+use crate::config_import::fields::{Fields, is_same};
+use crate::config_import::message::{NOT_MODELLED, is_listed, is_off};
+
+/// Keys of the bootstrap, listeners, filters, protocol options, endpoints and load balancer extensions.
+const KEYS: &str = "overload_manager listener_filters_timeout transport_socket_connect_timeout \
+    connection_balance_config tcp_backlog_size scoped_routes request_timeout request_headers_timeout \
+    stream_idle_timeout stream_flush_timeout drain_timeout delayed_close_timeout idle_timeout max_stream_duration \
+    max_connection_duration max_downstream_connection_duration max_requests_per_connection max_concurrent_streams \
+    connection_keepalive max_connect_attempts backoff_options respect_expected_rq_timeout hash_policy \
+    load_balancing_weight priority overprovisioning_factor drop_overloads choice_count selection_method \
+    active_request_bias slow_start_config locality_lb_config";
+
+/// Whether a field has one of [`KEYS`], with a value that differs from the simulation's behaviour.
+fn is_unmodelled(key: &str, value: &Value) -> bool {
+    let is_neutral = is_same(key, "choice_count") && *value == 2
+        || is_same(key, "load_balancing_weight") && *value == 1;
+    is_listed(key, KEYS) && !is_off(value) && !is_neutral
+}
+
+/// Reports the message's own fields.
+pub(super) fn report_own(fields: &Fields<'_>) {
+    for (key, value) in &fields.left {
+        if is_unmodelled(key, value) {
+            fields.note(key, NOT_MODELLED);
+        }
+    }
+}
+
+/// Reports the fields of a message at any depth.
+pub(super) fn report(fields: &Fields<'_>) {
+    report_own(fields);
+    for (key, value) in &fields.left {
+        if !is_listed(key, KEYS) && !is_listed(key, "metadata access_log") {
+            report_value(fields, fields.path_of(key), value);
+        }
+    }
+}
+
+/// Reports the fields of the nested messages at `keys`, at any depth.
+pub(super) fn report_nested(fields: &Fields<'_>, keys: &str) {
+    for (key, value) in fields.left.iter().filter(|(key, _)| is_listed(key, keys)) {
+        report_value(fields, fields.path_of(key), value);
+    }
+}
+
+fn report_value(parent: &Fields<'_>, path: String, value: &Value) {
+    if let Value::Array(items) = value {
+        for (index, item) in items.iter().enumerate() {
+            report_value(parent, format!("{path}[{index}]"), item);
+        }
+    } else if let Some(message) = Fields::of(value, path, parent.notes) {
+        report(&message);
+    }
+}

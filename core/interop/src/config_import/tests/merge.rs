@@ -1,0 +1,47 @@
+//! Merging an import into a call.
+
+use serde_json::{Value, json};
+
+use super::{call_of, change, detect, read, scenario};
+
+/// Checks the call after a merge, and returns the notes.
+#[track_caller]
+fn assert_merged(text: &str, before: &Value, after: &Value) -> Vec<String> {
+    let mut document = scenario(before);
+    let (format, existing) = (detect(text).unwrap(), call_of(&document));
+    let merge = read(text).merge(format, "web->shop", &existing).unwrap();
+    change(&mut document, &merge.settings).unwrap();
+    assert_eq!(call_of(&document), call_of(&scenario(after)), "{text}");
+    merge.notes
+}
+
+#[test]
+fn a_timeout_for_the_whole_call_is_the_deadline_of_a_call_with_retries() {
+    let retried =
+        |deadline| json!({ "timeout": "200ms", "deadline": deadline, "retry": { "attempts": 3 } });
+    for text in [
+        "methodConfig: [{ name: [{}], timeout: 5s }]",
+        "route: { cluster: shop, timeout: 5s }",
+        "{ kind: VirtualService, spec: { http: [{ timeout: 5s }] } }",
+    ] {
+        let notes = assert_merged(text, &retried("900ms"), &retried("5s"));
+        let kept = &notes[1];
+        assert!(
+            kept.contains("timeout") && !kept.contains("deadline"),
+            "{kept}"
+        );
+        assert_merged(
+            text,
+            &json!({ "timeout": "1s" }),
+            &json!({ "timeout": "5s" }),
+        );
+    }
+}
+
+#[test]
+fn a_concurrency_limit_sets_the_size_of_a_connection_pool() {
+    let text = "circuit_breakers: { thresholds: [{ max_connections: 7, max_retries: 1000000 }] }";
+    let pool = |size| json!({ "connections": { "size": size } });
+    let notes = assert_merged(text, &pool(4), &pool(7));
+    assert!(notes[0].contains("sets connections.size"), "{notes:?}");
+}

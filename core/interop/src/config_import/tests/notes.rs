@@ -1,0 +1,80 @@
+//! Which settings are reported, with and without a selection.
+
+use super::{ImportOptions, assert_note, import_with, read, route};
+
+const ENVOY: &str = "
+request_timeout: 3s
+stream_idle_timeout: 1s
+request_headers_timeout: 0s
+common_http_protocol_options: { max_stream_duration: 2s }
+route_config:
+  virtual_hosts:
+  - routes:
+    - { match: { prefix: /a }, route: { cluster: a, idle_timeout: 1s } }
+    - { match: { prefix: /b }, route: { cluster: a, hash_policy: [{}] } }
+    - { match: { prefix: /c }, route: { cluster: c } }
+clusters:
+- { name: a, common_lb_config: { healthy_panic_threshold: { value: 0 } } }
+- { name: c, http2_protocol_options: { max_concurrent_streams: 9 } }
+";
+
+#[track_caller]
+fn assert_notes(text: &str, options: &ImportOptions, shown: &[&str], hidden: &[&str]) {
+    let found = import_with(text, options).unwrap();
+    for part in shown {
+        assert_note(&found, part);
+    }
+    for part in hidden {
+        assert!(!found.notes.concat().contains(part), "{part}: {found:#?}");
+    }
+}
+
+#[test]
+fn envoy_timeouts_and_limits_outside_routes_are_reported() {
+    let found = read(ENVOY);
+    for key in [
+        "request_timeout",
+        "stream_idle_timeout",
+        "max_stream_duration",
+        "healthy_panic_threshold",
+        "max_concurrent_streams",
+    ] {
+        assert_note(&found, &format!("{key}: not modelled"));
+    }
+    assert!(!found.notes.concat().contains("request_headers_timeout"));
+}
+
+#[test]
+fn an_envoy_route_has_only_its_own_notes() {
+    let shown = ["request_timeout", "route.idle_timeout", "clusters[a]"];
+    assert_notes(ENVOY, &route("/a"), &shown, &["hash_policy", "clusters[c]"]);
+}
+
+#[test]
+fn an_istio_route_has_only_its_own_notes() {
+    let text = "
+http:
+- { route: [{ destination: { host: a } }], fault: { abort: {} } }
+- { route: [{ destination: { host: b } }], mirror: { host: c } }
+---
+kind: DestinationRule
+spec: { host: b, trafficPolicy: { loadBalancer: { warmupDurationSecs: 5s } } }
+";
+    assert_notes(text, &route("a"), &["fault"], &["mirror", "warmup"]);
+    assert_notes(text, &route("b"), &["mirror", "warmup"], &["http[0]"]);
+}
+
+#[test]
+fn a_grpc_method_has_only_its_own_notes() {
+    let text = "
+loadBalancingPolicy: grpclb
+methodConfig:
+- { name: [{ service: a.B }], timeout: 1s, waitForReady: true }
+- { name: [{ service: a.B, method: Get }], timeout: 2s, retries: 1 }
+";
+    let options = ImportOptions {
+        method: Some("a.B/Get".to_owned()),
+        ..ImportOptions::default()
+    };
+    assert_notes(text, &options, &["grpclb", "retries"], &["waitForReady"]);
+}
