@@ -5,10 +5,15 @@
 
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
 use netsplit_core::presets::{self, Preset};
+use netsplit_core::scenario::Claim;
+use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 
 /// Seeds for each claim, unless the environment says otherwise.
 const FEW: u32 = 10;
+
+/// Seeds that settle a claim in the default tests, if it agrees with all of them.
+const FIRST: u32 = 3;
 
 /// The labs that are tested: all, unless the environment names one.
 pub(super) fn labs() -> Vec<Preset> {
@@ -32,22 +37,57 @@ fn line(preset: &Preset, result: &ClaimResult) -> Result<String, String> {
     if result.holds { Ok(line) } else { Err(line) }
 }
 
+/// Runs a group on its `first` seeds, and on the rest too if any claim disagrees with any of those.
+fn run(group: &ClaimGroup, claims: &[Claim], first: u32) -> Vec<ClaimRun> {
+    let early = group.seeds().filter(|seed| *seed <= first);
+    let mut runs: Vec<_> = early.flat_map(|seed| group.run(seed)).collect();
+    let agrees = |run: &ClaimRun| match claims[run.claim].violates {
+        Some(_) => run.holds == Holds::No,
+        None => run.holds == Holds::Yes,
+    };
+    if !runs.iter().all(agrees) {
+        let late = group.seeds().filter(|seed| *seed > first);
+        runs.extend(late.flat_map(|seed| group.run(seed)));
+    }
+    runs
+}
+
+#[test]
+fn every_lab_claims_what_its_cure_improves() {
+    let has_none = |preset: &&Preset| {
+        let scenario = preset.document().scenario().expect("a preset");
+        scenario
+            .claims
+            .iter()
+            .all(|claim| claim.improves.is_empty())
+    };
+    let without: Vec<_> = presets::all()
+        .iter()
+        .filter(has_none)
+        .map(|preset| preset.id)
+        .collect();
+    assert!(without.is_empty(), "{without:?}");
+}
+
 #[test]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
     let (labs, most) = (labs(), netsplit_tests::seeds(FEW));
-    let mut tasks = Vec::new();
+    let first = if most > FEW { most } else { FIRST };
+    let mut groups = Vec::new();
     for (lab, preset) in labs.iter().enumerate() {
-        let groups = ClaimGroup::all(&preset.document(), |claim| claim.seeds.min(most))
+        let document = preset.document();
+        let own = ClaimGroup::all(&document, |claim| claim.seeds.min(most))
             .unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
-        for group in groups {
-            tasks.extend(group.seeds().map(|seed| (lab, group.clone(), seed)));
-        }
+        let scenario = document.scenario().expect("a preset");
+        groups.extend(own.into_iter().map(|group| (lab, scenario.clone(), group)));
     }
-    let runs: Vec<(usize, ClaimRun)> = tasks
+    let runs: Vec<(usize, ClaimRun)> = groups
         .par_iter()
-        .flat_map_iter(|(lab, group, seed)| group.run(*seed).into_iter().map(|run| (*lab, run)))
+        .flat_map_iter(|(lab, scenario, group)| {
+            let runs = run(group, &scenario.claims, first);
+            runs.into_iter().map(|run| (*lab, run))
+        })
         .collect();
-    println!("{} runs", tasks.len());
     let results = labs.iter().enumerate().flat_map(|(lab, preset)| {
         let own = runs.iter().filter(|(of, _)| *of == lab);
         let own: Vec<_> = own.map(|(_, run)| *run).collect();
