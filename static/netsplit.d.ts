@@ -496,9 +496,11 @@ export type Scenario = {
   /** Call policies, keyed by `caller->callee`. A call without an entry uses the defaults. */
   calls?: Record<string, {
     /** Load-balancing algorithm that picks an instance of the callee. Default: `"round-robin"`. */
-    balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest";
+    balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash";
     /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
     breaker?: {
+      /** Whether the breaker counts each attempt, or each call after its last retry. Default: `"attempts"`. */
+      counts?: "attempts" | "calls";
       /** Enables the circuit breaker. A disabled circuit breaker lets every call through. Default: `true`. */
       enabled?: boolean;
       /** Number of failed probes that reopens the breaker. Range: 1 to 100. Default: `1`. */
@@ -540,7 +542,7 @@ export type Scenario = {
       /** Maximum time that an attempt waits for a permit. Range: 10us to 3600s. Default: `"1s"`. */
       wait?: string;
     } | null;
-    /** Cancellation: the callee stops work when the caller abandons an attempt. Cancellation must also be enabled on each downstream call. Default: `false`. */
+    /** Cancellation: the callee stops work when the caller abandons an attempt. To stop downstream work too, enable cancellation on each downstream call. Default: `false`. */
     cancel?: boolean;
     /** Connection pool: every attempt needs a connection. If omitted, connections are free and unlimited. */
     connections?: {
@@ -552,8 +554,12 @@ export type Scenario = {
       least?: number;
       /** Delay before reconnecting after a refused connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
+      /** Connection reuse (keep-alive). If false, each connection is closed after one attempt. Default: `true`. */
+      reuse?: boolean;
       /** Maximum pool size. Range: 1 to 10000. Default: `10`. */
       size?: number;
+      /** TLS version. The TLS handshake adds round trips to each new connection. The callee's `connections.work` sets the CPU time of the handshake. Default: `"off"`. */
+      tls?: "off" | "tls-1.2" | "tls-1.3";
       /** Acquisition timeout: the maximum time that an attempt waits for a connection. Range: 10us to 3600s. Default: `"30s"`. */
       wait?: string;
     } | null;
@@ -574,7 +580,7 @@ export type Scenario = {
       lasts?: string;
       /** Maximum ejection time. Range: 1ms to 86400s. Default: `"300s"`. */
       longest?: string;
-      /** Maximum percentage of instances ejected at once. Ejecting a single instance is always allowed, unless the callee has no other instance. Range: 0% to 100%. Default: `"10%"`. */
+      /** Maximum percentage of instances ejected at once. One instance can be ejected regardless of this limit, unless it is the callee's only instance. Range: 0% to 100%. Default: `"10%"`. */
       most?: string;
     } | null;
     /** Fallback: the response that the caller uses when the call fails or the circuit breaker rejects the call. Default: `"none"`. */
@@ -650,7 +656,7 @@ export type Scenario = {
       /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     } | null;
-    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. Deadline propagation must also be enabled on each downstream call. Default: `false`. */
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. To pass the deadline further, enable propagation on each downstream call. Default: `false`. */
     propagate?: boolean;
     /** Size of a request on the wire. Range: 0B to 1GB. Default: `"1KB"`. */
     request_size?: string;
@@ -702,11 +708,17 @@ export type Scenario = {
     };
     /** Timeout of one attempt. If omitted, the caller waits indefinitely. Range: 10us to 3600s. */
     timeout?: string | null;
+    /** Relative weights of the callee's instances for `weighted` load balancing, in order, each from 0.001 to 1,000. Instances beyond the end of the list have weight 1. */
+    weights?: number[];
   }>;
   /** Statements about the lab that are tested over many seeds. */
   claims?: {
     /** An SLO that must pass for at least the percentage of seeds given by `share`. */
     holds?: string | null;
+    /** Ids of the metrics or verdicts that must be better with the settings in `set` than with the baseline settings in `than`, on the same seed. The claim also fails if a headline metric that is not in `price` gets clearly worse. */
+    improves?: string[];
+    /** Ids of the metrics that the improvement may make worse. */
+    price?: string[];
     /** The claim as a plain-language sentence. */
     says: string;
     /** Number of seeds to test. Range: 1 to 10000. Default: `100`. */
@@ -715,16 +727,18 @@ export type Scenario = {
     set?: Record<string, unknown>;
     /** Percentage of seeds for which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     share?: string;
+    /** Settings of the baseline for `improves`. The default is the unchanged scenario. */
+    than?: Record<string, unknown>;
     /** An SLO that must fail for the default seed and for at least the percentage of seeds given by `share`. */
     violates?: string | null;
   }[];
   /** The sliders, switches and choices that the page shows first. */
   controls?: {
-    /** Paths of further parameters that get the same value. */
+    /** Paths of additional parameters that the control sets to the same value. */
     also?: string[];
     /** Name of another control whose value is the upper bound of this control. */
     at_most?: string | null;
-    /** Initial value of a control with a template. This value also determines the control's unit. */
+    /** Initial value of the control. Used if the control has a `template`, or if its parameter exists only while the `when` condition holds. With a template, this value also sets the unit. */
     default?: unknown;
     /** Lower end of the slider. Users can type in a lower value, down to the parameter's minimum. */
     from?: unknown;
@@ -749,12 +763,14 @@ export type Scenario = {
     replaces?: "latency" | "loss" | "errors" | "load" | null;
     /** Step size of the slider. If omitted, the slider uses round numbers. */
     step?: unknown;
-    /** A string to insert the value into, such as `exp({})`. `{*3}` inserts three times the value. */
+    /** A string to insert the value into, such as `exp({})`. `{*3}` inserts the value multiplied by 3. */
     template?: string | null;
-    /** Upper end of the slider. A typed value may go up to the parameter's limit. */
+    /** Upper end of the slider. Users can type in a higher value, up to the parameter's maximum. */
     to?: unknown;
+    /** Condition for showing the control: required parameter values, keyed by path. If any parameter has a different value, the control is hidden and cannot be set. */
+    when?: Record<string, unknown>;
   }[];
-  /** Cool-down period: requests that arrive in this last part of the run are not measured, because they may not finish. Range: 0s to 86400s. Default: `"1s"`. */
+  /** Cool-down period: requests that arrive within this time of the end of the run are not measured, because they may not finish. Range: 0s to 86400s. Default: `"1s"`. */
   cool_down?: string;
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string;
@@ -889,7 +905,7 @@ export type Scenario = {
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
-    /** Targets on the other side. If omitted, all other nodes. */
+    /** Targets on the other side. Defaults to all other nodes. */
     to?: string[] | null;
   } | {
     /** One-way latency added to each message. Range: 0s to 3600s. Default: `"100ms"`. */
@@ -899,13 +915,13 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "latency";
-    /** Targets on one side of the affected links. If omitted, any node. */
+    /** Targets on one side of the affected links. Defaults to all nodes. */
     from?: string[] | null;
     /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
     name?: string | null;
-    /** Targets on the other side. If omitted, all other nodes. */
+    /** Targets on the other side. Defaults to all other nodes. */
     to?: string[] | null;
   } | {
     /** Start time of the fault. Range: 0s to 86400s. */
@@ -913,7 +929,7 @@ export type Scenario = {
     /** Set to false to switch the fault off without removing it. Default: `true`. */
     enabled?: boolean;
     fault: "loss";
-    /** Targets on one side of the affected links. If omitted, any node. */
+    /** Targets on one side of the affected links. Defaults to all nodes. */
     from?: string[] | null;
     /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -923,7 +939,7 @@ export type Scenario = {
     one_way?: boolean;
     /** Packet loss rate during the fault. A link that already has a higher loss rate keeps that rate. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
-    /** Targets on the other side. If omitted, all other nodes. */
+    /** Targets on the other side. Defaults to all other nodes. */
     to?: string[] | null;
   } | {
     /** Start time of the fault. Range: 0s to 86400s. */
@@ -980,7 +996,7 @@ export type Scenario = {
     /** Probability that a message is lost, on every link. Stream (TCP-like) links retransmit a lost message after a delay. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
   };
-  /** Id of the lab, if the scenario is one. */
+  /** Id of the lab, if the scenario is a lab. */
   id?: string | null;
   /** Network latency, packet loss and bandwidth. */
   network?: {
@@ -1013,7 +1029,7 @@ export type Scenario = {
     reorder_by?: string;
     /** Initial retransmission timeout of a stream (TCP-like) link. The timeout doubles after each loss. Range: 1ms to 60s. Default: `"200ms"`. */
     retransmit?: string;
-    /** One-way latency between regions that `regions` does not list. Default: `"40ms"`. */
+    /** Default one-way latency for any pair of regions that `regions` does not list. Default: `"40ms"`. */
     wide?: string;
     /** One-way latency between zones in the same region. Default: `"1ms"`. */
     zones?: string;
@@ -1050,6 +1066,11 @@ export type Scenario = {
     /** Availability zones, each written `region/zone`. Replicas are assigned to the zones round-robin. */
     zones?: string[];
   } | {
+    /** Authentication: the service verifies the credentials of each request before its handler runs, and rejects forged requests with HTTP 401. If omitted, the service trusts every caller. */
+    authenticate?: {
+      /** Processing time to verify the credentials of one request, genuine or forged. Verification occupies a thread. Default: `"1ms"`. */
+      work?: string;
+    } | null;
     /** Threads per replica: the maximum number of requests in service at once. A request keeps its thread while it waits for a call. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
     /** The maximum number of connections per replica, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
@@ -1059,7 +1080,7 @@ export type Scenario = {
       /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** The steps that handle a request. The handler is chosen by request type, then by operation (`read`, `write`), then `any`. An event uses the handler named after its topic, or else the handler for writes. */
+    /** The steps that handle a request. A request uses the handler named after its request type, or else the handler for its operation (`read`, `write`), or else the `any` handler. An event uses the handler named after its topic, or else the handler for writes. */
     handlers?: Record<string, ({
       work: string;
     } | {
@@ -1075,7 +1096,9 @@ export type Scenario = {
     } | {
       fail: Record<string, string>;
     } | {
-      /** The steps that run if a tried step fails. If empty, the failure is ignored. */
+      /** Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to false if they give the full response, as a failover to another region does. Default: `true`. */
+      degraded?: boolean;
+      /** The steps that run if a step in `try` fails. If the list is empty, the failure is ignored. */
       else?: Step[];
       /** The steps to try. */
       try: Step[];
@@ -1093,7 +1116,7 @@ export type Scenario = {
       fan_out: string;
       /** Number of responses that the handler needs before it continues. If omitted or larger than `calls`, all responses are needed. A partial result counts as a fallback. Range: 0 to 1000. */
       need?: number | null;
-      /** How long the handler waits for all responses. After this time, the number of responses given by `need` is enough. If omitted, the handler continues as soon as it has that number. Range: 10us to 3600s. */
+      /** How long the handler waits for all responses. After this time, it continues as soon as it has `need` responses. If omitted, the handler continues as soon as it has `need` responses. Range: 10us to 3600s. */
       within?: string | null;
     } | {
       /** The steps to run. The lock is released afterwards, even if a step fails. The lock is not released after a crash or an expired deadline. */
@@ -1152,7 +1175,7 @@ export type Scenario = {
     replicas?: number;
     /** Startup time and startup probe of a replica that starts during the run. If omitted, a replica is ready immediately. */
     startup?: {
-      /** Delay before the second consecutive restart. It doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
+      /** Restart backoff: the delay before the second consecutive restart. The delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       back_off?: string;
       /** Initial delay: the time from the end of the boot to the first probe. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
@@ -1162,7 +1185,7 @@ export type Scenario = {
       longest?: string;
       /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
-      /** Boot time, before the replica starts to open connections. Default: `"2s"`. */
+      /** Boot time of a replica. The replica starts to open connections after it has booted. Default: `"2s"`. */
       takes?: string;
     } | null;
     /** Contention: service time grows with the number of concurrent requests. Off if omitted. */
@@ -1242,6 +1265,8 @@ export type Scenario = {
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
       check_quorum?: boolean;
+      /** With `lease` reads, the clock drift that the lease tolerates: the ratio of the fastest clock's rate to the slowest clock's rate. The lease lasts `election_timeout` divided by this bound. Range: 1 to 100. Default: `1.1`. */
+      drift_bound?: number;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
@@ -1258,10 +1283,10 @@ export type Scenario = {
       /** Pre-vote: a replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader. Default: `false`. */
       pre_vote?: boolean;
       /** Read mode: which replicas serve reads, and with which guarantee. Default: `"read-index"`. */
-      reads?: "leader-local" | "read-index" | "any" | "causal";
+      reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Log compaction: the number of entries between snapshots. If the store has more keys than this, the number of keys is used instead. If omitted, no snapshots are taken. Range: 10 to 1000000. */
+      /** Log compaction: the number of entries between snapshots. If the store has more keys than this, the snapshot interval equals the number of keys. If omitted, no snapshots are taken. Range: 10 to 1000000. */
       snapshot_after?: number | null;
       /** Reconfiguration method for membership changes. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
@@ -1270,7 +1295,7 @@ export type Scenario = {
       anti_entropy?: string | null;
       /** Number of dedicated coordinators, which store no data. If set to 0, the replicas coordinate requests. The entries of `zones` are assigned to the replicas first, then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal dependencies: each write records the versions that its user has read or written, and their dependencies. Users who read the write then wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
+      /** Causal dependencies: each write records the versions that its user has read or written, including transitive dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
       dependencies?: boolean;
       /** Hinted handoff: the interval at which a spare node tries to deliver its hints (writes held for an unreachable replica) to that replica. If unset, hints are never delivered. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
@@ -1279,7 +1304,7 @@ export type Scenario = {
       mode: "quorum";
       /** Replica timeout: how long a coordinator waits for a replica before it uses a spare instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
-      /** Read quorum (R): the number of replicas that must respond to a read. At most N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
+      /** Read quorum (R): the number of replicas that must respond to a read. R must not exceed the replication factor N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
       /** A write first reads the current version from R replicas, so that clock skew cannot reorder writes. The read takes an extra round trip. Default: `false`. */
       read_before_write?: boolean;
@@ -1293,7 +1318,7 @@ export type Scenario = {
       spares?: number;
       /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
       timeout?: string;
-      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. At most N. Range: 1 to 9. Default: `2`. */
+      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. W must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
       write?: number;
       /** Blocking write-back: a read returns a value only after W replicas have stored that value. The write-back can take an extra round trip. Default: `false`. */
       write_back?: boolean;
@@ -1326,7 +1351,7 @@ export type Scenario = {
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       /** The data type of each key. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal dependencies: each write records the versions that its user has read or written, and their dependencies. Users who read the write then wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
+      /** Causal dependencies: each write records the versions that its user has read or written, including transitive dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
@@ -1374,14 +1399,14 @@ export type Scenario = {
     };
     /** The service time of a write, excluding fsync. Default: `"1ms"`. */
     write?: string;
-    /** Zones, written `region/zone` and assigned to the processes round-robin. A failover monitor spans the replicas' zones and fails only if a majority of those zones fail. To put the monitor in a specific zone, add one extra entry. */
+    /** Zones, written `region/zone` and assigned to the processes round-robin. By default, the failover monitor spans the replicas' zones and fails only if a majority of those zones fail. To put the monitor in a specific zone, list one zone per replica, then that zone. */
     zones?: string[];
   } | {
     /** The number of active shards, counted from the start of `shards`. By default, all shards are active. With range partitioning and explicit split points, the default is one shard per key range. Range: 1 to 50. */
     active?: number | null;
     /** Migration bandwidth in bytes per second. Keys are transferred one at a time. Unlimited if unset. Range: 1KB to 1000GB. */
     bandwidth?: string | null;
-    /** Split points for range partitioning: the key at which each active shard's range starts, from the second shard on. If empty, all ranges have the same size. */
+    /** Split points for range partitioning: the first key of each active shard's range, omitting the first shard. If the list is empty, all ranges have the same size. */
     borders?: number[];
     /** Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset. Range: 1 to 100. */
     bound?: number | null;
@@ -1422,7 +1447,7 @@ export type Scenario = {
     /** The router's zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Maximum number of entries. The least recently used (LRU) entry is evicted first. Range: 1 to 1000000. Default: `10000`. */
+    /** Maximum number of entries per instance. The least recently used (LRU) entry is evicted first. Range: 1 to 1000000. Default: `10000`. */
     capacity?: number;
     /** Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result. Default: `false`. */
     coalesce?: boolean;
@@ -1446,7 +1471,7 @@ export type Scenario = {
       /** Row, from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Monthly price in dollars. Range: $0 to $1000000. Default: `"$100"`. */
+    /** Monthly price per instance. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Queue capacity: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
@@ -1462,6 +1487,8 @@ export type Scenario = {
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
+    /** Number of instances. Each instance has its own entries, and a write reaches only one instance. To shard the keys across instances, use `consistent-hash` load balancing. Range: 1 to 200. Default: `1`. */
+    replicas?: number;
     /** The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load missing values with the `cached` step. */
     store?: string | null;
     /** Time to live (TTL) of an entry. If set to `null`, entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
@@ -1472,10 +1499,12 @@ export type Scenario = {
     write?: "through" | "behind" | "around";
     /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
+    /** Availability zones of a multi-zone cache. Use this instead of `zone`. Instances are assigned to the zones round-robin. */
+    zones?: string[];
   } | {
     /** Threads: the maximum number of publish requests served concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling this option disables log cleanup. Default: `false`. */
     idempotent?: boolean;
@@ -1523,7 +1552,7 @@ export type Scenario = {
       timeout?: string;
       /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that the new leader has not replicated are lost. Default: `false`. */
       unclean?: boolean;
-      /** Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the controller in a specific zone, add one extra entry. Otherwise, the controller spans the replicas' zones and fails only if a majority of those zones fail. */
+      /** Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the controller in a specific zone, list one zone per replica, then that zone. Otherwise, the controller spans the replicas' zones and fails only if a majority of those zones fail. */
       zones?: string[];
     } | null;
     /** The topics, by name. Topic names are unique across brokers. */
@@ -1534,7 +1563,7 @@ export type Scenario = {
       deliveries?: number | null;
       /** Delivery order: a partitioned log or an unordered queue. Default: `"log"`. */
       delivery?: "log" | "queue";
-      /** Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to this broker so that its instances send heartbeats. If omitted, any instance may receive any event. */
+      /** Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to this broker so that its instances send heartbeats. Without a consumer group, any instance may receive any event. */
       group?: {
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
         rebalance?: "all" | "moved";
@@ -1559,7 +1588,7 @@ export type Scenario = {
   } | {
     /** Threads: the maximum number of requests served concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "table";
     /** The label in the architecture diagram. Defaults to the node's name. */
@@ -1610,9 +1639,9 @@ export type Scenario = {
   } | {
     /** Number of threads. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** A second topic whose event must also arrive before the reservation is made. Used with `takes` when `rule` is `state`. */
+    /** Confirmation topic: the ledger makes a reservation only after it has received events from both this topic and the `takes` topic. Applies when `rule` is `state`. */
     confirms?: string | null;
-    /** Time to flush changes to disk. Changes that arrive during a flush share the next one (group commit). Default: `"1ms"`. */
+    /** Time to flush changes to disk. Changes that arrive during a flush are batched into the next flush (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "ledger";
     /** The label in the architecture diagram. Defaults to the node's name. */
@@ -1793,7 +1822,7 @@ export type Scenario = {
     label?: string | null;
     /** Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline. Range: 1ms to 86400s. */
     limit?: string | null;
-    /** Upper limit on the timeout of an attempt, which doubles with each retry. Range: 1ms to 3600s. Default: `"30s"`. */
+    /** Maximum timeout of an attempt. The timeout doubles with each retry until it reaches this value. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
     /** Position of the node in the architecture diagram. Automatic if omitted. */
     place?: {
@@ -1866,7 +1895,7 @@ export type Scenario = {
     /** Availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Invariants that every row must satisfy at the end of the run, for operations that span several transactions. Rows with an unfinished request are skipped. */
+    /** Invariants that every row must satisfy at the end of the run. Use them to check operations that span several transactions. Rows with an unfinished request are skipped. */
     at_rest?: string[];
     /** Threads: the maximum number of concurrent transactions, including those waiting for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
@@ -1879,7 +1908,7 @@ export type Scenario = {
     } | null;
     /** Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder. Default: `false`. */
     fencing?: boolean;
-    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     /** Transaction isolation level. Default: `"serializable"`. */
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
@@ -1970,7 +1999,7 @@ export type Scenario = {
     bug?: string;
     /** Threads: the maximum number of requests served concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Duration of an fsync. Writes that arrive during one fsync share the next (group commit). Default: `"1ms"`. */
+    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "event-store";
     /** The label in the architecture diagram. Defaults to the node's name. */
@@ -2017,7 +2046,7 @@ export type Scenario = {
     apply?: string;
     /** Maximum number of events fetched per poll. Range: 1 to 100000. Default: `100`. */
     batch?: number;
-    /** Checkpoint time: at the first poll after this time, the projection saves its state and log offset. A rebuild after a flush or crash replays only the events after the checkpoint. If omitted, a rebuild replays the whole log. Range: 0s to 86400s. */
+    /** Time of the checkpoint, measured from the start of the run. At the first poll after this time, the projection saves its state and log offset. A rebuild after a flush or crash replays only the events after the checkpoint. If omitted, a rebuild replays the whole log. Range: 0s to 86400s. */
     checkpoint?: string | null;
     /** Threads: the maximum number of concurrent requests per instance. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
@@ -2073,7 +2102,7 @@ export type Scenario = {
       by: "phi";
       /** Minimum standard deviation assumed for heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
-      /** Suspicion threshold. At phi 1, a member is suspected when a heartbeat delay this long has a probability of 1 in 10. At phi 3 the probability is 1 in 1,000, and at phi 8 it is 1 in 100 million. Range: 0.1 to 100. Default: `8.0`. */
+      /** Suspicion threshold. At phi 1, a member is suspected once its heartbeat is so late that only 1 in 10 heartbeats would be later. At phi 3 this is 1 in 1,000, and at phi 8 it is 1 in 100 million. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
       /** Number of heartbeat intervals in the sliding window. Range: 2 to 10000. Default: `100`. */
       window?: number;
@@ -2177,6 +2206,8 @@ export type Scenario = {
   requests?: Record<string, {
     /** Whether the request reads or writes. Default: `"read"`. */
     does?: "read" | "write";
+    /** Marks these requests as forged: their sender has no valid credentials. A service with `authenticate` rejects them, and every other node handles them like genuine requests. Default: `false`. */
+    forged?: boolean;
     /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
     keys?: number;
     /** Priority in a priority queue. Higher values are served first. Range: 0 to 9. Default: `0`. */
@@ -2196,7 +2227,7 @@ export type Scenario = {
     cues?: {
       /** Time of the event. Range: 0s to 86400s. */
       at: string;
-      /** Duration of the event. Playback slows down so that it takes a few seconds. Range: 0s to 86400s. */
+      /** Duration of the event. Playback slows down so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
       lasts?: string | null;
       /** A short description of the event. */
       says: string;
@@ -2248,7 +2279,7 @@ export type Scenario = {
       says: string;
       /** Settings to apply, by control name or path. */
       set?: Record<string, unknown>;
-      /** Parts of the page to open or highlight. The experiment must change each listed metric. Each listed verdict must either change or have evidence. */
+      /** Parts of the page to open or highlight. The experiment must change each listed metric. The experiment must also change each listed verdict, unless that verdict has evidence to show. */
       shows?: ({
         metric: string;
       } | {
@@ -2266,7 +2297,7 @@ export type Scenario = {
   title?: string;
   /** Version of the scenario format. Range: 1 to 1. */
   v: number;
-  /** Warm-up period: requests that arrive in this first part of the run are not measured. Range: 0s to 86400s. Default: `"0s"`. */
+  /** Warm-up period: requests that arrive within this time of the start of the run are not measured. Range: 0s to 86400s. Default: `"0s"`. */
   warm_up?: string;
   /** The workload of each client, by client name. */
   workload: Record<string, {
@@ -2308,7 +2339,7 @@ export type Scenario = {
     } | null;
     /** The node that receives the requests. */
     to: string;
-    /** Number of returning users; each request comes from a random one. If omitted, each request comes from a new user with no session history. Range: 1 to 100000. */
+    /** Number of returning users. Each request comes from a randomly chosen user. If omitted, each request comes from a new user with no session history. Range: 1 to 100000. */
     users?: number | null;
   } | {
     /** A sequence of operations that each user repeats. If empty, operations are drawn from `mix`. */
@@ -2356,7 +2387,9 @@ export type Step = {
 } | {
   fail: Record<string, string>;
 } | {
-  /** The steps that run if a tried step fails. If empty, the failure is ignored. */
+  /** Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to false if they give the full response, as a failover to another region does. Default: `true`. */
+  degraded?: boolean;
+  /** The steps that run if a step in `try` fails. If the list is empty, the failure is ignored. */
   else?: Step[];
   /** The steps to try. */
   try: Step[];
@@ -2374,7 +2407,7 @@ export type Step = {
   fan_out: string;
   /** Number of responses that the handler needs before it continues. If omitted or larger than `calls`, all responses are needed. A partial result counts as a fallback. Range: 0 to 1000. */
   need?: number | null;
-  /** How long the handler waits for all responses. After this time, the number of responses given by `need` is enough. If omitted, the handler continues as soon as it has that number. Range: 10us to 3600s. */
+  /** How long the handler waits for all responses. After this time, it continues as soon as it has `need` responses. If omitted, the handler continues as soon as it has `need` responses. Range: 10us to 3600s. */
   within?: string | null;
 } | {
   /** The steps to run. The lock is released afterwards, even if a step fails. The lock is not released after a crash or an expired deadline. */

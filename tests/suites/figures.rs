@@ -48,6 +48,11 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
     if shown.description.trim().is_empty() {
         problems.push("no description".to_owned());
     }
+    // The page's worker sends figures in a format that does not allow skipped fields.
+    let sent = postcard::to_allocvec(shown).expect("a figure is plain data");
+    if postcard::from_bytes::<Figure>(&sent).is_err() {
+        problems.push("the page cannot decode it".to_owned());
+    }
     for (width, height) in SIZES {
         let scene = figure::draw(shown, width, height);
         let mut report = |problem: &str| problems.push(format!("{width}x{height}: {problem}"));

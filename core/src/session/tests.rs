@@ -98,14 +98,14 @@ fn a_run_is_made_again_to_say_why_it_was_slow() {
 #[test]
 fn the_runs_that_are_kept_take_bounded_memory() {
     let mut session = Session::new();
-    for run in 1..=6 {
+    for run in 1..=KEPT as u32 {
         ask(&mut session, run, "100000/s");
     }
     let memory = |past: &Past| past.recording.memory();
     let all: u64 = session.past.iter().map(memory).sum();
     assert!(all <= MEMORY, "{all}");
     assert!(
-        (1..6).contains(&session.past.len()),
+        (1..KEPT).contains(&session.past.len()),
         "{}",
         session.past.len()
     );

@@ -312,7 +312,12 @@ fn header_units_are_translated_or_refused() {
     }
     let unknown = table("Duration (ticks)");
     assert_eq!(points(&unknown, "unit=1s"), seconds);
-    for text in [unknown.as_str(), "p50 (ticks),p99 (ticks)\n1,2\n"] {
-        assert_eq!(refusal(text, "").choice.unwrap().option, "unit", "{text}");
+    let percentiles = "p50 (ticks),p99 (ticks)\n1,2\n";
+    for (text, flags) in [(unknown.as_str(), ""), (percentiles, "column=ticks")] {
+        assert_eq!(
+            refusal(text, flags).choice.unwrap().option,
+            "unit",
+            "{text}"
+        );
     }
 }

@@ -87,7 +87,6 @@ pub struct Member {
     /// Its commit index.
     pub commit_index: u32,
     /// The last index of the latest snapshot that it has installed from a leader.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot_index: Option<u32>,
 }
 

@@ -70,7 +70,10 @@ fn what_has_no_meaning_is_refused_in_a_sentence() {
         ("quantiles(0%: 1ms)", "from 0% to 100%"),
         ("quantiles(0%: 1ms, 99%: 2ms)", "from 0% to 100%"),
         ("quantiles(0%: 1ms, 50%: 9ms, 100%: 2ms)", "non-decreasing"),
-        ("quantiles(0%: 1ms, 50%: 2ms, 50%: 3ms, 100%: 4ms)", "rise"),
+        (
+            "quantiles(0%: 1ms, 50%: 2ms, 50%: 3ms, 100%: 4ms)",
+            "increase",
+        ),
         ("é(5ms)", "250ms"),
     ] {
         let sentence = text.parse::<Distribution>().unwrap_err();
