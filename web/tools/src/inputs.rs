@@ -141,8 +141,8 @@ mod tests {
 
     #[test]
     fn the_chosen_column_and_unit_scale_the_distribution() {
-        let table = b"first,second\r\n1,30\r\n2,40\r\n3,50\r\n";
-        let options = r#"{"column": "second", "unit": "s"}"#;
+        let table = b"read,write\r\n1,30\r\n2,40\r\n3,50\r\n";
+        let options = r#"{"column": "write", "unit": "s"}"#;
         let read = parsed(&read_latencies("nodes.db.read", table, options));
         assert_eq!(read["settings"][0][0], "nodes.db.read");
         let distribution = read["settings"][0][1].as_str().unwrap();
