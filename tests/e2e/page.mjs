@@ -190,6 +190,12 @@ export const node = (page, name) => page.locator(`svg[data-diagram] [data-node="
 export const nodes = (page) => page.locator("svg[data-diagram] [data-node]");
 export const calls = (page) => page.locator("svg[data-diagram] [data-call]");
 
+/** Selects a call by a click on its centre. The call must be drawn straight, or its centre is not on its line. */
+export async function selectCall(page, name) {
+  await page.locator(`svg[data-diagram] [data-call="${name}"]`).first().click({ force: true });
+  await inspector(page).getByText(name, { exact: true }).waitFor();
+}
+
 export const timeline = (page) => page.locator('[data-timeline=""]');
 
 /** The cursor on the timeline, in simulated seconds. */

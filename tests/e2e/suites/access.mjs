@@ -74,13 +74,13 @@ export const tests = {
     const start = await cursor(page);
     await page.keyboard.press("ArrowRight");
     await page.waitForFunction(
-      (before) => Number(document.querySelector("[data-timeline]").getAttribute("aria-valuenow")) > before,
+      (before) => Number(document.querySelector('[data-timeline=""]').getAttribute("aria-valuenow")) > before,
       start,
     );
     const later = await cursor(page);
     await page.keyboard.press("ArrowLeft");
     await page.waitForFunction(
-      (before) => Number(document.querySelector("[data-timeline]").getAttribute("aria-valuenow")) < before,
+      (before) => Number(document.querySelector('[data-timeline=""]').getAttribute("aria-valuenow")) < before,
       later,
     );
   },

@@ -130,7 +130,7 @@ export const tests = {
     const refused = {
       "": /expected JSON objects, .*, found an empty history/,
       "Dear all,\nhello": /line 1: expected JSON objects, .*, found "Dear all,"/,
-      "PK\u0003\u0004": /line 1: expected UTF-8 text, found a ZIP archive/,
+      "PK\u0003\u0004": /expected UTF-8 or UTF-16 text at line 1, column 1, found a ZIP archive/,
       "{:process 0, :type :invoke, :f :fly, :value 1}": /line 1: expected read, .*, found f :fly/,
     };
     for (const [text, sentence] of Object.entries(refused)) {

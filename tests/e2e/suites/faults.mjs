@@ -1,7 +1,7 @@
 // Interventions: what a person breaks by hand.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, MOMENT, NODE, afterRun, button, calls, cursor, metrics, node, shared, timeline } from "../page.mjs";
+import { BUTTON, LAB, MOMENT, NODE, afterRun, button, cursor, metrics, node, selectCall, shared, timeline } from "../page.mjs";
 
 export const tests = {
   "a crash changes the future and undo takes it back": async (world) => {
@@ -17,7 +17,7 @@ export const tests = {
   "a call can be cut": async (world) => {
     const page = await world.open(`?lab=${LAB}&seed=7&${MOMENT}`);
     const whole = await metrics(page);
-    await calls(page).first().click({ force: true });
+    await selectCall(page, "lb->app");
     await afterRun(page, () => button(page, BUTTON.cut).click());
     assert.notDeepEqual(await metrics(page), whole, "the cut shows in the numbers");
   },

@@ -65,7 +65,7 @@ export const tests = {
   "a link says where the timeline stands": async (world) => {
     const page = await world.open(`?lab=${LAB}&t=3s`);
     await page.waitForFunction(
-      () => Math.abs(Number(document.querySelector("[data-timeline]")?.getAttribute("aria-valuenow")) - 3) < 0.01,
+      () => Math.abs(Number(document.querySelector('[data-timeline=""]')?.getAttribute("aria-valuenow")) - 3) < 0.01,
     );
   },
 

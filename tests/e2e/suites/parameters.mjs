@@ -1,7 +1,7 @@
 // Everything can be added, edited and taken away where it is shown.
 
 import assert from "node:assert/strict";
-import { LAB, afterRun, alert, button, calls, control, inspector, metrics, node, slider, violations } from "../page.mjs";
+import { LAB, afterRun, alert, button, control, inspector, metrics, node, selectCall, slider, violations } from "../page.mjs";
 
 const part = (page, path) => page.locator(`[data-part="${path}"]`);
 const offer = (page, path) => page.locator(`[data-add="${path}"]`);
@@ -84,7 +84,7 @@ export const tests = {
     await node(page, "app").click();
     await afterRun(page, () => button(page, /^Errors$/).click());
     await afterRun(page, () => slider(page, "faults.1.share").press("End"));
-    await calls(page).first().click({ force: true });
+    await selectCall(page, "lb->app");
     await afterRun(page, () => inspector(page).getByRole("button", { name: "Latency", exact: true }).click());
     assert.equal(await alert(page).count(), 0);
   },

@@ -31,7 +31,7 @@ export const tests = {
     await page.locator(".between").getByText(CONTROL.low, { exact: false }).first().waitFor();
     const before = await diagram(page, "A").innerHTML();
     assert.notEqual(await diagram(page, "B").innerHTML(), before, "the designs differ");
-    await page.locator("[data-timeline]").press("End");
+    await page.locator('[data-timeline=""]').press("End");
     await page.waitForFunction((before) => document.querySelector("figure [data-diagram]").innerHTML !== before, before);
     assert.deepEqual(await violations(page), []);
     await button(page, "Show A").click();

@@ -5,7 +5,7 @@ import { BUTTON, LAB, button, cursor, end, runs, timeline } from "../page.mjs";
 
 const moved = (page, from) =>
   page.waitForFunction(
-    (before) => Number(document.querySelector("[data-timeline]").getAttribute("aria-valuenow")) !== before,
+    (before) => Number(document.querySelector('[data-timeline=""]').getAttribute("aria-valuenow")) !== before,
     from,
   );
 

@@ -130,7 +130,7 @@ export const tests = {
     const box = await view(page).boundingBox();
     await page.mouse.click(box.x + box.width * 0.9, box.y + 8);
     await page.waitForFunction(
-      (at) => Number(document.querySelector("[data-timeline]").getAttribute("aria-valuenow")) !== at,
+      (at) => Number(document.querySelector('[data-timeline=""]').getAttribute("aria-valuenow")) !== at,
       before,
     );
   },
