@@ -95,11 +95,11 @@ pub(crate) enum Command {
     Open(Open),
     /// Checks a scenario for errors, ineffective settings and design risks, and suggests fixes.
     Lint(Lint),
-    /// Crashes and slows down each dependency, raises the load, and ranks what breaks.
+    /// Crashes and slows down each dependency, raises the load, and ranks the resulting failures.
     Report(Report),
     /// Recommends design decisions from your answers to a few questions.
     Guide(Guide),
-    /// Prints a resilient starter scenario.
+    /// Prints a starter scenario with resilient defaults.
     New(New),
     /// Exports call policies as Envoy, Istio, gRPC, resilience4j or Polly configuration.
     Export(Export),
@@ -167,13 +167,12 @@ pub(crate) struct Labs {
 
 /// Runs a scenario.
 #[derive(Args)]
-#[command(after_help = "\
-Examples:
+#[command(after_help = "Examples:
   netsplit run start
   netsplit run start --set rate=400/s --set nodes.app.replicas=4
   netsplit run '?lab=load-balancing&balance=random' --seed 3
   netsplit run mine.json --json | jq .summary.p99
-  netsplit run large.json --sample 1000          100,000 requests per second for a minute
+  netsplit run large.json --sample 1000          record 1 request in 1,000, for very high loads
   netsplit open start | jq '.objectives += [{want: \"p99 <= 90ms\"}]' | netsplit run -
 
 Exit codes: 0 if all SLOs passed, 1 if an SLO failed or is inconclusive or the run was truncated, 2 if the input is invalid.")]
@@ -184,7 +183,7 @@ pub(crate) struct Run {
     /// Stops after N seconds of wall-clock time and evaluates the run up to that point.
     #[arg(long, value_name = "N", value_parser = patience, allow_negative_numbers = true)]
     pub(crate) max_seconds: Option<u64>,
-    /// Records one request in N, so that 100,000 requests per second fit in memory. Verdicts need every request and are omitted.
+    /// Records one request in N, so that 100,000 requests per second fit in memory. A sampled run has no verdicts, because they need every request.
     #[arg(long, value_name = "N", value_parser = sample, allow_negative_numbers = true)]
     pub(crate) sample: Option<u32>,
     /// Prints the definition of each metric.
@@ -203,16 +202,17 @@ pub(crate) struct Run {
 
 /// Says where time went.
 #[derive(Args)]
-#[command(after_help = "\
-Breaks down the mean latency of the slowest 1 % of requests, and of requests around the median, into queueing, processing, network,
-permit waits, retry backoff and failed attempts. For parallel calls, only the critical path counts.
-Failed requests are grouped by root cause. Event delay is split into broker, backlog, redelivery and handler.
+#[command(
+    after_help = "Breaks down the mean latency of the slowest 1 % of requests, and of requests around the median, into queueing, processing, network,
+permit waits, retry backoff and failed attempts. For parallel calls, only the critical path is counted.
+Failed requests are grouped by root cause. Event delay is split into time in the broker, in the backlog, in redelivery and in the handler.
 
 Examples:
   netsplit why load-balancing
   netsplit why start --set rate=400/s --seed 7
   netsplit why start --request 1234              trace one request
-  netsplit why mine.json --json | jq .parts")]
+  netsplit why mine.json --json | jq .parts"
+)]
 pub(crate) struct Why {
     /// The scenario.
     #[command(flatten)]
@@ -310,16 +310,15 @@ pub(crate) struct Open {
 
 /// Prints the policies of calls as configuration of a product.
 #[derive(Args)]
-#[command(after_help = "\
-Examples:
+#[command(after_help = "Examples:
   netsplit export own-architecture --as envoy > envoy.yaml
   netsplit export '?lab=start&attempts=3' --as istio | kubectl apply --dry-run=server -f -
   netsplit export mine.json --as grpc | jq '.\"shop->db\"'
   netsplit export mine.json --as resilience4j >> application.yaml
   netsplit export mine.json --as polly > Pipelines.cs
 
-Comments give the source policy of each value, and a header lists where the product behaves differently or lacks a feature.
-For gRPC these notes go to standard error, because JSON has no comments.")]
+A comment beside each exported value names the call policy that it comes from. A header lists the differences between the product and the simulation.
+For gRPC, the comments and the header go to standard error, because JSON has no comments.")]
 pub(crate) struct Export {
     #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
     pub(crate) source: String,
@@ -330,9 +329,10 @@ pub(crate) struct Export {
 
 /// Lists the policies that products have by default.
 #[derive(Args)]
-#[command(after_help = "\
-Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.breaker={...}'
-In a node setting, replace the kind with a node's name: --set 'nodes.app.readiness={...}'")]
+#[command(
+    after_help = "Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.breaker={...}'
+To apply a node default, put the name of your node in the path: --set 'nodes.app.readiness={...}'"
+)]
 pub(crate) struct Products {
     /// Lists only products whose name contains this text.
     pub(crate) product: Option<String>,

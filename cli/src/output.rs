@@ -75,7 +75,8 @@ pub(crate) fn complaint(issues: &Issues) -> String {
 }
 
 /// What to do about a truncated run.
-pub(crate) const RAISE_LIMITS: &str = "Raise --max-memory or --max-events, or shorten `duration`.";
+pub(crate) const RAISE_LIMITS: &str =
+    "Raise --max-memory or --max-events, or shorten the scenario's `duration`.";
 
 /// Prints a note on standard error.
 pub(crate) fn note(text: &str) {

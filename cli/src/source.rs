@@ -190,7 +190,7 @@ fn open_file(name: &str) -> Result<File, Unread> {
 fn unreadable(problem: Unread) -> String {
     let labs: Vec<_> = presets::all().iter().map(|preset| preset.id).collect();
     let missing = format!(
-        "expected a lab, a file, a link, or - for standard input, found no lab or file with this name; the labs are {}",
+        "no lab or file with this name exists; give a lab, a file, a link, or - for standard input. The labs are {}",
         labs.join(", ")
     );
     sentence(problem, missing)
@@ -198,7 +198,7 @@ fn unreadable(problem: Unread) -> String {
 
 /// Problem of a history that was not read.
 fn unread(problem: Unread) -> String {
-    let missing = "expected a file, or - for standard input, found a path that does not exist (file not found)";
+    let missing = "file not found; give the path of an existing file, or - for standard input";
     sentence(problem, missing.to_owned())
 }
 
@@ -221,7 +221,7 @@ fn read_bytes(input: impl Read, largest: usize) -> Result<Vec<u8>, Unread> {
     input.take(largest as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > largest {
         return Err(Unread::Unfit(format!(
-            "expected at most {largest} bytes, found more"
+            "the input is too large: at most {largest} bytes are allowed"
         )));
     }
     Ok(bytes)

@@ -38,12 +38,15 @@ fn examples_show_what_they_are_called() {
     let (model, holds, says) = found(include_str!("../../static/check/examples/bank.edn"));
     assert_eq!((model, holds), ("bank", Holds::No));
     assert!(
-        says.contains("reads a total balance of 90; the expected total is 100"),
+        says.contains("returns a total balance of 90; the expected total is 100"),
         "{says}"
     );
     let (model, holds, says) = found(include_str!("../../static/check/examples/queue.edn"));
     assert_eq!((model, holds), ("queue", Holds::No));
-    assert_eq!(says, "Element 3 was acknowledged but never dequeued.");
+    assert_eq!(
+        says,
+        "Element 3 was successfully enqueued but never dequeued."
+    );
 }
 
 /// Histories, each with the models that can judge it.

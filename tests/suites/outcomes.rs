@@ -271,7 +271,7 @@ fn studies_take_no_number_from_a_truncated_run() {
     let says = Limit::on("availability", &whole[0])[0].says(&["a", "b"].map(String::from), &means);
     assert_eq!(
         says,
-        "On average, availability >= 99% passes at none of the measured values. The result is inconclusive at b."
+        "On average, availability >= 99% passes at none of the measured values. The SLO is inconclusive at b."
     );
 }
 

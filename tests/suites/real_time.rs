@@ -46,7 +46,7 @@ fn a_read_may_miss_only_a_write_that_was_not_confirmed() {
             steps[0].end = end;
             anomaly(workload, &steps)
         };
-        let stale = "A stale read (G-single-realtime): Line 2 read key 7 before line 1 wrote it. Line 1 completed before line 2 started.";
+        let stale = "A stale read (G-single-realtime): The transaction on line 2 read key 7 before the transaction on line 1 wrote it. The transaction on line 1 completed before the transaction on line 2 started.";
         assert_eq!(found(1, End::Done), stale);
         assert_eq!(found(3, End::Done), "");
         assert_eq!(found(1, End::Failed), "");
@@ -81,7 +81,11 @@ fn real_time_orders_the_versions_of_a_register() {
         ];
         anomaly(RwRegister, &steps(&all))
     };
-    assert!(found(1, "[:r x 1]").contains("Line 3 completed before line 4 started."));
+    assert!(
+        found(1, "[:r x 1]").contains(
+            "The transaction on line 3 completed before the transaction on line 4 started."
+        )
+    );
     assert_eq!(found(1, "[:r x 2]"), "");
     assert_eq!(found(1, "[:r x 3]"), "");
     assert_eq!(found(4, "[:r x 1]"), "");
@@ -96,7 +100,7 @@ fn a_circle_leaves_out_all_that_ran_meanwhile() {
     all.push((25_000, 25_001, "[:r 7 []]"));
     assert_eq!(
         anomaly(ListAppend, &steps(&all)),
-        "A stale read (G-single-realtime): Line 10003 read key 7 before line 1 wrote it. Line 2 read the value that line 1 wrote to key 7. \
-         Line 2 completed before line 10003 started."
+        "A stale read (G-single-realtime): The transaction on line 10003 read key 7 before the transaction on line 1 wrote it. The transaction on line 2 read the value of key 7 written by the transaction on line 1. \
+         The transaction on line 2 completed before the transaction on line 10003 started."
     );
 }

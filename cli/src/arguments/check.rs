@@ -5,8 +5,7 @@ use netsplit_core::history::{Keys, Value};
 use netsplit_core::verdicts::judge::{ConsistencyModel, Judge};
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Options};
 
-const HISTORIES: &str = "\
-A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
+const HISTORIES: &str = "A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
 Each key is checked separately. An operation that ends in \"info\", or never completes, may or may not have taken effect.
 
 Formats (detected automatically; gzip files are decompressed):
@@ -28,15 +27,15 @@ Events:
   index  orders the events if every event has one; otherwise time (nanoseconds) does, or else line order. At equal times an invocation comes before a completion.
   error  on a failed cas, means only that the cas had no effect. An error such as mismatch or precondition-failed
          is treated like a failure without an error (--failed-cas).
-  A completion must have the same key and value as its invocation, or nil.
+  A completion's key and value must match its invocation, or be nil.
 Record fields, whose names ignore case and underscores (ClientId, client_id):
   input   op (get, put, append, read, write or cas, or 0 for get, 1 for put, 2 for append or cas),
           key, value; for a cas: expected and new, arg1 and arg2, or the pair as value
   output  value of a read; exists: false (nil), ok: false (a cas that failed), unknown: true or an
           error (the outcome is unknown, as it is when return is missing)
 Values:
-  Numbers are compared exactly, whatever their length. In JSON 1 and 1.0 are equal, in EDN they
-  differ. Maps and sets are equal by content, and lists equal vectors.
+  Numbers are compared exactly, with arbitrary precision. In JSON 1 and 1.0 are equal, in EDN they
+  differ. Maps and sets are compared by content. A list equals a vector with the same elements.
 
 Examples:
   netsplit check jepsen.log                  Jepsen's etcd test: keys start absent, nil means absent,

@@ -9,15 +9,16 @@ use super::{Arguments, SOURCES};
 
 /// Prints a shell completion script.
 #[derive(Args)]
-#[command(after_help = "\
-The script completes commands and options. In Bash it completes lab ids too.
+#[command(
+    after_help = "The script completes commands and options. The Bash script also completes lab ids.
 
 Examples:
   netsplit completions bash > ~/.local/share/bash-completion/completions/netsplit
   netsplit completions zsh > ~/.zfunc/_netsplit  with ~/.zfunc in fpath
   netsplit completions fish > ~/.config/fish/completions/netsplit.fish
   netsplit completions powershell >> $PROFILE
-  netsplit completions elvish >> ~/.config/elvish/rc.elv")]
+  netsplit completions elvish >> ~/.config/elvish/rc.elv"
+)]
 pub(crate) struct Completions {
     /// The shell.
     pub(crate) shell: Shell,

@@ -7,28 +7,27 @@ use super::{SOURCES, setting};
 
 /// Checks a scenario.
 #[derive(Args)]
-#[command(after_help = "\
-Examples:
+#[command(after_help = "Examples:
   netsplit lint mine.json
   jq '.nodes.app.replicas = 5' mine.json | netsplit lint -
   netsplit lint mine.json --json | jq '.[].path'
   netsplit lint mine.json --fix > fixed.json     apply the fixes that cause no regression
 
-Lint runs the scenario. For each SLO or verdict that fails or is inconclusive, it names the causes and searches for a fix that passes
+Lint runs the scenario. For each SLO or verdict that fails or is inconclusive, lint names the causes and searches for a fix that passes
 on every seed.
 
-It also finds classic mistakes: calls without a timeout, a bulkhead or a circuit breaker, timeouts that outlive the caller, retries in every
+Lint also finds common mistakes: calls without a timeout, a bulkhead or a circuit breaker, timeouts that outlive the caller, retries in every
 layer, without jitter, without a budget, of client errors (4xx) or of writes that are not idempotent,
 unbounded queues, an even number of voting replicas, stale reads where
-fresh reads are required, payments on an eventually consistent store, a shared database, and call chains. It measures each fix on the same seeds as the
-original, and lists the advice by benefit.
+fresh reads are required, payments on an eventually consistent store, a shared database, and call chains. Lint measures each fix on the same seeds as the
+original design, and lists the most beneficial fixes first.
 
 Exit codes: 0 if every setting has an effect, 1 if a setting has no effect, 2 if the scenario is invalid. A failed SLO does not change the exit code:
 use `netsplit run` to gate a build on SLOs.")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]
     pub(crate) source: String,
-    /// Also exits with 1 if a classic mistake is found.
+    /// Also exits with 1 if a common design mistake is found.
     #[arg(long)]
     pub(crate) strict: bool,
     /// Prints the scenario with the fixes that cause no measured regression, and lists applied and omitted fixes on standard error.

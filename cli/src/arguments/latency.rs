@@ -26,7 +26,7 @@ pub(crate) struct Latency {
     /// Table column to read (a name or a 1-based index), or the field to read from JSON records.
     #[arg(long, value_name = "NAME")]
     column: Option<String>,
-    /// Unit for numbers that have none, such as s or 1us. Defaults to the unit stated in the file, or else 1ms.
+    /// Unit for latencies given without a unit, such as s or 1us. Defaults to the unit stated in the file, or else 1ms.
     #[arg(long, value_name = "TIME", value_parser = unit)]
     unit: Option<Span>,
     /// Series to read: a metric name, a request name, a run, a COLUMN=VALUE filter or a Prometheus selector.

@@ -10,9 +10,9 @@ use super::{Selection, seeds};
 
 /// Finds the cheapest design that meets the SLOs.
 #[derive(Args)]
-#[command(after_help = "\
-Every combination of values runs once, which gives the cost and latency frontier. Designs are then screened on shared seeds, cheapest
-first, and dropped as soon as they fail. The cheapest survivor is confirmed on fresh seeds; if it fails there, the search continues.
+#[command(
+    after_help = "Each combination of values runs once, to find the Pareto frontier of cost and latency. Designs then run on shared seeds, cheapest
+first, and dropped as soon as they fail. The cheapest remaining design must also pass on new seeds, or the search continues.
 A run passes if `netsplit run` would exit with 0. Among designs of equal cost, the first in the order of --over wins.
 
 Examples:
@@ -22,7 +22,8 @@ Examples:
   netsplit optimize mine.json --over nodes.app.replicas=1..40 --json | jq .winner.settings
 
 Exit codes: 0 if a design was confirmed, 1 if every design failed, 2 if the input is invalid, 3 if an inconclusive design might be the
-cheapest.")]
+cheapest."
+)]
 pub(crate) struct Optimize {
     /// The scenario.
     #[command(flatten)]
@@ -43,7 +44,7 @@ pub(crate) struct Optimize {
     /// The metric to minimize.
     #[arg(long, value_name = "METRIC", default_value_t = Options::default().minimize)]
     minimize: String,
-    /// The latency metric of the frontier. Defaults to the first time metric that an SLO limits, or else p99.
+    /// The latency metric of the Pareto frontier. Defaults to the first latency metric with an SLO, or else p99.
     #[arg(long, value_name = "METRIC")]
     latency: Option<String>,
     /// Number of parallel runs. Defaults to one per core.

@@ -16,7 +16,7 @@ pub(crate) struct Report {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Number of findings, from the worst, for which a fix is searched. Defaults to all.
+    /// Searches for fixes for only this many of the worst findings. Defaults to all.
     #[arg(long, value_name = "N")]
     pub(crate) fixes: Option<usize>,
     /// URL of a Netsplit site. By default links are relative.

@@ -9,14 +9,14 @@ use super::{Selection, seeds};
 
 /// Looks for a failure.
 #[derive(Args)]
-#[command(after_help = "\
-Each run uses a new seed and random faults: crashes, pauses, network partitions, slowdowns, packet loss, added latency, errors and clock
-skew, each on one process or call. Some outages outlast the design's timeouts, some affect a whole zone, and a replica may be lost
+#[command(
+    after_help = "Each run uses a new seed and random faults: crashes, pauses, network partitions, slowdowns, packet loss, added latency, errors and clock
+skew, each on one process or call. Some injected outages last longer than the design's timeouts, some affect a whole zone, and a replica may be lost
 permanently. The first run that fails a previously passing check is shrunk: irrelevant faults are removed, and the remaining faults are
 made milder, shorter and later. The search is deterministic.
 
-If no failure is found, the report gives a confidence bound and the fault space that it covers. A run that is truncated or cannot decide
-an SLO is inconclusive, and does not count toward the bound.
+If no failure is found, the report gives an upper bound on the failure rate and lists the faults tested. A run that is truncated or cannot decide
+an SLO is inconclusive, and does not count as passing.
 
 Examples:
   netsplit search start
@@ -25,7 +25,8 @@ Examples:
   netsplit search mine.json --for 'availability >= 99.9%' --save broken.json
 
 Exit codes: 0 if no failure was found, 1 if a failure was found or the unchanged scenario fails an SLO, 2 if the input is invalid,
-3 if no failure was found but some runs were inconclusive.")]
+3 if no failure was found but some runs were inconclusive."
+)]
 pub(crate) struct Search {
     /// The scenario.
     #[command(flatten)]
@@ -52,9 +53,9 @@ pub(crate) struct Search {
 
 /// Finds the moment at which a failure became inevitable.
 #[derive(Args)]
-#[command(after_help = "\
-Replays the run up to a branch point, then continues it with different seeds. If the failure recurs under every seed, it was already
-inevitable at that point. Random values drawn before the branch point are kept, such as the delay of a message in flight.
+#[command(
+    after_help = "Replays the run up to a branch point, then continues it with different seeds. If the failure recurs under every seed, it was already
+inevitable at the branch point. Random values drawn before the branch point are kept, such as the delay of a message in flight.
 
 Examples:
   netsplit inevitable quorum --seed 4
@@ -62,7 +63,8 @@ Examples:
   netsplit inevitable mine.json --for 'request 42 <= 80ms'
   netsplit inevitable '?lab=start&seed=7' --lucks 100 --json
 
-Exit codes: 0 if the analysis completed, 2 if the input is invalid (for example, the run does not fail), 3 if runs were inconclusive.")]
+Exit codes: 0 if the analysis completed, 2 if the input is invalid (for example, the run does not fail), 3 if runs were inconclusive."
+)]
 pub(crate) struct Inevitable {
     /// The scenario.
     #[command(flatten)]

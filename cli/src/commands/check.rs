@@ -105,14 +105,10 @@ fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
     decoder
         .take(LARGEST as u64 + 1)
         .read_to_end(&mut text)
-        .map_err(|error| {
-            Issue::whole(format!(
-                "expected a complete gzip file, found one that cannot be decompressed ({error})"
-            ))
-        })?;
+        .map_err(|error| Issue::whole(format!("cannot decompress this gzip file ({error})")))?;
     if text.len() > LARGEST {
         return Err(Issue::whole(format!(
-            "expected at most {LARGEST} bytes after gzip decompression, found more"
+            "the decompressed file exceeds the limit of {LARGEST} bytes"
         )));
     }
     Ok(Cow::Owned(text))

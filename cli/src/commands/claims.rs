@@ -48,7 +48,7 @@ pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
     }
     if all.iter().any(|tested| tested.undecided > 0) {
         output::note(
-            "A seed is inconclusive if its run was truncated or had nothing to check; `netsplit run` gives the reason.",
+            "A run is inconclusive if it was truncated or produced no data for the claim. Repeat the run with `netsplit run` to see the reason.",
         );
     }
     if claims.json {

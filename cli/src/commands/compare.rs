@@ -52,7 +52,8 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let mut other = match &compare.other {
         Some(other) => source::open(other)?.document,
         None if compare.with.is_empty() => {
-            let says = "expected a second design to compare with, found none; give another scenario or --with NAME=VALUE";
+            let says =
+                "compare needs two designs; give a second scenario, or use --with NAME=VALUE";
             return Err(Issue::whole(says).into());
         }
         None => link.document.clone(),
@@ -85,12 +86,12 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
         .count();
     if truncated > 0 {
         output::note(&format!(
-            "Inconclusive: {truncated} of {all} runs hit a limit; metrics from truncated runs are excluded. {}",
+            "Inconclusive: {truncated} of {all} runs were truncated by a resource limit, so their metrics are excluded. {}",
             output::RAISE_LIMITS
         ));
     } else if inconclusive > 0 {
         output::note(&format!(
-            "Inconclusive: in {inconclusive} of {all} runs an SLO could not be checked; `netsplit run` gives the reason."
+            "Inconclusive: an SLO could not be checked in {inconclusive} of {all} runs. Use `netsplit run` to see the reason."
         ));
     } else {
         return Holds::Yes;

@@ -39,7 +39,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
     let not_run = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "The simulation was not run (--seeds 0)",
-        None => "The simulation was not run, because it is slow (use --seeds N to run it)",
+        None => "The simulation was skipped because this scenario is slow to simulate (use --seeds N to run it)",
     });
     if lint.fix {
         let fixed = guidance::fix(&document, &simulator)?;
@@ -47,7 +47,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         output::print_json(fixed.document.value())?;
         if let Some(not_run) = not_run {
             output::note(&format!(
-                "The scenario is unchanged. {not_run}, so no fix is known to be safe."
+                "No fix was applied to the scenario. {not_run}, so no fix could be tested for regressions."
             ));
         }
         fix_notes(&fixed).for_each(|note| output::note(&note));
@@ -96,7 +96,7 @@ fn headline(
     );
     match (not_run, failures.len()) {
         (Some(why), _) => format!(
-            "This scenario is valid: {size}. {why}, so its SLOs and verdicts are not checked.\n"
+            "This scenario is valid: {size}. {why}, so the scenario's SLOs and verdicts were not checked.\n"
         ),
         (None, 0) => format!("This scenario is valid and passes its checks: {size}.\n"),
         (None, count) => format!(

@@ -58,7 +58,7 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
     let entries = fs::read_dir(source).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let mut entries = entries.map_err(|error| Issue {
         path: source.to_owned(),
-        problem: format!("expected a readable folder, found this error: {error}"),
+        problem: format!("cannot read this folder: {error}"),
     })?;
     entries.retain(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
     entries.sort_by_key(fs::DirEntry::file_name);
@@ -104,11 +104,11 @@ fn lines(report: &FitReport) -> Vec<String> {
     section("Calls to peers without spans", calls(&report.leaf_calls));
     section("Workloads", workloads(report));
     section(
-        "Addresses in the manifests (not proof of calls)",
+        "Addresses found in the manifests (possible calls)",
         indented(&report.addresses),
     );
     section(
-        "Addresses that no Service answers",
+        "Addresses that match no Kubernetes Service",
         indented(&report.unknown_addresses),
     );
     for entry in &report.entries {

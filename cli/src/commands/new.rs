@@ -34,7 +34,7 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
                 answers.clone_from(&path.answers);
             }
             None => {
-                let problem = "expected one template name followed by answers such as place=several, found a second name";
+                let problem = "only one template name is allowed; write any further arguments as answers, such as place=several";
                 return Err(Issue {
                     path: wanted.clone(),
                     problem: problem.to_owned(),

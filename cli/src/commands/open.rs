@@ -16,7 +16,7 @@ pub(super) fn open(open: &Open) -> Result<bool, Issues> {
     if link.seed != DEFAULT_SEED {
         // A scenario has no seed, and with another seed the run differs.
         output::note(&format!(
-            "The seed is not part of the scenario: run it with --seed {}.",
+            "A scenario file does not store the seed. To reproduce this run, pass --seed {}.",
             link.seed
         ));
     }

@@ -17,7 +17,10 @@ pub(super) fn record(asked: &arguments::Record) -> Result<Holds, Issues> {
     let text = Progress::spinner("exporting").during(|| asked.format.write(&run));
     let truncated = run.summary.truncated.as_ref();
     if truncated.is_some() {
-        output::note(&format!("The run was truncated. {}", output::RAISE_LIMITS));
+        output::note(&format!(
+            "The run was truncated because it reached a resource limit. {}",
+            output::RAISE_LIMITS
+        ));
     }
     output::print(&text?)?;
     Ok(truncated.map_or(Holds::Yes, |_| Holds::Undecided))

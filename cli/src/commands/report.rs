@@ -33,7 +33,7 @@ pub(super) fn report(options: &Report) -> Result<bool, Issues> {
     let link = options.selection.load()?;
     if link.seed != netsplit_core::link::DEFAULT_SEED {
         let problem = format!(
-            "expected seed 1, on which every experiment runs, found {}",
+            "`netsplit report` always uses seed 1; remove seed {} from the command or link",
             link.seed
         );
         return Err(Issue::whole(problem).into());
@@ -119,7 +119,7 @@ fn text(report: &StressReport, entries: &[Entry<'_>], is_markdown: bool) -> Stri
     }
     section("No harm", &report.survived, None);
     section(
-        "Inconclusive, because the run was truncated",
+        "Inconclusive experiments (the run was truncated)",
         &report.inconclusive,
         None,
     );

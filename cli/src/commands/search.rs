@@ -78,23 +78,23 @@ fn nothing(search: &Search) -> String {
     let (headline, held) = match search.outcome() {
         Holds::Yes => ("No failure was found.", "Passed"),
         Holds::No => (
-            "Failed: the scenario fails an SLO without injected faults. No other violation was found.",
+            "Failed: the scenario fails an SLO even without injected faults. The search found no other failure.",
             "Passed where checked",
         ),
         Holds::Undecided => (
-            "Inconclusive: no violation was found, but not every run could be checked.",
+            "Inconclusive: the search found no failure, but some runs could not be checked.",
             "Passed where checked",
         ),
     };
     let bound = match search.bound() {
         Some(bound) if search.outcome() == Holds::No => format!("Other violations in {bound}\n"),
         Some(bound) => format!("Violations in {bound}\n"),
-        None => "No run passed, so there is no confidence bound on the failure rate.\n".to_owned(),
+        None => "The failure rate cannot be estimated, because no run passed.\n".to_owned(),
     };
     let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
         0 => String::new(),
         runs => format!(
-            "Not counted: {} of {} runs. These runs could not check an SLO: there was no fault to recover from, no time to recover or nothing to check.\n",
+            "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked if a run has no data for it, no fault to recover from or no time to recover.\n",
             count(runs),
             count(search.tried())
         ),
@@ -115,10 +115,10 @@ fn nothing(search: &Search) -> String {
         format!("{headline}\n{bound}{unchecked}"),
         inconclusive(search),
         section(held, &passed),
-        section("Not checked in any run", &never),
+        section("Checks that no run could evaluate", &never),
         before(search),
         section(
-            "Fault space searched; the result does not cover other faults",
+            "Fault space searched (other faults were not tested)",
             &search.coverage().lines(),
         ),
     ]
@@ -128,7 +128,7 @@ fn nothing(search: &Search) -> String {
 /// The runs that neither passed nor failed, by reason.
 fn inconclusive(search: &Search) -> String {
     let (all, runs) = (count(search.tried()), count(search.inconclusive().runs));
-    let heading = format!("Inconclusive, and not counted as passing: {runs} of {all} runs");
+    let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {all}");
     section(&heading, &search.inconclusive().lines())
 }
 
@@ -160,11 +160,11 @@ fn causes(search: &Search, finding: &Finding, told: &Told) -> String {
         0 if is_as_it_is => format!("The unchanged scenario fails on seed {seed}.\n"),
         0 => format!("The scenario fails on seed {seed} without injected faults.\n"),
         1 => format!(
-            "The failure needs one fault on seed {seed}{beside}\n{}",
+            "One injected fault reproduces the failure on seed {seed}{beside}\n{}",
             lines(&told.faults)
         ),
         count => format!(
-            "The failure needs {count} faults on seed {seed}{beside}\n{}",
+            "Together, {count} injected faults reproduce the failure on seed {seed}{beside}\n{}",
             lines(&told.faults)
         ),
     }
@@ -205,7 +205,7 @@ fn effort(search: &Search, finding: &Finding) -> String {
 
 /// Objectives and verdicts that the search left out, because they are violated anyway.
 fn before(search: &Search) -> String {
-    let heading = "Not searched, because the unchanged scenario already fails these checks (select one with --for NAME)";
+    let heading = "Checks skipped because the unchanged scenario already fails them (to include one, use --for NAME)";
     section(heading, search.violated_before())
 }
 

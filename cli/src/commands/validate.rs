@@ -64,7 +64,7 @@ fn nothing(topics: &[Topic], only: &str) -> Issue {
     Issue {
         path: "--only".to_owned(),
         problem: format!(
-            "expected part of a row's name, source or topic ({}), found \"{only}\", which matches no row",
+            "no validation row has \"{only}\" in its name, source or topic; the topics are {}",
             titles.join(", ")
         ),
     }
@@ -129,7 +129,7 @@ fn summary(measured: &[Vec<Row>]) -> String {
     let rows = || measured.iter().flatten();
     let holding = rows().filter(|row| row.holds).count();
     format!(
-        "Figures within tolerance: {holding} of {}.\n",
+        "Simulated values within tolerance of their reference: {holding} of {}.\n",
         rows().count()
     )
 }

@@ -83,13 +83,13 @@ const MARK: &str = "<- violation";
 fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
     match (violation.minimal, guarantee) {
         (true, Guarantee::Linearizable | Guarantee::Sequential) => {
-            "No valid order exists for these operations. The set is minimal: a valid order would exist if the outcome of any one operation were unknown:"
+            "No valid order exists for these operations. The counterexample is minimal, so every listed operation is needed to show the violation:"
         }
         (true, _) => {
-            "These operations prove the violation. The set is minimal: the proof needs the outcome of every listed operation:"
+            "These operations prove the violation. The counterexample is minimal, so every listed operation is needed to show the violation:"
         }
         (false, _) => {
-            "These operations prove the violation. The set may not be minimal, because the search reached --max-steps:"
+            "These operations prove the violation. The counterexample may not be minimal, because the checker reached the --max-steps limit:"
         }
     }
 }

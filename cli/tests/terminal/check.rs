@@ -197,7 +197,7 @@ fn histories_that_are_refused() {
         (
             "list.json",
             b"[{\"process\": 0}]",
-            "line 1: expected the fields process, type and f, found no type",
+            "line 1: this operation has no field type",
         ),
         (
             "half.json",
@@ -208,7 +208,7 @@ fn histories_that_are_refused() {
         (
             "nobody.edn",
             b"{:type :invoke, :f :read}",
-            "line 1: expected the fields process, type and f, found no process",
+            "line 1: this operation has no field process",
         ),
         (
             "type.edn",
@@ -228,12 +228,12 @@ fn histories_that_are_refused() {
         (
             "end.log",
             b"0 :ok :read 3",
-            "line 1: expected a completion that matches an invocation, found a completion for process 0",
+            "line 1: no invocation matches this completion for process 0",
         ),
         (
             "nemesis.log",
             b":nemesis :info :start nil",
-            "found a history without operations",
+            "the history has no operations",
         ),
     ] {
         let path = file(name, bytes);
@@ -252,7 +252,7 @@ fn arguments_that_are_refused() {
         (&["check"][..], "HISTORY"),
         (
             &["check", "nowhere.edn"],
-            "nowhere.edn: expected a file, or - for standard input, found a path that does not exist (file not found)",
+            "nowhere.edn: file not found; give the path of an existing file, or - for standard input",
         ),
         (&["check", ""], "file not found"),
         (
@@ -302,7 +302,7 @@ fn an_operation_that_the_model_lacks_is_refused_at_its_line() {
 fn what_is_too_large_is_not_read_to_its_end() {
     assert_refused(
         &netsplit(&["check", "/dev/zero"]),
-        "expected at most 100000000 bytes, found more",
+        "the input is too large: at most 100000000 bytes",
     );
 }
 
@@ -458,16 +458,13 @@ fn gzip_is_unpacked() {
     damaged[40] ^= 1;
     for bytes in [&whole[..30], &whole[..5], &damaged, b"\x1f\x8b"] {
         let said = with_input(&["check", "-"], bytes);
-        assert_refused(
-            &said,
-            "standard input: expected a complete gzip file, found one that cannot be decompressed",
-        );
+        assert_refused(&said, "standard input: cannot decompress this gzip file");
     }
     let blanks = " ".repeat(100_000_001);
     let said = with_input(&["check", "-"], &gzip(&blanks));
     assert_refused(
         &said,
-        "expected at most 100000000 bytes after gzip decompression, found more",
+        "the decompressed file exceeds the limit of 100000000 bytes",
     );
     assert_refused(
         &with_input(&["check", "-"], &gzip("")),

@@ -295,7 +295,7 @@ fn a_design_cannot_win_by_lacking_the_target_of_a_fault() {
         ("--over nodes.app.replicas=1..1", "no such instance"),
         (
             "--over nodes.app.replicas=2..3 --minimize goodput",
-            "lower is better",
+            "lower values of this metric are not better",
         ),
     ] {
         let refused = said("optimize", &scenario, flags);

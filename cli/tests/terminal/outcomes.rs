@@ -20,13 +20,13 @@ fn a_truncated_run_passes_nowhere() {
             "compare",
             &["--with", "replicas=5", "--seeds", "2"],
             3,
-            "Inconclusive: 4 of 4 runs hit a limit",
+            "Inconclusive: 4 of 4 runs were truncated",
         ),
         (
             "sweep",
             &["--over", "replicas=4,5", "--seeds", "2"],
             3,
-            "inconclusive at all of these values",
+            "is inconclusive at every swept value",
         ),
         (
             "sweep",
@@ -106,7 +106,7 @@ fn junit_has_a_failure_exactly_if_the_exit_code_does() {
             unwanted.to_string(),
             &[],
             0,
-            "<skipped message=\"Failed, but this verdict is not an SLO.",
+            "<skipped message=\"Failed, but reported as skipped because this verdict is not an SLO.",
         ),
         (wanted.to_string(), &[], 1, "<failure"),
         (

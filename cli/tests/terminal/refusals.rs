@@ -17,20 +17,20 @@ fn arguments_that_make_no_sense() {
     for (arguments, part) in [
         (
             &["run", "nowhere"][..],
-            "found no lab or file with this name",
+            "no lab or file with this name exists",
         ),
         (
             &["run", "no/such/file.json"],
-            "found no lab or file with this name",
+            "no lab or file with this name exists",
         ),
-        (&["run", ""], "found no lab or file with this name"),
+        (&["run", ""], "no lab or file with this name exists"),
         (
             &["claims", "nowhere"],
-            "found no lab or file with this name",
+            "no lab or file with this name exists",
         ),
         (
             &["digest", "nowhere"],
-            "found no lab or file with this name",
+            "no lab or file with this name exists",
         ),
         (&["run", env!("CARGO_MANIFEST_DIR")], "directory"),
         (&["run"], "LAB"),
@@ -249,16 +249,16 @@ fn what_is_too_large_is_not_read_to_its_end() {
     let path = file("large.json", &large);
     assert_refused(
         &netsplit(&["run", &path]),
-        "at most 2000000 bytes, found more",
+        "too large: at most 2000000 bytes",
     );
     assert_refused(
         &with_input(&["run", "-"], &large),
-        "at most 2000000 bytes, found more",
+        "too large: at most 2000000 bytes",
     );
     if cfg!(target_os = "linux") {
         assert_refused(
             &netsplit(&["run", "/dev/zero"]),
-            "at most 2000000 bytes, found more",
+            "too large: at most 2000000 bytes",
         );
     }
 }
@@ -276,6 +276,6 @@ fn arguments_that_are_not_utf_8() {
 #[test]
 fn complaints_cannot_steer_the_terminal() {
     let said = netsplit(&["run", "\x1b[2J"]);
-    assert_refused(&said, "found no lab or file with this name");
+    assert_refused(&said, "no lab or file with this name exists");
     assert!(!said.err.contains('\x1b'));
 }

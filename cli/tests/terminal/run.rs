@@ -269,7 +269,8 @@ fn measured_latencies_become_a_distribution_of_a_scenario() {
     let wanted = "quantiles(0%: 10ms, 50%: 20ms, 90%: 45ms, 99%: 180ms, 100%: 315ms)\n";
     assert_eq!((said.code, said.out.as_str()), (0, wanted));
     assert!(
-        said.err.contains("The data ends at 99.0000 %"),
+        said.err
+            .contains("The highest percentile in the data is 99.0000 %"),
         "{}",
         said.err
     );

@@ -20,7 +20,7 @@ fn a_failure_is_found_told_and_saved() {
     for part in [
         "Small\n",
         "Failed: availability >= 99%",
-        "The failure needs one fault on seed",
+        "One injected fault reproduces the failure on seed",
         "  at ",
         "#s1=",
     ] {
@@ -130,7 +130,7 @@ fn an_undecided_objective_is_inconclusive() {
     let said = run(&["search", "-", "--runs", "4"]);
     assert_eq!(said.code, 3, "{}{}", said.out, said.err);
     assert!(
-        said.out.contains("not counted as passing: 4 of 4 runs"),
+        said.out.contains("do not count as passing: 4 of 4"),
         "{}",
         said.out
     );

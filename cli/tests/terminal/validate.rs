@@ -11,7 +11,7 @@ fn rows_that_hold_exit_with_0() {
         "\nQueues\n",
         "\n  M/D/1 at 0.5\n  Kleinrock 1975",
         "  passed  mean time in system / service time    1.500",
-        "Figures within tolerance: 2 of 2.",
+        "Simulated values within tolerance of their reference: 2 of 2.",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
     }
@@ -50,10 +50,8 @@ fn a_text_that_no_row_has_is_refused() {
     assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
     assert!(
         said.err
-            .starts_with("--only: expected part of a row's name")
-            && said
-                .err
-                .contains("found \"nonsense\", which matches no row"),
+            .starts_with("--only: no validation row has \"nonsense\"")
+            && said.err.contains("the topics are "),
         "{}",
         said.err
     );

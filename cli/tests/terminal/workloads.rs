@@ -27,7 +27,8 @@ fn transactions_are_judged_by_the_level_that_is_asked_for() {
     let said = check("serializable");
     assert_eq!(said.code, 1, "{}", said.err);
     assert!(
-        said.out.contains("Write skew (G2-item): Line 2 read key"),
+        said.out
+            .contains("Write skew (G2-item): The transaction on line 2 read key"),
         "{}",
         said.out
     );

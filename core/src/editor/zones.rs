@@ -57,7 +57,7 @@ impl Design {
         }
         if own.is_empty() {
             let says = format!(
-                "{} needs at least one zone; choose another zone instead",
+                "{} needs at least one zone; add another zone before you remove this one",
                 self.label(name)
             );
             return Err(refused(says));

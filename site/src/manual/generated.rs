@@ -54,9 +54,7 @@ fn catalogue() -> String {
 }
 
 fn metrics() -> String {
-    let mut out = "# Metric and verdict reference\n\nThis page lists every metric and verdict. A run reports only those that apply to its scenario. \
-                   Use the id in SLOs (the `objectives` key) and on the command line.\n\n\
-                   ## Metrics\n\n| Id | Name | Unit | Definition |\n|---|---|---|---|\n"
+    let mut out = "# Metric and verdict reference\n\nThis page lists every metric and verdict. A run reports only the metrics and verdicts that apply to its scenario. Use their ids in SLOs (the `objectives` key) and on the command line.\n\n## Metrics\n\n| Id | Name | Unit | Definition |\n|---|---|---|---|\n"
         .to_owned();
     for metric in evaluation::all().flat_map(|observer| observer.metrics) {
         let unit = match metric.unit {
@@ -70,8 +68,7 @@ fn metrics() -> String {
         let (id, name, text) = (metric.id, cell(metric.name), cell(metric.text));
         writeln!(out, "| `{id}` | {name} | {unit} | {text} |").unwrap();
     }
-    out += "\n## Verdicts\n\nA verdict is a correctness check whose outcome is passed, failed or inconclusive. \
-            Each run explains what the verdict checked and found.\n\n| Id | Name |\n|---|---|\n";
+    out += "\n## Verdicts\n\nA verdict is a correctness check whose outcome is passed, failed or inconclusive. A run's report explains what each verdict checked and found.\n\n| Id | Name |\n|---|---|\n";
     for verdict in evaluation::verdicts() {
         writeln!(out, "| `{}` | {} |", verdict.id, cell(verdict.name)).unwrap();
     }

@@ -52,8 +52,7 @@ impl Manual {
             .map(|(name, text)| Page::new(name, text, repository));
         let mut pages: Vec<Page> = pages.collect();
         let front = pages.iter().find(|page| page.name == FRONT);
-        let front = front
-            .ok_or("expected docs/README.md, the front page of the manual, found no such file")?;
+        let front = front.ok_or("docs/README.md, the front page of the manual, is missing")?;
         let linked = front.links.iter().filter_map(|(_, target)| match target {
             Target::Page { name, .. } => Some(name.clone()),
             _ => None,

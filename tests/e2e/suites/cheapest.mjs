@@ -32,7 +32,7 @@ export const tests = {
     await button(page, "Find the cheapest").click();
     await press(page, "Search");
     await card(page).getByText("Cheapest confirmed design: nodes.app.replicas=3").waitFor();
-    await card(page).getByText("It passed on 20 of 20 fresh seeds.").waitFor();
+    await card(page).getByText("The design passed on 20 of 20 fresh seeds.").waitFor();
     await card(page).getByRole("img", { name: "Frontier of p99 against cost" }).waitFor();
     await card(page).getByRole("row", { name: /^2 \$140 .* failed/ }).waitFor();
     const command = await card(page).getByLabel("CLI command", { exact: true }).inputValue();
@@ -77,7 +77,7 @@ export const tests = {
     await dialog(page).getByRole("button", { name: "Find the cheapest" }).click();
     await card(page).getByText("No node has a price").waitFor();
     await afterRun(page, () => card(page).getByRole("button", { name: /^Add SLOs/ }).click());
-    await card(page).getByText("This scenario has no SLO").waitFor({ state: "detached" });
+    await card(page).getByText("The optimizer needs at least one SLO").waitFor({ state: "detached" });
     await page.getByRole("button", { name: /^p99 latency . 250ms/ }).waitFor();
   },
 };

@@ -147,7 +147,7 @@ export const tests = {
     const page = await opened(world);
     await choose(page, "long.edn", long(5000));
     assert.equal(await verdict(page), "Not linearizable");
-    assert.match(await page.locator("#note").innerText(), /^The proof is highlighted; the nearest 7 of 9,?998 other operations are dimmed/);
+    assert.match(await page.locator("#note").innerText(), /^Operations that prove the violation are highlighted; the nearest 7 of 9,?998 other operations are dimmed/);
     await page.locator("#file").setInputFiles({ name: "many.edn", mimeType: "", buffer: Buffer.from(transactions(100_000)) });
     await page.locator("#status").getByText(/many.edn|Checking/).waitFor();
     const slowest = await page.evaluate(async () => {

@@ -61,7 +61,7 @@ export const tests = {
   "a study of truncated runs is inconclusive, and has no means": async (world) => {
     const page = await world.open(`?lab=${LAB}&workload.users.rate=1000000/s`);
     await button(page, "Check 30 seeds").click();
-    await card(page).getByRole("alert").getByText(/^Some results are inconclusive because runs reached/).waitFor();
+    await card(page).getByRole("alert").getByText(/^Some results are inconclusive because runs were truncated/).waitFor();
     await card(page).locator("[data-judged] td", { hasText: "inconclusive" }).first().waitFor();
     assert.equal(await compared(page, "availability").count(), 0);
   },
@@ -98,7 +98,7 @@ export const tests = {
     await from.fill("100/s");
     await from.press("Enter");
     await card(page).getByLabel("Seeds").selectOption("30");
-    await card(page).getByText("Each point is the mean of 30 seeds").waitFor();
+    await card(page).getByText("Each point shows the mean of 30 runs").waitFor();
     assert.equal(await values(page).first().getAttribute("data-value"), "100/s");
     assert.match(await card(page).getByLabel("CLI command", { exact: true }).inputValue(), /--seeds 30$/);
   },
@@ -127,7 +127,7 @@ export const tests = {
     await afterRun(page, () => found.getByRole("button", { name: "Open the failing run" }).click());
     // It is only asked of what is violated.
     await button(page, "When was failure inevitable?").click();
-    await card(page).getByText(/^(The failure (was determined between|does not depend on the seed|became likely gradually)|No single moment determined)/).waitFor();
+    await card(page).getByText(/^(The failure (was determined between|does not depend on the seed|became more likely over time)|No single moment determined)/).waitFor();
     await values(page).first().focus();
     await page.keyboard.press("Enter");
     assert.equal(await page.getByRole("tab", { name: "Log" }).getAttribute("aria-selected"), "true", "a moment leads to the log");

@@ -173,10 +173,10 @@ export const tests = {
         input.dispatchEvent(new Event(name, { bubbles: true }));
       }, type);
     await afterRun(page, () => send("input"));
-    await page.getByText("these runs are shortened").waitFor();
+    await page.getByText("the preview uses shorter runs").waitFor();
     assert.ok((await end(page)) < 100);
     await afterRun(page, () => send("change"));
     assert.equal(await end(page), 300);
-    assert.equal(await page.getByText("these runs are shortened").count(), 0);
+    assert.equal(await page.getByText("the preview uses shorter runs").count(), 0);
   },
 };

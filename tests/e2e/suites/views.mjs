@@ -116,7 +116,7 @@ export const tests = {
 
   "space-time: causes and effects of a message": async (world) => {
     const page = await chooses(world, "Space-time");
-    await page.waitForFunction(() => /Causal chain, most recent first/.test(document.querySelector(".details").innerText));
+    await page.waitForFunction(() => /Causal chain of this event, most recent first/.test(document.querySelector(".details").innerText));
     assert.ok((await view(page).locator(".is-past").count()) > 0, "something led to it");
     assert.ok((await view(page).locator(".is-aside").count()) > 0, "the rest steps back");
   },

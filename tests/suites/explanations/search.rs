@@ -75,7 +75,9 @@ fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
     assert_eq!(coverage.permanent, ["db/1", "db/2"]);
     let lines = coverage.lines().join("\n");
     assert!(
-        lines.contains("too long to test in this run: nodes.db.replication.timeout (90.0 s)"),
+        lines.contains(
+            "not tested (longer than any injected fault): nodes.db.replication.timeout (90.0 s)"
+        ),
         "{lines}"
     );
 }

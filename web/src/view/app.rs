@@ -112,7 +112,7 @@ fn middle(state: &Handle, step: Step) -> Html {
     let has_panel = step >= Step::Panel;
     html! {
         <main class="main" aria-busy={state.is_pending().then_some("true")}>
-            { refused(state, "These settings are invalid. The results below are from the last valid run.") }
+            { refused(state, "The current settings are invalid. The results shown are from the last run with valid settings.") }
             { preview_notice(state) }
             if let Some(baseline) = &state.baseline {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
@@ -166,7 +166,7 @@ fn refused(state: &State, what: &str) -> Html {
 pub(super) fn preview_notice(state: &State) -> Html {
     html! {
         if state.is_preview() {
-            <p class="caution" role="status">{ "This model is too heavy to run in full while you drag, so these runs are shortened. Release the slider for the full run." }</p>
+            <p class="caution" role="status">{ "This scenario is too slow to simulate in full while you drag, so the preview uses shorter runs. Release the slider to see the full run." }</p>
         }
     }
 }

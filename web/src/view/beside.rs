@@ -119,7 +119,7 @@ pub fn Differences(props: &DifferencesProps) -> Html {
         all.push(("Seed".to_owned(), seeds));
     }
     if all.is_empty() {
-        return html! { <p class="between">{ "Run A is pinned. Change a setting, and the tiles and charts show the difference on the same seed." }</p> };
+        return html! { <p class="between">{ "This run is pinned as baseline A. Change a setting to see how the metrics and charts differ from the baseline on the same seed." }</p> };
     }
     let more = all.len().saturating_sub(NAMED);
     let one = |place: usize| {

@@ -117,13 +117,13 @@ fn sign(kind: &str) -> Html {
 /// Actions on the selected part.
 fn selected(props: &EditorProps) -> Html {
     let Some(selection) = &props.selection else {
-        return html! { <p class="hint">{ "Select a node or call to choose where a new node is added. Drag from one node to another to connect them." }</p> };
+        return html! { <p class="hint">{ "Select a node or call to choose where a new node is added. Drag from one node to another to connect the two." }</p> };
     };
     let part = selection.node_or_call().to_owned();
     if let Selection::Call(_) = selection {
         return html! {
             <div class="row">
-                <span class="hint">{ "A new node is inserted into this call." }</span>
+                <span class="hint">{ "A node that you add now is inserted between the caller and the callee of this call." }</span>
                 <button type="button" onclick={props.send(Edit::Remove(part))}>{ "Remove the call" }</button>
             </div>
         };

@@ -171,16 +171,17 @@ impl Job {
                 scenes.push(figure::draw(&state, FIGURE_SIZE.0, FIGURE_SIZE.1));
             }
             _ => {
-                return self
-                    .made
-                    .set(Made::Failed("This run has no such picture.".to_owned()));
+                return self.made.set(Made::Failed(
+                    "The selected figure is not available for this run.".to_owned(),
+                ));
             }
         }
         let Some(&at) = self.instants.get(scenes.len()) else {
             let job = Rc::clone(self);
             return spawn_local(async move {
-                let failed =
-                    || Made::Failed("This browser could not render the frames.".to_owned());
+                let failed = || {
+                    Made::Failed("This browser could not render the animation frames.".to_owned())
+                };
                 job.made.set(job.save(scenes).await.unwrap_or_else(failed));
             });
         };

@@ -43,12 +43,12 @@ pub fn Guidance(props: &GuidanceProps) -> Html {
     html! {
         <Modal title={if props.design.is_some() { "Design advice" } else { "New design" }} on_close={close}>
             if *missing {
-                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your connection, then open it again." }</p>
+                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your network connection, then reopen the dialog." }</p>
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {
                 { super::system::import_entry(&props.dispatch) }
-                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". It has one client and one service; add the rest in the editor." }</p>
+                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the editor." }</p>
                 <netsplit-beginning onchange={choose} />
             }
         </Modal>

@@ -36,7 +36,7 @@ pub fn Help(props: &HelpProps) -> Html {
             { super::system::import_entry(&props.dispatch) }
             <p>
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
-                { " design that meets the SLOs, for example how many replicas you need. It is under Compare and analyse, beside sweeps and the failure search." }
+                { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
             <h3>{ "Keyboard shortcuts" }</h3>
             <table class="keys">
@@ -56,13 +56,12 @@ pub fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Playback" }</h3>
             <p>
-                { "Diamonds on the timeline mark cues, the notable moments of a lab. Playback slows down around each cue. \
-                   During a very short event, such as an election, a slider below the clock scrubs through that event." }
+                { "Diamonds on the timeline mark cues, the notable moments of a lab. Playback slows down around each cue. To step through a very short event, such as an election, use the slider that appears below the clock." }
             </p>
             <h3>{ "Learn more" }</h3>
             <p>
                 { "Hover over a term with a dotted underline to see its definition, or read " }<a href="./glossary/">{ "the glossary" }</a>{ ". " }
-                { "Use Share to embed a lab in a web page. " }
+                { "Use the Share button to embed a lab in a web page. " }
                 <a href="./api/">{ "The JavaScript API" }</a>{ " runs scenarios from your own code. " }
                 <a href="./reference/">{ "The reference" }</a>{ " lists every scenario key. " }
                 <a href="./validate/">{ "The validation page" }</a>{ " compares the simulator with published results. " }

@@ -93,7 +93,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             </div>
             { sliders(props, &possible.value, &faults) }
             if rows.is_empty() {
-                <p class="nothing">{ "The selected node or call is not in this run." }</p>
+                <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
             }
             <dl class="rows">
                 { for rows.into_iter().enumerate().map(|(index, (label, value))| html! {

@@ -42,7 +42,7 @@ pub fn Log(props: &LogProps) -> Html {
         .iter()
         .rposition(|line| line.at <= props.cursor + 1e-9);
     let says = if props.sought == Sought::default() {
-        "No events occurred near the cursor."
+        "No events occurred near the current time on the timeline."
     } else {
         "No log lines match the filter."
     };

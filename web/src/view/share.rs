@@ -62,7 +62,7 @@ pub fn Share(props: &ShareProps) -> Html {
             if length > TOO_LONG {
                 <p class="caution">{ "This link is too long for many browsers and chat apps. Save the scenario as a file instead." }</p>
             } else if length > LONG {
-                <p class="caution">{ format!("This link is {length} characters long. Some apps may truncate a link of this length.") }</p>
+                <p class="caution">{ format!("This link is {length} characters long. Some apps truncate long links.") }</p>
             }
             <Snippet name="Link" text={link.clone()} />
             <Snippet name="Markdown" text={format!("[{title}]({link})")} />

@@ -40,7 +40,7 @@ pub fn Story(props: &StoryProps) -> Html {
                 <h1>{ &story.title }</h1>
                 <p class="claim">{ told(props, &story.claim, "claim") }</p>
                 if props.changed {
-                    <p class="hint">{ "This text describes the lab with its default settings." }</p>
+                    <p class="hint">{ "The description above applies to the lab's default settings, which you have changed." }</p>
                 }
             </div>
             <div class="notes">

@@ -33,7 +33,7 @@ pub(super) fn System(props: &SystemProps) -> Html {
     html! {
         <Modal title={if props.design.is_some() { "What breaks it?" } else { "Import your system" }} on_close={close}>
             if *missing {
-                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your connection, then open it again." }</p>
+                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your network connection, then reopen the dialog." }</p>
             } else if let Some(design) = &props.design {
                 <netsplit-stress scenario={design.text().to_owned()} {onchange} />
             } else {

@@ -119,7 +119,7 @@ fn chosen(only: &[String], props: &TilesProps) -> Html {
         <>
             <section class="tiles some" aria-label="Metrics">{ for only.iter().filter_map(known).map(|metric| tile(metric, props)) }</section>
             if !missing.is_empty() {
-                <p class="refused">{ format!("This run has no such metric: {}.", missing.join(", ")) }</p>
+                <p class="refused">{ format!("This run does not report these metrics: {}.", missing.join(", ")) }</p>
             }
         </>
     }

@@ -64,7 +64,7 @@ pub fn Why(props: &WhyProps) -> Html {
                         <p class="hint">{ format!("Rows not shown: {}.", request.more) }</p>
                     }
                 } else {
-                    <p class="nothing">{ "No request matches this selection." }</p>
+                    <p class="nothing">{ "No traced request matches the selection." }</p>
                 }
             } else {
                 <p class="nothing">{ if props.why.is_some() { "This run has no completed requests to analyse." } else { "Rerunning the simulation to trace its requests\u{2026}" } }</p>

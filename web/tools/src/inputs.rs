@@ -139,7 +139,10 @@ mod tests {
         // Every gRPC channel reconnects with backoff.
         settings.retain(|setting| !setting[0].to_string().contains(".reconnect."));
         assert_eq!(settings, [json!(["calls.a->b.deadline", "30s"])]);
-        assert!(read["notes"].to_string().contains("Kept from"), "{read}");
+        assert!(
+            read["notes"].to_string().contains("keep their values"),
+            "{read}"
+        );
     }
 
     #[test]

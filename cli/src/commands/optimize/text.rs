@@ -21,7 +21,7 @@ pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
     let lines: Vec<_> = lines.iter().map(|line| one_line(line)).collect();
     let runs = outcome.runs;
     format!(
-        "{}\n\n{}\n{} in {}, {} of them on fresh seeds. An exhaustive search takes {}.\n",
+        "{}\n\n{}\n{} in {}, {} of them on fresh seeds. An exhaustive search would take {}.\n",
         lines.join("\n"),
         frontier(outcome),
         counted(outcome.designs.len(), "design"),
@@ -53,18 +53,18 @@ fn conclusion(outcome: &Outcome) -> Vec<String> {
         format!("  {}", confirmation.says()),
     ];
     if outcome.has_equal_costs() {
-        let note = "  All designs cost the same, so this is the first that passes, in the order of --over.";
+        let note = "  All designs cost the same, so the winner is the first passing design in the order of the --over values.";
         lines.push(note.to_owned());
     }
     if confirmation.attempts > 1 {
         let rejected = counted(confirmation.attempts as usize - 1, "earlier candidate");
         lines.push(format!(
-            "  The bound allows for {rejected} that passed on the shared seeds but not on the fresh ones."
+            "  The confidence bound is adjusted for multiple testing, because {rejected} passed screening but failed on fresh seeds."
         ));
     }
     if !confirmation.failed_verdicts.is_empty() {
         lines.push(format!(
-            "  Warning: verdicts failed in some runs: {}. Add a verdict to `objectives` to require it.",
+            "  Warning: these verdicts failed in some runs of the winning design: {}. To require a verdict to pass, add it to `objectives`.",
             confirmation.failed_verdicts.join(", ")
         ));
     }
@@ -102,7 +102,7 @@ fn inconclusive(outcome: &Outcome) -> Vec<String> {
     let listed = outcome.inconclusive.iter().take(LISTED);
     lines.extend(listed.map(|design| format!("  {}: {}", design.label(), record(design))));
     lines.push(format!(
-        "`netsplit run` gives the details. If a run hit a limit: {RAISE_LIMITS}"
+        "Use `netsplit run` to see why a design is inconclusive. If a run was truncated: {RAISE_LIMITS}"
     ));
     lines
 }
@@ -128,7 +128,7 @@ fn frontier(outcome: &Outcome) -> String {
     let (cost, latency) = (&outcome.cost_metric, &outcome.latency_metric);
     let Some(first) = outcome.frontier.first() else {
         return format!(
-            "There is no frontier, because no run measured both {} and {}.\n",
+            "The Pareto frontier is empty, because no run measured both {} and {}.\n",
             cost.0, latency.0
         );
     };

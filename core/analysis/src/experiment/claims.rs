@@ -153,7 +153,7 @@ impl Statement {
             return Ok(Self::Objective(want.clone(), goal));
         }
         if claim.improves.is_empty() {
-            let problem = "expected one of `holds`, `violates` and `improves`, found none";
+            let problem = "a claim needs one of the keys `holds`, `violates` or `improves`";
             return Err(Issue::whole(problem).into());
         }
         Improvement::new(lab, claim).map(Self::Improvement)

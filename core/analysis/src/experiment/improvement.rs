@@ -106,7 +106,12 @@ impl Improvement {
             _ => format!("{id} {problem}"),
         };
         let unimproved = unimproved.map(|id| describe(id, "does not improve"));
-        let worse = worse.map(|id| describe(id, "gets worse and is not in `price`"));
+        let worse = worse.map(|id| {
+            describe(
+                id,
+                "gets worse, but the claim does not list it as a trade-off in `price`",
+            )
+        });
         unimproved.chain(worse).collect()
     }
 }

@@ -190,7 +190,9 @@ impl Inquest {
         match (self.conclusion(), self.inconclusive().runs) {
             (conclusion, 0) => conclusion.unwrap_or_default(),
             (Some(conclusion), runs) => {
-                format!("{conclusion} Inconclusive runs are excluded ({runs} of {all}).")
+                format!(
+                    "{conclusion} This result excludes {runs} of {all} runs, which were inconclusive."
+                )
             }
             (None, runs) => {
                 format!("The analysis is inconclusive: {runs} of {all} runs could not be checked.")
@@ -214,17 +216,17 @@ impl Inquest {
             let [from, to] = [one, other].map(|turn| turn.at.as_secs());
             let (before, behind) = (share(one), share(other));
             format!(
-                "The failure was determined between {from:.3} s and {to:.3} s: {before} of runs fail when reseeded at the start of this range, and {behind} fail when reseeded at its end."
+                "The failure was determined between {from:.3} s and {to:.3} s. With new seeds from the start of that interval, {before} of runs fail; with new seeds from its end, {behind} fail."
             )
         } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
             format!(
-                "The failure was already determined when the request started: {} of runs fail when reseeded at {:.3} s.",
+                "The failure was already determined when the request started: {} of runs still fail when they continue from {:.3} s with a new seed.",
                 share(first),
                 first.at.as_secs()
             )
         } else if first.chance().share() >= LIKELY {
             format!(
-                "The failure does not depend on the seed: {} of runs fail even when reseeded at the start. The cause is the design and its injected faults.",
+                "The failure does not depend on the seed: {} of runs with other seeds fail too. The failure is caused by the design and its injected faults.",
                 share(first)
             )
         } else if last.chance().share() - first.chance().share() < RISE {
@@ -233,7 +235,7 @@ impl Inquest {
                 (f64::min(least, share), f64::max(most, share))
             });
             format!(
-                "No single moment determined the failure: {least:.0} to {most:.0} % of runs fail, regardless of when they are reseeded."
+                "No single moment determined the failure: {least:.0} to {most:.0} % of runs fail, no matter when they switch to a new seed."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();
@@ -244,7 +246,7 @@ impl Inquest {
             let [(from, before), (to, behind)] =
                 [turns[rises], ends.unwrap_or(last)].map(|turn| (turn.at.as_secs(), share(turn)));
             format!(
-                "The failure became likely gradually: {before} of runs fail when reseeded at {from:.3} s, and {behind} fail when reseeded at {to:.3} s."
+                "The failure became more likely over time: {before} of runs fail if they switch to a new seed at {from:.3} s, and {behind} fail if they switch at {to:.3} s."
             )
         })
     }
@@ -412,7 +414,7 @@ fn no_failure(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) 
         None => format!("no SLO or verdict fails on seed {seed}"),
     };
     Issue::whole(format!(
-        "expected a failing run (`netsplit search` can find one), but {found}"
+        "this analysis needs a failing run (`netsplit search` can find one), but {found}"
     ))
 }
 
@@ -510,7 +512,9 @@ mod tests {
     fn a_run_that_holds_is_refused() {
         let issues = asked(&coin("0%"), 1).unwrap_err().to_string();
         assert!(
-            issues.contains("expected a failing run (`netsplit search` can find one), but "),
+            issues.contains(
+                "this analysis needs a failing run (`netsplit search` can find one), but "
+            ),
             "{issues}"
         );
     }

@@ -138,13 +138,16 @@ impl Space {
     /// If there is no axis, an axis is empty or repeated, or the product is too large.
     pub fn new(axes: Vec<Axis>) -> Result<Self, Issues> {
         if axes.is_empty() {
-            return Err(Issue::whole("expected a parameter to vary, found none").into());
+            return Err(Issue::whole(
+                "no parameter to vary was given; name at least one parameter and its values",
+            )
+            .into());
         }
         for (index, axis) in axes.iter().enumerate() {
             let problem = if axis.values.is_empty() {
-                "expected at least one value, found none"
+                "this parameter has no values; give at least one"
             } else if axes[..index].iter().any(|other| other.name == axis.name) {
-                "expected each parameter once, found this one twice; put all its values in one list"
+                "this parameter is given twice; put all its values in one list"
             } else {
                 continue;
             };

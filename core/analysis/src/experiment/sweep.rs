@@ -77,11 +77,16 @@ impl Limit {
             list if list.is_empty() => ("these", list),
             list => (
                 "the measured",
-                format!(" The result is inconclusive at {list}."),
+                format!(" The SLO is inconclusive at {list}."),
             ),
         };
         let at = match means.iter().flatten().next() {
-            None => return format!("{} is inconclusive at all of these values.", self.want),
+            None => {
+                return format!(
+                    "The SLO {} is inconclusive at every swept value.",
+                    self.want
+                );
+            }
             Some(_) if !tips.is_empty() => tips.join(", "),
             Some(mean) if self.holds(mean.mean) => format!("at all of {these} values"),
             Some(_) => format!("at none of {these} values"),

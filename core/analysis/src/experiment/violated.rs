@@ -70,7 +70,7 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> 
         let (holds, says) = match (RequestGoal::parse(want), goal) {
             (Some(Ok(goal)), _) => (
                 request_holds(goal, recording),
-                "The run has no such request.".to_owned(),
+                "This run has no request with that number.".to_owned(),
             ),
             (None, Ok(goal)) => {
                 let result = objective_of(&facts, want, &goal, &metrics, &verdicts);

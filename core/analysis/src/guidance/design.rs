@@ -347,9 +347,9 @@ impl Design<'_> {
             (node["kind"] != "client").then(|| format!("{name} ({zone})"))
         });
         match single.collect::<Vec<_>>().join(", ").as_str() {
-            "" => "It also survives the loss of any one zone.".to_owned(),
+            "" => "The design also survives the loss of any one zone.".to_owned(),
             names => format!(
-                "It also survives the loss of a zone, except for requests that depend on a single point of failure in that zone: {names}."
+                "The design also survives the loss of a zone, except for requests that need one of these single-instance nodes: {names}."
             ),
         }
     }
@@ -360,14 +360,14 @@ impl Design<'_> {
             .map(|(_, choice)| format!("{}.", choice.says))
             .collect();
         let claim = format!(
-            "A starting point that survives the loss of a server and of its database leader. {} Adapt it to your requirements.",
+            "This starter design survives the loss of a server and of its database leader. {} Adapt the design to your requirements.",
             self.zone_loss()
         );
         json!({
             "claim": claim,
             "tries": [
                 { "says": "At 6 s an app server crashes. Watch the effect on availability and latency.", "at": "6500ms" },
-                { "says": "At 14 s a database replica crashes. In a single-leader database, it is the leader.", "at": "14500ms" },
+                { "says": "At 14 s a database replica crashes. If the database has a single leader, the crash hits the leader.", "at": "14500ms" },
                 "Rename the nodes, enter your own request rates and service times, and check that the SLOs still pass."
             ],
             "watch": format!("Design decisions: {}", choices.join(" ")),

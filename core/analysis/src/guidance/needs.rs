@@ -53,7 +53,7 @@ pub const NEEDS: &[Need] = &[
         patterns: &[
             pattern(
                 "Multi-zone deployment",
-                "Replicas in several availability zones survive the loss of one zone.",
+                "Replicas in several availability zones keep a service up when one zone fails.",
                 "nines",
             ),
             pattern(
@@ -68,12 +68,12 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Automatic failover",
-                "A follower replaces a failed leader without an operator.",
+                "Automatic failover promotes a follower when the leader fails.",
                 "leader-follower",
             ),
             pattern(
                 "Circuit breakers",
-                "Callers fail fast instead of waiting for a failing dependency.",
+                "A circuit breaker lets callers fail fast instead of waiting for a failing dependency.",
                 "circuit-breaker",
             ),
         ],
@@ -84,22 +84,22 @@ pub const NEEDS: &[Need] = &[
         patterns: &[
             pattern(
                 "CDN",
-                "Static content is served from a location near the user.",
+                "A CDN serves static content from a location near the user.",
                 "latency-budget",
             ),
             pattern(
                 "Caching",
-                "Hot data is served from memory instead of the database.",
+                "A cache serves hot data from memory instead of the database.",
                 "caching",
             ),
             pattern(
                 "Edge computing",
-                "Requests from distant users are processed near them.",
+                "Requests are processed in the region nearest to the user.",
                 "latency-budget",
             ),
             pattern(
                 "Asynchronous processing",
-                "The response does not wait for non-critical work.",
+                "Non-critical work runs asynchronously, so it does not delay the response.",
                 "sync-or-events",
             ),
         ],
@@ -110,27 +110,27 @@ pub const NEEDS: &[Need] = &[
         patterns: &[
             pattern(
                 "Horizontal scaling",
-                "More instances share the load.",
+                "Horizontal scaling spreads the load over more instances.",
                 "scaling-cost",
             ),
             pattern(
                 "Event-driven architecture",
-                "Producers do not wait for consumers, and each scales separately.",
+                "A queue decouples producers from consumers, so that they scale independently.",
                 "sync-or-events",
             ),
             pattern(
                 "Read replicas",
-                "Followers serve reads; write capacity stays the same.",
+                "Read replicas add read capacity, but not write capacity.",
                 "read-replicas",
             ),
             pattern(
                 "Sharding",
-                "Each shard stores part of the data and takes part of the writes.",
+                "Sharding splits the data and the write load across several databases.",
                 "sharding",
             ),
             pattern(
                 "Connection pooling",
-                "Many clients share a few database connections.",
+                "A connection pool lets many clients share a few database connections.",
                 "connection-stampede",
             ),
         ],
@@ -141,22 +141,22 @@ pub const NEEDS: &[Need] = &[
         patterns: &[
             pattern(
                 "A strongly consistent database",
-                "Every read sees the latest write, at the cost of latency and availability.",
+                "With strong consistency, every read sees the latest write, at the cost of latency and availability.",
                 "cap",
             ),
             pattern(
                 "Two-phase commit (2PC)",
-                "Several databases commit atomically, but a coordinator crash blocks them. Avoid it if you can.",
+                "Two-phase commit (2PC) makes several databases commit atomically, but blocks if the coordinator crashes. Avoid 2PC if you can.",
                 "two-phase-commit",
             ),
             pattern(
                 "Sagas",
-                "Each service commits its own step, and compensations undo a failed transaction.",
+                "In a saga, each service commits its own step, and compensations undo the completed steps after a failure.",
                 "saga-orchestration",
             ),
             pattern(
                 "Idempotency keys",
-                "A retried write takes effect only once.",
+                "An idempotency key makes a retried write take effect only once.",
                 "idempotency-keys",
             ),
         ],
@@ -167,17 +167,17 @@ pub const NEEDS: &[Need] = &[
         patterns: &[
             pattern(
                 "Circuit breakers",
-                "A slow dependency cannot cause a cascading failure.",
+                "A circuit breaker keeps a slow dependency from causing a cascading failure.",
                 "circuit-breaker",
             ),
             pattern(
                 "Retries with exponential backoff and jitter",
-                "Retries hide transient failures without a thundering herd.",
+                "Retries mask transient failures, and jitter prevents a thundering herd.",
                 "retry-jitter",
             ),
             pattern(
                 "Bulkheads",
-                "A slow dependency can exhaust only its own thread pool.",
+                "A bulkhead gives each dependency its own thread pool, so a slow dependency cannot block other calls.",
                 "bulkhead",
             ),
             pattern(
@@ -187,7 +187,7 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Queues",
-                "A broker holds the work until a failed consumer is back.",
+                "A message broker stores work until a failed consumer recovers.",
                 "sync-or-events",
             ),
         ],

@@ -78,9 +78,8 @@ impl Topic {
     /// # Errors
     /// Everything that is wrong with it, each with its path, what was found and what is allowed.
     pub fn parse(text: &str) -> Result<Self, Issues> {
-        let value = serde_json::from_str(text).map_err(|error| {
-            Issue::whole(format!("expected JSON, found a syntax error: {error}"))
-        })?;
+        let value = serde_json::from_str(text)
+            .map_err(|error| Issue::whole(format!("invalid JSON: {error}")))?;
         let mut issues = Issues::default();
         let topic = Self::read(&value, &Path::root(), &mut issues);
         topic.filter(|_| issues.is_empty()).ok_or(issues)
@@ -179,7 +178,7 @@ impl Reference {
         let figures = figures.map(|figure| format!("{} {}", figure.name, figure.expected));
         let figures: Vec<_> = figures.collect();
         format!(
-            "This is one of {} runs. Expected over all runs: {}.",
+            "This run is one of {} runs that are compared with a reference. The expected results over all runs are: {}.",
             self.runs,
             figures.join(", ")
         )
@@ -193,7 +192,7 @@ impl Reference {
             let part = (f64::from(run) - 0.5) / f64::from(self.runs);
             Some(kind.value(from + (to - from) * part))
         });
-        let problem = "expected the path of a number to sweep, with `from` and `to` in the unit of that number";
+        let problem = "cannot sweep this parameter: the path must name a numeric parameter, and `from` and `to` must use its unit";
         Ok(value.ok_or_else(|| self.issue("sweep", problem))?)
     }
 

@@ -123,7 +123,9 @@ fn a_sweep_goes_from_one_end_to_the_other() {
     let refused = read(&value);
     let problem = refused.sample(&refused.references[0], 1).unwrap_err();
     assert!(
-        problem.to_string().contains("path of a number"),
+        problem
+            .to_string()
+            .contains("must name a numeric parameter"),
         "{problem}"
     );
     value["references"][0]["sweep"] =
@@ -209,7 +211,7 @@ fn what_is_not_json_is_refused() {
         Topic::parse("{")
             .unwrap_err()
             .to_string()
-            .contains("expected JSON")
+            .contains("invalid JSON")
     );
 }
 

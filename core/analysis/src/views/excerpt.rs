@@ -218,15 +218,17 @@ fn note(proof: usize, shown: usize, related: usize, which: &str) -> String {
     let rest = match (proof, others) {
         (0, _) if shown == related => "All operations are shown".to_owned(),
         (0, _) => format!("The first {shown} of {related} operations are shown"),
-        (_, 0) => "Only the operations in the proof are shown".to_owned(),
+        (_, 0) => "Only the operations that prove the violation are shown".to_owned(),
         (_, _) if others == all => {
-            format!("All operations{which} are shown, with the proof highlighted")
+            format!(
+                "All operations{which} are shown, and those that prove the violation are highlighted"
+            )
         }
         (_, _) => format!(
-            "The proof is highlighted; the nearest {others} of {all} other operations{which} are dimmed"
+            "Operations that prove the violation are highlighted; the nearest {others} of {all} other operations{which} are dimmed"
         ),
     };
-    format!("{rest}. Events are in order, but time is not to scale.")
+    format!("{rest}. Events are drawn in order, but the time axis is not to scale.")
 }
 
 /// An operation in its lane; its label names the key where there are several.
@@ -394,7 +396,7 @@ mod tests {
         assert_eq!(found.last, Some(22));
         assert!(
             found.note.starts_with(
-                "The proof is highlighted; the nearest 7 of 20 other operations are dimmed."
+                "Operations that prove the violation are highlighted; the nearest 7 of 20 other operations are dimmed."
             ),
             "{}",
             found.note

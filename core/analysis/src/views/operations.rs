@@ -261,7 +261,7 @@ impl Viewer {
             total: total as u64,
             note: (inside.len() < total).then(|| {
                 let [shown, total] = [inside.len(), total].map(|n| Unit::Count.print(n as f64));
-                format!("Showing {shown} of {total} operations. Zoom in to see all of them.")
+                format!("Showing {shown} of {total} operations. Zoom in to see every operation.")
             }),
         }
     }

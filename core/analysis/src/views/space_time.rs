@@ -238,10 +238,10 @@ impl Viewer {
         let sampled = ((traced as usize) < all).then(|| {
             let [traced, all] = [print(traced as usize), print(all)];
             format!(
-                "The trace is sampled: it covers {traced} of {all} requests. The highlighted causes and effects omit untraced requests."
+                "The trace is sampled: it covers {traced} of {all} requests. Requests outside the sample are not highlighted as causes or effects."
             )
         });
-        let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see each one.";
+        let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
         let messages = part("messages", found.0, most.0, rest);
         let rest = "omitting request starts and completions first.";
         let events = part("events", found.1, most.1, rest);
@@ -407,9 +407,12 @@ impl Viewer {
         named.truncate(NAMED);
         match (named.is_empty(), more) {
             (true, _) => "No earlier message caused this event.".to_owned(),
-            (false, 0) => format!("Causal chain, most recent first: {}.", named.join("; ")),
+            (false, 0) => format!(
+                "Causal chain of this event, most recent first: {}.",
+                named.join("; ")
+            ),
             (false, _) => format!(
-                "Causal chain, most recent first: {}; and {more} earlier.",
+                "Causal chain of this event, most recent first: {}; and {more} earlier.",
                 named.join("; ")
             ),
         }

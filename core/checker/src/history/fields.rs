@@ -122,7 +122,10 @@ impl<'o> Fields<'o> {
     pub(super) fn set(&mut self, field: Field, form: Option<Form>) -> Result<(), Issue> {
         let slot = &mut self.found[field as usize];
         if slot.is_some() {
-            let problem = format!("expected unique fields, found {} twice", field.name());
+            let problem = format!(
+                "the field {} appears twice in this operation; remove one",
+                field.name()
+            );
             return Err(at_line(self.line, problem));
         }
         *slot = form;
@@ -138,7 +141,9 @@ impl<'o> Fields<'o> {
             let name = field.name();
             at_line(
                 self.line,
-                format!("expected the fields process, type and f, found no {name}"),
+                format!(
+                    "this operation has no field {name}; every operation needs process, type and f"
+                ),
             )
         })
     }
@@ -224,7 +229,7 @@ pub(super) fn without_value(line: u32, name: &str) -> Issue {
     at_line(
         line,
         format!(
-            "expected the returned value or nil, found a successful read without {name}; if another field holds the value, name it with --read-value"
+            "a successful read must return a value or nil, but this read completed without {name}; if another field holds the value, name it with --read-value"
         ),
     )
 }

@@ -66,7 +66,7 @@ pub(super) fn events<T>(
         Format::Json => json::entries(text, &PLAIN, of),
         Format::EdnMaps => edn_maps::entries(text, &PLAIN, of),
         Format::JepsenLog => Err(Issue::whole(
-            "expected JSON objects or EDN operation maps, found a jepsen.log; use history.edn or history.json",
+            "this workload cannot be checked from a jepsen.log; use history.edn or history.json",
         )),
     }
 }
@@ -79,7 +79,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
             Entry::Record(record) => (record.invocation.line, !events.is_empty()),
         };
         if is_mixed {
-            let problem = "expected either invocation and completion events or whole-operation records, found a mix of both";
+            let problem = "the history mixes two formats; use either separate invocation and completion events, or one record per operation";
             return Err(at_line(line, problem));
         }
         match entry {
@@ -103,7 +103,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
     }
     if events.is_empty() {
         return Err(Issue::whole(
-            "expected at least one invocation, found a history without operations",
+            "the history has no operations; it needs at least one invocation",
         ));
     }
     let keys = keys::place(&mut events, options.keys)?;
@@ -189,8 +189,5 @@ fn start(text: &str) -> (u32, &str) {
 
 fn not_text(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
     let before = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
-    at_line(
-        before.count() as u32,
-        "expected UTF-8 text, found invalid bytes",
-    )
+    at_line(before.count() as u32, "the history is not valid UTF-8 text")
 }

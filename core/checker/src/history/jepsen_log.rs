@@ -66,8 +66,7 @@ fn entry(
         return Ok(None);
     }
     if options.read_value.is_some() {
-        let problem =
-            "expected JSON objects or EDN maps, found a jepsen.log line, which has no named fields";
+        let problem = "--read-value needs a JSON or EDN history, because jepsen.log lines have no named fields";
         return Err(at_line(line, problem));
     }
     let mut reader = Reader::at_line(rest, line);

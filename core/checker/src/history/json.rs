@@ -181,7 +181,7 @@ struct Reader<'a> {
 impl<'a> Reader<'a> {
     fn form(&mut self, depth: u32) -> Result<Form, Issue> {
         if depth > DEEPEST {
-            let problem = format!("expected at most {DEEPEST} levels of nesting, found more");
+            let problem = format!("the JSON is nested more than {DEEPEST} levels deep");
             return Err(at_line(self.line, problem));
         }
         match self.next() {
@@ -266,10 +266,7 @@ fn number(line: u32, text: &str) -> Result<Form, Issue> {
     }
     let number = Decimal::parse(text).map(|number| Form::number(number.to_string()));
     number.ok_or_else(|| {
-        let problem = format!(
-            "expected a number with a smaller exponent, found {}",
-            shorten(text)
-        );
+        let problem = format!("the exponent of the number {} is too large", shorten(text));
         at_line(line, problem)
     })
 }
@@ -278,7 +275,7 @@ fn twice(line: u32, name: &Form) -> Issue {
     let name = shorten(&name.to_string());
     at_line(
         line,
-        format!("expected unique object keys, found {name} twice"),
+        format!("the key {name} appears twice in one JSON object; remove one"),
     )
 }
 

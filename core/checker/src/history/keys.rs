@@ -128,7 +128,7 @@ pub(super) fn of_records(line: u32, wanted: Keys) -> Result<Keys, Issue> {
         Keys::None => Ok(Keys::None),
         Keys::Tuples => Err(at_line(
             line,
-            "expected --keys field or --keys none, found a whole-operation record, whose key is a field of its input",
+            "--keys tuples does not apply to Porcupine-style records; use --keys field or --keys none",
         )),
     }
 }

@@ -46,7 +46,7 @@ fn each_index_once(events: &[HistoryEvent]) -> Result<(), Issue> {
         let (one, other) = (two[0].line.min(two[1].line), two[0].line.max(two[1].line));
         Err(at_line(
             other,
-            format!("expected unique indices, found index {index} again (first on line {one})"),
+            format!("index {index} is already used on line {one}; each event needs a unique index"),
         ))
     })
 }

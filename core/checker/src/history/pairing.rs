@@ -252,8 +252,6 @@ fn unmatched(event: &HistoryEvent, why: &str) -> Issue {
     let process = shorten(&event.process);
     at_line(
         event.line,
-        format!(
-            "expected a completion that matches an invocation, found a completion for process {process}, {why}"
-        ),
+        format!("no invocation matches this completion for process {process}, {why}"),
     )
 }

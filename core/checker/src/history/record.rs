@@ -70,8 +70,7 @@ impl Record {
         let completion = match returned {
             None => None,
             Some(_) if returned < called => {
-                let problem =
-                    "expected a return time at or after the call time, found an earlier time";
+                let problem = "this operation's return time is earlier than its call time";
                 return Err(at_line(line, problem));
             }
             Some(at) => output.completion(&invocation, at)?,
@@ -126,7 +125,7 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
     let Some(op) = input.get(&["op", "f", "operation", "function", "type", "kind"]) else {
         return Err(at_line(
             line,
-            format!("expected an op ({OPERATIONS}), found an input without op"),
+            format!("this record's input has no op field; set op to {OPERATIONS}"),
         ));
     };
     let found = match op {

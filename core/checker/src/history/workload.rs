@@ -155,7 +155,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
             Kind::Invoke => {
                 let overlaps = open.insert(event.process.clone(), steps.len()).is_some();
                 if overlaps && event.process == UNNAMED {
-                    let problem = "expected a process, because operations overlap, found none";
+                    let problem = "this operation overlaps another, so it needs a process field";
                     return Err(at_line(event.line, problem));
                 }
                 steps.push(Step::begun(event, turn));
@@ -168,7 +168,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         let Some(place) = open.remove(&event.process) else {
             let process = shorten(&event.process);
             let problem = format!(
-                "expected a completion that matches an invocation, found a completion for process {process}, which has no operation in flight"
+                "no invocation matches this completion for process {process}, which has no operation in flight"
             );
             return Err(at_line(event.line, problem));
         };

@@ -18,7 +18,7 @@ use super::{BREAKERS, Difference, Export, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
+        "This configuration is for Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
         "Each caller has a listener that routes to its callees by host name. Addresses and ports are placeholders.",
     ],
     differences: &[PROXY, EJECTION, OWN, BREAKERS],
@@ -29,7 +29,7 @@ pub(super) const PRODUCT: Product = Product {
 pub(super) const PROXY: &[Difference] = &[
     (
         |call| call.connections.is_some(),
-        "connections: no equivalent except for the pool size; connections are opened on demand",
+        "connections: no equivalent except for the pool size; Envoy opens connections on demand",
     ),
     (
         |call| call.fallback != Fallback::None,
@@ -41,7 +41,7 @@ pub(super) const PROXY: &[Difference] = &[
     ),
     (
         |call| call.cancel,
-        "cancel: abandoned requests are always reset",
+        "cancel: Envoy always resets abandoned requests",
     ),
     (
         |call| call.breaker.is_some() && call.eject.is_some(),
@@ -61,7 +61,7 @@ pub(super) const PROXY: &[Difference] = &[
     ),
     (
         |call| call.balance == Balance::LeastOutstanding,
-        "balance: picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
+        "balance: Envoy picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
     ),
     (
         |call| call.balance == Balance::Nearest,
@@ -77,11 +77,11 @@ pub(super) const PROXY: &[Difference] = &[
     ),
     (
         |call| call.retry.host == RetryHost::Same,
-        "retry.host: no equivalent for same; the load balancer picks again",
+        "retry.host: Envoy cannot retry on the same instance; the load balancer picks an instance for each attempt",
     ),
     (
         |call| call.retry.host == RetryHost::Untried,
-        "retry.host: retries avoid the instances already tried, but continue when none is left",
+        "retry.host: Envoy avoids instances that were already tried, but reuses them when no other is left",
     ),
     (
         queues,
@@ -89,7 +89,7 @@ pub(super) const PROXY: &[Difference] = &[
     ),
     (
         |call| backs_off(call) && call.retry.jitter != Jitter::Full,
-        "retry.jitter: always full jitter, a random delay between zero and the backoff",
+        "retry.jitter: Envoy always uses full jitter, a random delay between zero and the backoff",
     ),
     (
         |call| call.retry.budget.is_some(),
@@ -132,7 +132,7 @@ fn retries_on(call: &Call, failed: Failed) -> bool {
 const OWN: &[Difference] = &[
     (
         has_two_panic_thresholds,
-        "health_check.panic: health checks and outlier detection share one panic threshold; that of outlier detection is exported",
+        "health_check.panic: health checks and outlier detection share one panic threshold; the outlier detection threshold is exported",
     ),
     (
         |call| backs_off(call) && call.retry.factor != 2.0 && call.retry.factor != 1.0,

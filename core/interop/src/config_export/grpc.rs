@@ -13,8 +13,8 @@ use super::{Difference, Export, INSIDE, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: None,
     about: &[
-        "gRPC service configs, one per channel, keyed by call name. Retries follow gRFC A6; checked with gRPC 1.86.",
-        "To extract a single config: jq '.\"shop->db\"'",
+        "This file has one gRPC service config per channel, keyed by call name. Retries follow the gRPC retry design (gRFC A6) and were tested with gRPC 1.86.",
+        "To extract the service config of one call, run: jq '.\"shop->db\"'",
     ],
     differences: &[DIFFERENCES, INSIDE],
     write,
@@ -52,7 +52,7 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| call.balance == Balance::LeastOutstanding,
-        "balance: picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
+        "balance: gRPC picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
     ),
     (
         |call| call.propagate,

@@ -22,8 +22,8 @@ use super::{BREAKERS, Difference, Export, Product};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For Istio 1.27 and later (networking.istio.io/v1). Omitted settings use Istio's defaults.",
-        "Workloads are selected by the `app` label; hosts are services in the same namespace.",
+        "This configuration is for Istio 1.27 and later (networking.istio.io/v1). Omitted settings use Istio's defaults.",
+        "The resources select workloads by their `app` label, and assume that all services are in the same namespace.",
     ],
     differences: &[PROXY, EJECTION, OWN, BREAKERS],
     write,

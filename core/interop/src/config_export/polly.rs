@@ -14,8 +14,8 @@ use super::{BREAKERS, Difference, Export, INSIDE, LIBRARIES, Product, TIED};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("//"),
     about: &[
-        "Written for Polly 8.7. Requires the packages Polly.Core and Polly.RateLimiting.",
-        "Usage: await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), creating a new request for each attempt.",
+        "This code is for Polly 8.7. Install the NuGet packages Polly.Core and Polly.RateLimiting to compile it.",
+        "Run a call with await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), and create a new request for each attempt.",
     ],
     differences: &[DIFFERENCES, BREAKERS, INSIDE, LIBRARIES],
     write,
@@ -315,7 +315,11 @@ fn breaker(call: &Call) -> Option<String> {
         .with("BreakDuration", time(own.open), "breaker.open");
     let options = match &own.rate {
         None => options
-            .with("FailureRatio", 1, "every call must fail")
+            .with(
+                "FailureRatio",
+                1,
+                "the breaker opens only if every call in the window fails",
+            )
             .with("MinimumThroughput", own.failures.max(2), "breaker.failures"),
         Some(rate) => options
             .with("FailureRatio", rate.failures.0, "breaker.rate.failures")

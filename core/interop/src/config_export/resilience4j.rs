@@ -15,8 +15,8 @@ use super::{Difference, Export, INSIDE, LIBRARIES, Product};
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
-        "For resilience4j 2.4 with Spring Boot (application.yaml). Omitted settings use the resilience4j defaults.",
-        "Refer to an instance by name in an annotation: @Retry(name = \"shop-to-db\").",
+        "This application.yaml is for resilience4j 2.4 with Spring Boot. Omitted settings use the resilience4j defaults.",
+        "To apply a policy, name its resilience4j instance in an annotation, such as @Retry(name = \"shop-to-db\").",
     ],
     differences: &[DIFFERENCES, INSIDE, LIBRARIES],
     write,
@@ -228,7 +228,11 @@ fn in_a_row(failures: u32) -> Map {
         .with("slidingWindowType", "COUNT_BASED")
         .because("slidingWindowSize", failures, "breaker.failures")
         .because("minimumNumberOfCalls", failures, "breaker.failures")
-        .because("failureRateThreshold", 100, "every call must fail")
+        .because(
+            "failureRateThreshold",
+            100,
+            "the breaker opens only if every call in the window fails",
+        )
 }
 
 fn retry(call: &Call) -> Map {

@@ -91,7 +91,7 @@ pub(super) fn read(
     match &options.method {
         Some(wanted) if found.is_empty() && !offered.is_empty() => {
             let wanted = shorten(wanted);
-            let problem = format!("expected a method of the service config, found \"{wanted}\"");
+            let problem = format!("the gRPC service config has no method \"{wanted}\"");
             Err(Refusal::ambiguous(problem, "method", offered))
         }
         _ => Ok(found),
@@ -187,7 +187,7 @@ impl Channel {
         } else if names.is_empty() {
             entry.note(
                 "name",
-                "expected at least one name; gRPC skips this entry. Use [{}] for every method",
+                "gRPC skips this entry because it names no method; use [{}] to match every method",
             );
         }
         let call = method_policy(&mut entry);
@@ -232,7 +232,10 @@ impl Channel {
                 _ => None,
             };
             if get(settings, "choiceCount").is_some_and(|count| *count != 2) {
-                config.note("choiceCount", "not modelled; two instances are compared");
+                config.note(
+                    "choiceCount",
+                    "not modelled; the simulated load balancer always compares two instances",
+                );
             }
             if self.balance.is_some() {
                 return;
@@ -321,7 +324,12 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut Found) {
             let problem = format!("found {attempts}, but the simulation sends at most 2 attempts");
             policy.note("maxAttempts", &problem);
         }
-        _ => return policy.note("maxAttempts", "expected at least 2; hedging is left out"),
+        _ => {
+            return policy.note(
+                "maxAttempts",
+                "hedging is left out, because it needs at least 2 attempts",
+            );
+        }
     }
     call.set("hedge.after", Some(delay.max(MIN_DELAY)));
     call.set("hedge.budget", Some(Share(1.0)));

@@ -35,13 +35,13 @@ impl Import {
             policies["deadline"] = policies["timeout"].take();
             remove(&mut policies, "timeout");
             let product = format.name();
-            notes.push(format!("The call has retries, so the {product} timeout sets deadline, which covers all attempts."));
+            notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
         }
         // The pool's size already limits concurrency.
         if existing.connections.is_some() {
             if let Some(permits) = policies["bulkhead"].get("permits") {
                 policies["connections"] = json!({ "size": permits });
-                let note = "The call has a connection pool, so bulkhead.permits sets connections.size and the bulkhead's queue is left out.";
+                let note = "The call has a connection pool, so the imported concurrency limit sets the pool size (connections.size), and the bulkhead's queue is left out.";
                 notes.push(note.to_owned());
             }
             remove(&mut policies, "bulkhead");
@@ -57,7 +57,10 @@ impl Import {
         let mut kept = unchanged("", &before, &set);
         kept.retain(|path| is_configured(existing, &before, path));
         if !kept.is_empty() {
-            notes.push(format!("Kept from the scenario: {}.", kept.join(", ")));
+            notes.push(format!(
+                "These settings keep their values from the scenario: {}.",
+                kept.join(", ")
+            ));
         }
         Ok(Merge { settings, notes })
     }

@@ -106,7 +106,7 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
     if policies.is_empty() {
         let cause = notes.first().map(|note| format!("; {note}"));
         let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
-        let problem = format!("expected {name} configuration, found no policies in {start}{cause}");
+        let problem = format!("found no policies for {name} in {start}{cause}");
         return Err(problem.into());
     }
     Ok(Import { policies, notes })
@@ -145,7 +145,7 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
         }
         _ => "settings of several products".to_owned(),
     };
-    let problem = format!("expected the configuration of one product, found {found}");
+    let problem = format!("cannot tell which product this configuration is for: found {found}");
     let values = matches.iter().map(|(name, _)| (*name).to_owned());
     Err(Refusal::ambiguous(problem, "as", values.collect()))
 }
@@ -217,7 +217,7 @@ impl Import {
         let policies = names::for_call(&self.policies, call).map_err(|refusal| {
             let names = refusal.choice.iter().flat_map(|choice| &choice.values);
             let names = listed(names.map(String::as_str));
-            format!("expected one policy for {call}, found policies for {names}")
+            format!("cannot tell which policy applies to {call}; the configuration has policies for {names}")
         })?;
         let parts = policies.as_object().into_iter().flatten();
         let setting = |(part, value)| (format!("calls.{call}.{part}"), typed(value));

@@ -18,7 +18,7 @@ const MAX_POLICIES: usize = 10_000;
 pub(super) fn check_count(count: usize) -> Result<(), Refusal> {
     if count > MAX_POLICIES {
         let problem = format!(
-            "expected at most {MAX_POLICIES} routes, clusters or methods, found more; import a part of the file"
+            "the configuration is too large: at most {MAX_POLICIES} routes, clusters or methods are allowed; import a part of the file"
         );
         return Err(problem.into());
     }
@@ -106,7 +106,7 @@ pub(super) fn select(
     };
     if !found.keys().any(|name| is_selected(name)) {
         let route = shorten(route);
-        let problem = format!("expected a name from the configuration, found \"{route}\"");
+        let problem = format!("the configuration has no route or policy named \"{route}\"");
         if found.keys().all(String::is_empty) {
             return Err(format!("{problem}; its only policy has no name, so omit --route").into());
         }
@@ -147,7 +147,7 @@ pub(super) fn for_call<'a>(
     }
     let names: Vec<_> = candidates.iter().map(|(name, _)| (*name).clone()).collect();
     let (call, count) = (shorten(call), names.len());
-    let problem = format!("expected one policy for {call}, found {count}");
+    let problem = format!("{count} policies in the configuration could apply to {call}");
     // Only gRPC methods have names that start with a slash.
     let is_grpc = names.iter().all(|name| name.starts_with('/'));
     let option = if is_grpc { "method" } else { "route" };

@@ -47,10 +47,12 @@ pub fn scenario_json(text: &str) -> Result<String, Refusal> {
                 return Ok(json);
             }
             let found = json.len();
-            format!("expected a scenario of at most {LONGEST} bytes as JSON, found {found}")
+            format!(
+                "the scenario is too large: its JSON has {found} bytes, and the limit is {LONGEST}"
+            )
         }
         [_, second, ..] => format!(
-            "expected one YAML document, found a second at {}",
+            "a scenario must be a single YAML document, but a second document starts at {}",
             second.position
         ),
         _ => format!(
@@ -159,7 +161,7 @@ faults:
                 YAML,
                 "---\n",
                 "---\nv: 1",
-                "found a second at line 16, column 1",
+                "a second document starts at line 16, column 1",
             ),
             (YAML, YAML, "hello", "expected a scenario in JSON or YAML"),
             (JSON, "\"nodes\"", "\"knots\"", "(line 2, column 24)"),

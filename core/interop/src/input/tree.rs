@@ -230,14 +230,14 @@ impl Builder {
     fn alias(&mut self, anchor: usize, position: Position) -> Result<(), String> {
         let Some(node) = self.anchors.get(&anchor).cloned() else {
             return Err(format!(
-                "expected an alias outside its own anchor, found a recursive alias at {position}"
+                "the YAML alias at {position} is recursive: it refers to the anchor that contains it"
             ));
         };
         self.check_depth(node.size.depth, position)?;
         self.aliased.add(node.size);
         if self.aliased.values > MAX_ALIASED_VALUES || self.aliased.bytes > MAX_ALIASED_BYTES {
             return Err(format!(
-                "expected aliases that expand to at most {MAX_ALIASED_VALUES} values and {MAX_ALIASED_BYTES} bytes, found more at {position}"
+                "the YAML aliases expand too much at {position}: they may produce at most {MAX_ALIASED_VALUES} values and {MAX_ALIASED_BYTES} bytes"
             ));
         }
         self.add(Node { position, ..node }, 0);
@@ -287,7 +287,7 @@ impl Builder {
 }
 
 pub(super) fn too_deep() -> String {
-    format!("nesting is too deep: expected at most {MAX_DEPTH} levels, found more")
+    format!("nesting is too deep: at most {MAX_DEPTH} levels are allowed")
 }
 
 /// The entries of a map. Its own keys override merged keys (`<<`), and an earlier merged map overrides a later one.
@@ -297,7 +297,7 @@ fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
         let (position, value) = (pair[0].position, &pair[1]);
         let Content::Scalar(key, is_plain) = &*pair[0].content else {
             return Err(format!(
-                "expected a key, found a list or a map at {position}; render a template before reading it"
+                "a list or a map is used as a key at {position}; if the file is a template, render it first"
             ));
         };
         if *is_plain && key == "<<" {
@@ -320,7 +320,7 @@ fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
     for map in merged {
         let Content::Map(inherited) = &*map.content else {
             return Err(format!(
-                "expected a map to merge (<<), found another value at {}",
+                "the YAML merge key (<<) needs a map, but the value at {} is not a map",
                 map.position
             ));
         };

@@ -19,7 +19,7 @@ const MAX_POINTS: usize = 30;
 const USUAL: [f64; 6] = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];
 
 /// The note on load generators with a closed loop.
-pub(super) const COORDINATED_OMISSION: &str = "Unless it is run at a fixed rate, this tool waits for each response before it sends the next request, so it under-reports tail latency (coordinated omission).";
+pub(super) const COORDINATED_OMISSION: &str = "Unless it runs at a fixed rate, this load generator waits for each response before its next request, so it under-reports tail latency (coordinated omission).";
 
 /// The result of a reader.
 pub(super) struct Extracted {
@@ -98,13 +98,14 @@ impl Extracted {
             let [(low, before), (high, after)] = [pair[0], pair[1]];
             let (low, high) = (percent(low), percent(high));
             if low == high {
-                return Err(
-                    format!("expected one latency at {low}%, found {before} and {after}").into(),
-                );
+                return Err(format!(
+                    "the {low}% percentile has two different latencies, {before} and {after}"
+                )
+                .into());
             }
             if before > after {
                 return Err(format!(
-                    "expected latencies that do not decrease as the percentile rises, found {after} at {high}% after {before} at {low}%"
+                    "latency must not decrease as the percentile rises, but it is {before} at {low}% and {after} at {high}%"
                 )
                 .into());
             }
@@ -130,7 +131,7 @@ impl Extracted {
         }
         let median = self.points.iter().find(|point| point.0 >= 0.5);
         if median.is_some_and(|point| point.1 < span) {
-            let note = "Most values are below 1. If they are seconds, add --unit 1s.";
+            let note = "Most latencies in the input are below 1. If the latencies are in seconds, add --unit 1s.";
             self.notes.push(note.to_owned());
         }
         format!("unit {span} (assumed; change it with --unit)")
@@ -159,13 +160,13 @@ fn missing_ends(points: &[Point]) -> Vec<String> {
     let mut notes = Vec::new();
     if first.0 > 0.0 {
         notes.push(format!(
-            "The data has no minimum, so half of {} is assumed.",
+            "The data has no minimum latency, so the minimum is set to half of the lowest reported latency, {}.",
             first.1
         ));
     }
     if last.0 < 1.0 {
         notes.push(format!(
-            "The data ends at {:.4} %, so the tail latency beyond that percentile is an estimate.",
+            "The highest percentile in the data is {:.4} %, so the tail latency beyond it is extrapolated.",
             last.0 * 100.0
         ));
     }

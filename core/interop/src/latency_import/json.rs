@@ -215,7 +215,7 @@ fn other_summary(all: &[Series], request: &Request<'_>) -> Result<Extracted, Ref
         && !is_usual(&series.name)
         && ![UNNAMED, "percentiles"].contains(&series.name.as_str())
     {
-        let problem = "expected percentiles that are named as a latency, found others".to_owned();
+        let problem = "cannot tell which percentiles in the JSON are latencies".to_owned();
         return Err(Refusal::ambiguous(
             problem,
             "series",

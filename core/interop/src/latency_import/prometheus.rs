@@ -146,12 +146,12 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
         {
             let name = shorten(name);
             let problem = format!(
-                "expected a unit in the name {name}, found none, and values too high for seconds"
+                "the metric name {name} has no unit, and its values are too high to be seconds"
             );
             return Err(ambiguous_unit(problem));
         }
         notes.push(
-            "The metric's name has no unit, so seconds are assumed; change it with --unit."
+            "The metric name has no unit, so seconds are assumed; use --unit to set another unit."
                 .to_owned(),
         );
         stated = Some(SECOND);
@@ -239,12 +239,12 @@ impl<'a> Scrape<'a> {
         }
         if bounds.len() > MAX_BUCKETS {
             return Err(format!(
-                "expected at most {MAX_BUCKETS} buckets in a series, found more"
+                "a series has more than {MAX_BUCKETS} histogram buckets"
             ));
         }
         if self.series > MAX_SERIES || self.bytes > MAX_KEPT_BYTES {
             return Err(format!(
-                "expected at most {MAX_SERIES} series and {MAX_KEPT_BYTES} bytes of histograms and summaries, found more; narrow them with --series"
+                "the histograms and summaries exceed the limit of {MAX_SERIES} series or {MAX_KEPT_BYTES} bytes; select fewer with --series"
             ));
         }
         Ok(())
@@ -261,7 +261,7 @@ impl<'a> Scrape<'a> {
         if all.is_empty() {
             return Err(match request.series.filter(|_| self.families.is_empty()) {
                 Some(wanted) => missing("series", wanted, self.others.clone()),
-                None => "expected a Prometheus histogram or summary with observations, found none"
+                None => "the input has no Prometheus histogram or summary with any observations"
                     .to_owned()
                     .into(),
             });
@@ -310,7 +310,7 @@ fn summary(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refu
     let Some((_, bounds)) = only(observed.clone()) else {
         let count = observed.clone().count();
         let problem = format!(
-            "expected one series of a summary, found {count}, whose quantiles cannot be added up"
+            "the Prometheus summary has {count} series, and quantiles of different series cannot be combined"
         );
         return Err(choose_labels(
             problem,
@@ -337,7 +337,7 @@ fn histogram(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Re
         let series = || shorten(&format!("{name}{labels}"));
         if !bounds.contains_key(&f64::INFINITY.to_bits()) {
             return Err(format!(
-                "expected a bucket le=\"+Inf\" with the total count in {}, found none",
+                "the histogram {} has no le=\"+Inf\" bucket, which gives the total count",
                 series()
             )
             .into());
@@ -346,14 +346,13 @@ fn histogram(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Re
             || !bounds.values().all(|count| Value::plain(*count).is_some())
         {
             return Err(format!(
-                "expected cumulative bucket counts in {}, found counts that fall or are invalid",
+                "the bucket counts of the histogram {} are invalid or decreasing; Prometheus bucket counts must be cumulative",
                 series()
             )
             .into());
         }
         if !sums.is_empty() && !sums.keys().eq(bounds.keys()) {
-            let problem =
-                "expected the same buckets in all series of a histogram, found different ones";
+            let problem = "the series of this histogram cannot be combined, because their bucket boundaries differ";
             return Err(choose_labels(problem.to_owned(), name, all.keys()));
         }
         for (bound, count) in bounds {

@@ -100,7 +100,7 @@ impl Tool {
         let mut all = (self.parse)(&lines.collect::<Vec<_>>());
         all.retain(Series::has_percentiles);
         if all.is_empty() && self.format == WRK {
-            let problem = "expected a latency distribution in a wrk report, found none; run wrk with --latency";
+            let problem = "the wrk report has no latency distribution; run wrk with --latency";
             return Err(problem.to_owned().into());
         }
         let is_usual = |name: &str| {

@@ -46,7 +46,7 @@ impl<'a> Request<'a> {
 
     pub(super) fn check(&self) -> Result<(), String> {
         if self.unit == Some(Span::ZERO) {
-            return Err("expected a --unit above zero, found 0s".to_owned());
+            return Err("--unit must be greater than zero".to_owned());
         }
         Ok(())
     }
@@ -93,7 +93,7 @@ fn forbid(option: &str, value: Option<&str>, format: &str) -> Result<(), String>
     value.map_or(Ok(()), |value| {
         let value = shorten(value);
         Err(format!(
-            "expected no --{option} for {format}, found \"{value}\""
+            "--{option} does not apply to {format}; remove --{option} \"{value}\""
         ))
     })
 }

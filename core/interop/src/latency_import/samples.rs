@@ -75,7 +75,7 @@ impl Samples {
         let first = first.unwrap_or_default();
         if used < 2 || skipped > used {
             return Err(format!(
-                "expected at least two latencies, and a latency in most rows, found {} with a latency and {skipped} without{first}",
+                "too few rows contain a latency: found {} with a latency and {skipped} without{first}; at least two rows, and at least half of all rows, need one",
                 counted(used, "row")
             )
             .into());

@@ -55,7 +55,10 @@ impl<'a> Input<'a> {
         if self.is_complete {
             return Ok(&self.head);
         }
-        Err(format!("expected at most {MAX_BYTES} bytes in {format}, found more").into())
+        Err(
+            format!("the input is too large: at most {MAX_BYTES} bytes are allowed for {format}")
+                .into(),
+        )
     }
 
     /// All bytes from the start.
@@ -86,7 +89,7 @@ impl<'a> Input<'a> {
 }
 
 pub(super) fn too_long(line: u64) -> Refusal {
-    format!("line {line}: expected at most {MAX_BYTES} bytes in a line, found more").into()
+    format!("line {line}: the line is too long: at most {MAX_BYTES} bytes are allowed").into()
 }
 
 pub(super) fn unreadable(error: &io::Error) -> Refusal {

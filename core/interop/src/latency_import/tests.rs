@@ -194,7 +194,7 @@ fn options_are_honoured_refused_or_reported() {
     assert!(
         refusal("p50=1ms p99=2ms", "column=a")
             .problem
-            .contains("no --column")
+            .contains("--column does not apply")
     );
     let notes = reading("1ms\n2ms", "unit=1s").measured.notes;
     assert!(notes[0].contains("--unit is ignored"), "{notes:?}");
@@ -227,9 +227,9 @@ fn unknown_and_malformed_files_are_refused() {
             "expected",
         ),
         ("p50=20ms", "at least two percentiles"),
-        ("p50=20ms p99=10ms", "do not decrease"),
+        ("p50=20ms p99=10ms", "must not decrease"),
         ("10ms p50, 20ms p90, 30ms p99", "after p99"),
-        ("bytes\n100\n200", "names a column"),
+        ("bytes\n100\n200", "no column header identifies"),
         ("latency\n950\n1.200\n3.400", "thousands separator"),
         ("latency,count\n10,5\n20,900", "histogram"),
         ("latency\n\"1,200\"\n\"3,400\"", "thousands separator"),

@@ -42,7 +42,7 @@ pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, I
     let is_violated = run.summary.violated().any(|name| name == "linearizable");
     if let Some(why) = run.summary.truncated.as_ref().filter(|_| !is_violated) {
         return Err(Issue::whole(format!(
-            "expected a complete run, found a truncated one, whose history could pass a check that the whole run fails. {why}"
+            "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {why}"
         )));
     }
     let lines = events(calls.iter()).iter().map(line).collect::<Vec<_>>();

@@ -47,7 +47,9 @@ fn errors(state: &State, embed: &Embed) -> Html {
     let mut lines: Vec<_> = state.issues.0.iter().map(ToString::to_string).collect();
     if !lines.is_empty() {
         let heading = match state.summary {
-            Some(_) => "These settings are invalid. The results are from the last valid run.",
+            Some(_) => {
+                "The current settings are invalid. The results shown are from the last run with valid settings."
+            }
             None => "This scenario is invalid.",
         };
         lines.insert(0, heading.to_owned());

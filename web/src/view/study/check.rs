@@ -69,10 +69,9 @@ fn table(answers: &[Vec<Answers>]) -> Html {
     let both = answers.len() == 2;
     let runs = b.len();
     let says = if both {
-        "Means with 95 % confidence intervals. A and B run on the same seeds. A difference is grey if its confidence interval includes zero, \
-         which means that it is not statistically significant."
+        "Values are means with 95 % confidence intervals. Designs A and B run on the same seeds. A grey difference is not statistically significant: its confidence interval includes zero."
     } else {
-        "Means with 95 % confidence intervals. To measure the effect of a change, pin a run as baseline A first."
+        "Values are means with 95 % confidence intervals. To measure the effect of a change, first pin a run as baseline A."
     };
     html! {
         <>

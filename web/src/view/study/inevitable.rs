@@ -40,8 +40,7 @@ pub(super) fn Inevitable(props: &StudyCardProps) -> Html {
         <div ref={place}>
             { choice("Failed check", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
             <p class="hint">
-                { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure is \
-                   inevitable from the first branch point at which every continuation fails." }
+                { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure becomes inevitable at the earliest branch point from which the run fails with every seed." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
@@ -94,7 +93,7 @@ fn Chances(props: &ChancesProps) -> Html {
                     { scene::draw(&chart::sweep(&chances, width, HEIGHT), Vec::new()) }
                 }
             </div>
-            <p class="hint">{ "Select a point to open the log at that time." }</p>
+            <p class="hint">{ "Select a point on the chart to open the log at that point's time." }</p>
         </>
     }
 }

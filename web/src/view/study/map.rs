@@ -39,7 +39,7 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
     let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
     let place = use_in_sight(study.number, first.is_some());
     let Some(pairs) = pairs else {
-        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different sliders." }</p> };
+        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters, each with a slider." }</p> };
     };
     let metric = first.and_then(|first| metric(first, chosen.as_deref()));
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
@@ -120,7 +120,7 @@ fn Field(props: &FieldProps) -> Html {
             if !missed.is_empty() {
                 <p class="tips">{ format!("Crossed-out cells fail an SLO: {missed}.") }</p>
             }
-            <p class="hint">{ format!("Each cell is the mean of {SEEDS} seeds. Select a cell to set both controls to its values.") }</p>
+            <p class="hint">{ format!("Each cell shows the mean of {SEEDS} runs with different seeds. Select a cell to apply its two parameter values to the scenario.") }</p>
         </>
     }
 }

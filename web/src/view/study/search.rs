@@ -25,16 +25,14 @@ pub(super) fn Search(props: &StudyCardProps) -> Html {
     html! {
         <div ref={place}>
             <p class="hint">
-                { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, \
-                   clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When a run fails a check that \
-                   passes in the current run, the search shrinks the failing run to a minimal failing scenario." }
+                { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the faults break a check that normally passes, the search shrinks them to a minimal failing scenario." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
             if let Some(finding) = finding {
                 { found(props, finding) }
             } else {
-                { notes("Faults searched (the result does not cover other faults)", &trials.report.space) }
+                { notes("Fault space searched (other faults were not tested)", &trials.report.space) }
             }
             if let Some(link) = links.last() {
                 <Snippet name="CLI command" text={format!("netsplit search {}", quoted(link))} />
@@ -58,8 +56,8 @@ pub(super) fn notes(heading: &str, lines: &[String]) -> Html {
 fn found(props: &StudyCardProps, finding: &Found) -> Html {
     let faults = &finding.faults;
     let takes = match faults.len() {
-        0 => "The failure occurs without any added fault.",
-        1 => "One added fault triggers the failure:",
+        0 => "The failure occurs without any injected fault.",
+        1 => "One injected fault triggers the failure:",
         _ => "These injected faults trigger the failure:",
     };
     let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());

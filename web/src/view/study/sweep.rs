@@ -183,7 +183,7 @@ fn refusals(swept: &state::Sweep, samples: &Samples) -> Html {
     let refused = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
     html! {
         { for refused.map(|(value, says)| html! {
-            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept control is {value}. {says}") }</p>
+            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept parameter is set to {value}. {says}") }</p>
         }) }
     }
 }
@@ -194,7 +194,7 @@ pub(super) fn truncations(samples: &Samples) -> Html {
     html! {
         if count > 0 {
             <p class="refused" role="alert">
-                { format!("Some results are inconclusive because runs reached the browser's limits (truncated runs: {count}). Shorten the run or use the CLI.") }
+                { format!("Some results are inconclusive because runs were truncated at the browser's resource limits (truncated runs: {count}). Shorten the scenario's duration, or run the sweep with `netsplit sweep`.") }
             </p>
         }
     }
@@ -274,7 +274,7 @@ fn Course(props: &CourseProps) -> Html {
             { for props.limits.iter().map(|limit| html! {
                 <p key={limit.want.clone()} class="tips">{ limit.says(values, &props.means) }</p>
             }) }
-            <p class="hint">{ format!("Each point is the mean of {} seeds, with its 95 % confidence interval. Select a point to set the control to that value.", props.seeds) }</p>
+            <p class="hint">{ format!("Each point shows the mean of {} runs with different seeds, and its 95 % confidence interval. Select a point to apply its parameter value to the scenario.", props.seeds) }</p>
         </>
     }
 }

@@ -167,7 +167,7 @@ impl Confirmation {
     /// The evidence in two sentences.
     pub fn says(&self) -> String {
         format!(
-            "It passed on {} of {} fresh seeds. With {:.0} % confidence, at least {} % of its runs pass.",
+            "The design passed on {} of {} fresh seeds. With {:.0} % confidence, the design passes at least {} % of all runs.",
             self.passed,
             self.runs,
             self.confidence * 100.0,

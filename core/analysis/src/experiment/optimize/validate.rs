@@ -45,7 +45,7 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
         .any(|metric| Some(metric.id) == base && metric.better == Better::Higher)
     {
         return Err(Issue::whole(format!(
-            "expected a metric for which lower is better, found \"{id}\"; require it in `objectives` instead"
+            "cannot minimize \"{id}\", because lower values of this metric are not better; set a bound on it in `objectives` instead"
         )));
     }
     Ok(())
@@ -129,7 +129,7 @@ fn has_prices(document: &Document, space: &Space) -> Result<(), Issue> {
         return Ok(());
     }
     Err(Issue::whole(
-        "expected a cost to minimize, found that every design is free; set a `price` on the nodes that you vary",
+        "there is no cost to minimize, because every design is free; set a `price` on the nodes that you vary",
     ))
 }
 

@@ -63,21 +63,23 @@ impl Coverage {
         let count = match self.faults {
             (_, 0) => {
                 return vec![format!(
-                    "Runs of {duration} on different seeds, without injected faults."
+                    "Each run simulates {duration} with a different seed and no injected faults."
                 )];
             }
             (min, max) if min == max => max.to_string(),
             (min, max) => format!("{min} to {max}"),
         };
         let mut lines = vec![
-            format!("Runs of {duration} on different seeds. Random faults per run: {count}."),
+            format!(
+                "Each run simulates {duration} with a different seed. Random faults injected per run: {count}."
+            ),
             format!("Fault kinds: {}.", self.kinds.join(", ")),
             format!(
-                "Fault targets: individual instances of {}.",
+                "Faults are injected into individual instances of {}.",
                 listed(&self.nodes)
             ),
             format!(
-                "Temporary faults last {} to {}.",
+                "Each temporary fault lasts between {} and {}.",
                 time(self.lengths.0),
                 time(self.lengths.1)
             ),
@@ -95,12 +97,12 @@ impl Coverage {
             all.iter().map(named).collect()
         };
         add(
-            "Timeouts shorter than the longest fault",
+            "Timeouts tested (shorter than the longest injected fault)",
             &times(&self.timeouts),
             None,
         );
         add(
-            "Timeouts too long to test in this run",
+            "Timeouts not tested (longer than any injected fault)",
             &times(&self.timeouts_not_reached),
             None,
         );
@@ -116,7 +118,7 @@ impl Coverage {
             Some("not tried, because no node has a second replica"),
         );
         add(
-            "Checked only in runs with time to recover after the faults",
+            "Checks that apply only to runs with time to recover after the last fault",
             &self.after_recovery,
             None,
         );

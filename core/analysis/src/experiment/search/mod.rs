@@ -110,7 +110,7 @@ impl Search {
         };
         let space = Space::new(&link.document, &*link.document.scenario()?, &plan);
         if space.is_empty() && bounds.faults.0 > 0 {
-            let problem = "expected 0 faults, because this scenario has no target for a fault";
+            let problem = "this scenario has nothing to inject a fault into; set the number of faults to 0 to vary only the seed";
             return Err(Issue::whole(problem).into());
         }
         let spared = link

@@ -106,7 +106,7 @@ pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
             let problem = format!(
                 "retry amplification: this call makes {own} attempts and downstream calls also retry, so one request can become {own} x {below} = {all} attempts at {end}"
             );
-            let remedy = "Retry only in the layer closest to the failure";
+            let remedy = "Retry only in the layer closest to the failing dependency";
             finding(call, problem, remedy, &[("retry.attempts", json!(1))], trouble("slow", end))
         })
     })

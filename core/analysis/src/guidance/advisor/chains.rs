@@ -115,7 +115,7 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
             problem: format!(
                 "{caller} calls {all} synchronously before it responds: the latencies add up, and any failed call fails the request"
             ),
-            remedy: format!("Publish an event for {all} to consume asynchronously"),
+            remedy: format!("Publish an event instead, and let {all} consume it asynchronously"),
             fix: publish(system, handler, &told),
             milder: Vec::new(),
             trouble: trouble("crash", last),

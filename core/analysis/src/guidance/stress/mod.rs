@@ -178,14 +178,14 @@ fn baseline(
     let (mut calm, removed) = experiments::calm(document)?;
     let measure = |calm: &Document| {
         crate::experiment::plan(calm)?;
-        let problem = "expected a run that ends within its limits, found a truncated one; shorten the duration or lower the request rate";
+        let problem = "the stress test cannot start because the baseline run was truncated; shorten the duration or lower the request rate";
         let sample = run(calm, simulator).filter(|sample| !sample.is_truncated());
         sample.ok_or_else(|| Issues::from(Issue::whole(problem.to_owned())))
     };
     let (mut sample, mut notes) = (measure(&calm)?, Vec::new());
     if removed > 0 {
         notes.push(format!(
-            "The experiments run without the scenario's own {}.",
+            "The stress test ignores the {} defined in the scenario.",
             counted(removed, "fault")
         ));
     }
@@ -198,7 +198,7 @@ fn baseline(
             format!("p99 <= {limit}ms"),
         ];
         notes.push(format!(
-            "The scenario has no SLOs, so these are assumed: {}.",
+            "The scenario has no SLOs, so the stress test uses these defaults: {}.",
             wants.join(", ")
         ));
         calm.set(
@@ -299,7 +299,7 @@ impl Finding {
             broken,
             harm: lost.max(0.0) + LOST * doublings,
             evidence: vec![format!(
-                "Availability goes from {}, and p99 from {}.",
+                "Availability changes from {}, and p99 latency from {}.",
                 change(Unit::Share, available),
                 change(Unit::Seconds, p99)
             )],
@@ -364,12 +364,12 @@ impl Finding {
             })
         {
             self.evidence.push(format!(
-                "The CPU time of {name} is assumed, so its real capacity is unknown."
+                "The CPU time per request of {name} was assumed, not measured, so the real capacity of this node is unknown."
             ));
         } else if !is_cpu && is_assumed(sample, |path| path == format!("nodes.{name}.concurrency"))
         {
             self.evidence.push(format!(
-                "The thread count of {name} is assumed, so its real capacity is unknown."
+                "The thread count of {name} was assumed, not measured, so the real capacity of this node is unknown."
             ));
         }
     }

@@ -69,7 +69,7 @@ fn the_bottleneck_is_found_just_above_its_capacity() {
             found
                 .evidence
                 .iter()
-                .any(|sentence| sentence.contains("is assumed"))
+                .any(|sentence| sentence.contains("was assumed"))
         );
     });
 }

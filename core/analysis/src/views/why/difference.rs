@@ -134,11 +134,11 @@ impl Viewer {
         let [all, part] = [longer, means.more()].map(|seconds| Unit::Seconds.print(seconds));
         if means.more() > longer * NEARLY_ALL {
             return format!(
-                "Slow requests take {all} longer than typical requests. Nearly all of the difference is {what}{most}."
+                "Slow requests take {all} longer than typical requests. Nearly all of the extra latency is {what}{most}."
             );
         }
         format!(
-            "Slow requests take {all} longer than typical requests. The largest part, {part}, is {what}{most}."
+            "Slow requests take {all} longer than typical requests. The largest part of the extra latency, {part}, is {what}{most}."
         )
     }
 }

@@ -223,7 +223,7 @@ impl EventDelays {
         let [handled, pending, dropped] = [self.handled, self.pending, self.dropped]
             .map(|count| Unit::Count.print(f64::from(count)));
         let counts = format!(
-            "Deliveries: {handled} handled, {pending} pending at the end, {dropped} lost or dead-lettered."
+            "Event deliveries: {handled} handled, {pending} still pending at the end of the run, {dropped} lost or dead-lettered."
         );
         let Some(largest) = self
             .parts

@@ -138,7 +138,7 @@ impl FailureSample {
         )];
         if self.followed.len() < self.failed as usize {
             says.push(format!(
-                "Percentages are estimated from a sample of {} failed requests.",
+                "The percentage for each cause is estimated from a sample of {} failed requests.",
                 count(self.followed.len())
             ));
         }

@@ -116,7 +116,7 @@ const WRONG: [(&str, &str); 23] = [
     ),
     (
         "[]",
-        "expected at least one invocation, found a history without operations",
+        "the history has no operations; it needs at least one invocation",
     ),
     (
         "[{\"process\": 0},\n{\"process\"",
@@ -124,7 +124,7 @@ const WRONG: [(&str, &str); 23] = [
     ),
     (
         "[{\"process\": 0}, 3]",
-        "line 1: expected the fields process, type and f, found no type",
+        "line 1: this operation has no field type; every operation needs process, type and f",
     ),
     (
         "\n{\"process\": 0\n{\"process\": 0}",
@@ -136,11 +136,11 @@ const WRONG: [(&str, &str); 23] = [
     ),
     (
         "{\"process\":0,\"process\":1}",
-        "line 1: expected unique fields, found process twice",
+        "line 1: the field process appears twice in this operation; remove one",
     ),
     (
         "{\"process\": 0}",
-        "line 1: expected the fields process, type and f, found no type",
+        "line 1: this operation has no field type; every operation needs process, type and f",
     ),
     (
         "{\"process\": [0], \"type\": 1}",
@@ -184,7 +184,7 @@ const WRONG: [(&str, &str); 23] = [
     ),
     (
         "{:process 0} ]",
-        "line 1: expected the fields process, type and f, found no type",
+        "line 1: this operation has no field type; every operation needs process, type and f",
     ),
     ("#", "line 1: expected a value, found the end of the text"),
     ("#_", "line 1: expected a value, found the end of the text"),
@@ -199,13 +199,12 @@ fn what_is_wrong_is_said_with_its_line() {
     let ok = r#"{"process":0,"type":"ok","f":"read","value":1}"#;
     assert_eq!(
         problem(&format!("{ok}\n{invoke}")),
-        "line 1: expected a completion that matches an invocation, found a completion for process 0, which has no operation in flight"
+        "line 1: no invocation matches this completion for process 0, which has no operation in flight"
     );
     let other = ok.replace("read", "write");
-    assert!(
-        problem(&format!("{invoke}\n{other}"))
-            .starts_with("line 2: expected a completion that matches an invocation, found a completion for process 0, which has a different")
-    );
+    assert!(problem(&format!("{invoke}\n{other}")).starts_with(
+        "line 2: no invocation matches this completion for process 0, which has a different"
+    ));
 }
 
 #[test]
@@ -305,7 +304,7 @@ fn a_read_that_is_ok_says_what_it_returned() {
 {"process":0,"type":"ok","f":"read","result":3}"#;
     assert_eq!(
         problem(text),
-        "line 2: expected the returned value or nil, found a successful read without value; if another field holds the value, name it with --read-value"
+        "line 2: a successful read must return a value or nil, but this read completed without value; if another field holds the value, name it with --read-value"
     );
     let named = |name: &str| ReadOptions {
         read_value: Some(name.to_owned()),
@@ -318,7 +317,7 @@ fn a_read_that_is_ok_says_what_it_returned() {
     );
     let issue = read_with(text.as_bytes(), &named("answer")).unwrap_err();
     assert!(
-        issue.to_string().contains("successful read without answer"),
+        issue.to_string().contains("read completed without answer"),
         "{issue}"
     );
     let edn =
@@ -328,13 +327,13 @@ fn a_read_that_is_ok_says_what_it_returned() {
     assert_eq!(history.operations[0].outcome, returned);
     let log = "0 :invoke :read nil\n0 :ok :read";
     assert!(problem(log).starts_with(
-        "line 2: expected the returned value or nil, found a successful read without value"
+        "line 2: a successful read must return a value or nil, but this read completed without value"
     ));
     let issue = read_with(log.as_bytes(), &named("result")).unwrap_err();
     assert!(
         issue
             .to_string()
-            .starts_with("line 1: expected JSON objects or EDN maps, found a jepsen.log line"),
+            .starts_with("line 1: --read-value needs a JSON or EDN history"),
         "{issue}"
     );
     assert_eq!(

@@ -144,7 +144,7 @@ fn an_index_stands_once() {
         line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 3");
     assert_eq!(
         problem(&text),
-        "line 2: expected unique indices, found index 3 again (first on line 1)"
+        "line 2: index 3 is already used on line 1; each event needs a unique index"
     );
     let wrong = line("invoke", "0", "read", ":index -1");
     assert_eq!(

@@ -128,7 +128,7 @@ fn records_that_are_refused() {
     for (text, says) in [
         (
             read.replace("\"return\":2", "\"return\":0"),
-            "line 1: expected a return time at or after the call time",
+            "line 1: this operation's return time is earlier than its call time",
         ),
         (
             read.replace("\"call\":1", "\"call\":\"now\""),
@@ -136,11 +136,11 @@ fn records_that_are_refused() {
         ),
         (
             read.replace("\"output\":3,", ""),
-            "line 1: expected the returned value or nil, found a successful read without output",
+            "line 1: a successful read must return a value or nil, but this read completed without output",
         ),
         (
             read.replace("\"output\":3", "\"output\":{}"),
-            "line 1: expected the returned value or nil, found a successful read without a value in its output",
+            "line 1: a successful read must return a value or nil, but this read completed without a value in its output",
         ),
         (
             read.replace("\"get\"", "7"),
@@ -148,7 +148,7 @@ fn records_that_are_refused() {
         ),
         (
             read.replace("\"op\"", "\"what\""),
-            "line 1: expected an op (get",
+            "line 1: this record's input has no op field; set op to get",
         ),
         (
             read.replace("{\"op\":\"get\"}", "3"),
@@ -156,11 +156,11 @@ fn records_that_are_refused() {
         ),
         (
             format!("{event}\n{read}"),
-            "line 2: expected either invocation and completion events or whole-operation records",
+            "line 2: the history mixes two formats",
         ),
         (
             format!("{read}\n{event}"),
-            "line 2: expected either invocation and completion events or whole-operation records",
+            "line 2: the history mixes two formats",
         ),
         (
             read.replace("\"get\"", "\"cas\""),
@@ -180,9 +180,7 @@ fn records_refuse_tuple_keys_and_take_a_named_read_value() {
     };
     let issue = read_with(read.as_bytes(), &tuples).unwrap_err().to_string();
     assert!(
-        issue.starts_with(
-            "line 1: expected --keys field or --keys none, found a whole-operation record"
-        ),
+        issue.starts_with("line 1: --keys tuples does not apply to Porcupine-style records"),
         "{issue}"
     );
     let named = ReadOptions {

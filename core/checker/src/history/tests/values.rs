@@ -290,11 +290,11 @@ fn malformed_json_values_are_refused() {
     for (value, says) in [
         (
             r#"{"a":1,"a":2}"#,
-            "expected unique object keys, found \"a\" twice",
+            "the key \"a\" appears twice in one JSON object; remove one",
         ),
         (
             "1e9999999999999999999",
-            "expected a number with a smaller exponent, found 1e9999999999999999999",
+            "the exponent of the number 1e9999999999999999999 is too large",
         ),
         (
             r#""\ud800""#,
@@ -312,7 +312,7 @@ fn malformed_json_values_are_refused() {
     let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{deep}}}"#);
     assert_eq!(
         problem(&text),
-        "line 1: expected at most 64 levels of nesting, found more"
+        "line 1: the JSON is nested more than 64 levels deep"
     );
 }
 

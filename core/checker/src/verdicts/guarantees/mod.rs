@@ -134,7 +134,7 @@ pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Resu
         },
         Holds::Undecided => Finding {
             holds,
-            says: "Inconclusive: the search reached its step limit.".to_owned(),
+            says: "Inconclusive: the checker reached its step limit.".to_owned(),
             violation: None,
         },
     })

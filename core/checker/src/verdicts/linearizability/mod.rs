@@ -237,7 +237,7 @@ fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
         _ => (
             Holds::Undecided,
             format!(
-                "Inconclusive: the search reached its step limit with {undecided} of {keys} keys unchecked."
+                "Inconclusive: the checker reached its step limit with {undecided} of {keys} keys unchecked."
             ),
         ),
     };

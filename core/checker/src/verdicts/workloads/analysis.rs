@@ -233,7 +233,7 @@ impl<'a> Analysis<'a> {
                 Outcome::Invalid(cycle) => Some(cycle),
                 Outcome::Inconclusive => {
                     return inconclusive(&format!(
-                        "The search for a version order reached its limit of {max_steps} steps."
+                        "The checker reached its limit of {max_steps} steps before it could determine the order of writes."
                     ));
                 }
             }

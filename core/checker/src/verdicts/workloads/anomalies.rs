@@ -60,7 +60,7 @@ pub(super) enum Detail {
     ReadFrom,
     /// Both read the same version and wrote the key.
     SameVersion,
-    /// The rest of a sentence that begins "Line 3 read key 7".
+    /// The rest of a sentence that begins "The transaction on line 3 read key 7".
     Text(String),
 }
 
@@ -142,7 +142,9 @@ impl Names<'_> {
                 let (line, key) = (step(reader).line, self.keys.name(key));
                 let mut shown = vec![step(reader.min(other)), step(reader.max(other))];
                 shown.dedup();
-                let says = format!("{title} ({code}): Line {line} read key {key} {text}.");
+                let says = format!(
+                    "{title} ({code}): The transaction on line {line} read key {key} {text}."
+                );
                 return Fault::shown_by(&shown, says);
             }
         };
@@ -155,12 +157,12 @@ impl Names<'_> {
         let omitted = match cycle.length - cycle.edges.len() {
             0 => String::new(),
             _ => format!(
-                " The cycle returns to line {} after {} dependencies in total.",
+                " The dependency cycle returns to line {} and has {} edges in total.",
                 self.steps[cycle.edges[0].from as usize].line, cycle.length
             ),
         };
         let assumed = if cycle.assumes_order {
-            " The reads do not determine the order of all writes, but every possible order has a forbidden cycle."
+            " The order of some writes is unknown, but every possible order creates a dependency cycle that the isolation level forbids."
         } else {
             ""
         };
@@ -178,23 +180,33 @@ impl Names<'_> {
         let (code, says) = match edge.dependency {
             Dependency::Overwritten => (
                 "ww",
-                format!("Line {to} wrote key {key} after line {from}."),
+                format!(
+                    "The transaction on line {to} wrote key {key} after the transaction on line {from} did."
+                ),
             ),
             Dependency::Read => (
                 "wr",
-                format!("Line {to} read the value that line {from} wrote to key {key}."),
+                format!(
+                    "The transaction on line {to} read the value of key {key} written by the transaction on line {from}."
+                ),
             ),
             Dependency::ReadBefore => (
                 "rw",
-                format!("Line {from} read key {key} before line {to} wrote it."),
+                format!(
+                    "The transaction on line {from} read key {key} before the transaction on line {to} wrote it."
+                ),
             ),
             Dependency::RealTime if precedence == Precedence::Process => (
                 "so",
-                format!("The same client ran line {from} before line {to}."),
+                format!(
+                    "The same client ran the transaction on line {from} before the transaction on line {to}."
+                ),
             ),
             Dependency::RealTime => (
                 "rt",
-                format!("Line {from} completed before line {to} started."),
+                format!(
+                    "The transaction on line {from} completed before the transaction on line {to} started."
+                ),
             ),
         };
         Link {

@@ -26,31 +26,33 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
         let line = step.line;
         if sum != total {
             let says = format!(
-                "Line {line} reads a total balance of {sum}; the expected total is {total}."
+                "The read on line {line} returns a total balance of {sum}; the expected total is {total}."
             );
             let mut shown = vec![first, step];
             shown.dedup();
             evidence.push(Fault::shown_by(&shown, says));
         } else if let Some(low) = balances.iter().find(|balance| **balance < 0) {
-            let says = format!("Line {line} reads a negative balance of {low}.");
+            let says = format!("The read on line {line} returns a negative balance of {low}.");
             evidence.push(Fault::shown_by(&[step], says));
         }
     }
     let Some((total, _)) = total.filter(|_| accounts > 0) else {
-        return Ok(Judgement::undecided("No read of the accounts succeeded."));
+        return Ok(Judgement::undecided(
+            "The history has no successful read of the account balances.",
+        ));
     };
     if reads == 1 && initial.is_none() && evidence.is_empty() {
         return Ok(Judgement::undecided(
-            "Only one read succeeded, and there is no initial balance to compare its total with.",
+            "The total balance cannot be checked: only one read succeeded, and no initial balance was given.",
         ));
     }
     Ok(Judgement::of(
         format!(
-            "Every read returns a total of {total} and no negative balance ({} checked).",
+            "Every read returns a total balance of {total} and no negative balance ({} checked).",
             crate::verdicts::counted(reads, "read")
         ),
         format!(
-            "Reads with a wrong total or a negative balance: {} of {reads}.",
+            "{} of {reads} reads returned a wrong total balance or a negative balance.",
             evidence.len()
         ),
         evidence,

@@ -85,7 +85,7 @@ fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> 
                 if !(least..=most).contains(&found) {
                     let line = step.line;
                     let says = format!(
-                        "Line {line} reads {found}, outside the possible range of {least} to {most}."
+                        "The read on line {line} returns {found}, but the counter must have been between {least} and {most}."
                     );
                     evidence.push(Fault::shown_by(&[step], says));
                 }
@@ -97,11 +97,11 @@ fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> 
     }
     Ok(Judgement::of(
         format!(
-            "Every read is within the possible range ({} checked).",
+            "Every read of the counter is within the bounds set by the increments ({} checked).",
             crate::verdicts::counted(reads, "read")
         ),
         format!(
-            "Reads outside the possible range: {} of {reads}.",
+            "{} of {reads} reads of the counter are outside the bounds set by the increments.",
             evidence.len()
         ),
         evidence,

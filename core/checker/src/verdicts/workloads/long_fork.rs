@@ -57,11 +57,13 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             return Ok(Judgement::undecided(&says));
         }
         if !pairs.any(|two| two[0].keys.len() > 1) {
-            let says = "No group of keys was read twice, so a long fork could not be detected.";
+            let says = "The long fork check needs two reads of the same group of keys, but the history has none.";
             return Ok(Judgement::undecided(says));
         }
         if values.is_empty() {
-            return Ok(Judgement::undecided("No write succeeded or was read."));
+            return Ok(Judgement::undecided(
+                "There is nothing to check, because no write succeeded or was observed by a read.",
+            ));
         }
     }
     Ok(Judgement::of(
@@ -69,7 +71,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             "All reads agree on the order of writes ({} checked).",
             reads.len()
         ),
-        "Reads disagree on the order of writes.".to_owned(),
+        "Two reads observed the same writes in conflicting orders.".to_owned(),
         faults,
     ))
 }
@@ -90,7 +92,7 @@ fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
         let mut seen = (read.seen.iter()).filter_map(|key| writers.get_key_value(key));
         let (key, writer) = seen.find(|(_, writer)| writer.end == End::Failed)?;
         let says = format!(
-            "An aborted read (G1a): Line {} sees key {key}, whose write on line {} failed.",
+            "An aborted read (G1a): the read on line {} sees key {key}, whose write on line {} failed.",
             read.step.line, writer.line
         );
         Some(Fault::shown_by(&[writer, read.step], says))
@@ -107,7 +109,7 @@ fn overlap(reads: &[&Read<'_>]) -> Option<String> {
     let (key, other, line) =
         keys.find_map(|(key, line)| Some((key, lines.insert(key, line)?, line)))?;
     Some(format!(
-        "Lines {other} and {line} both read key {key}, but their key sets differ; the long fork check needs the key sets of any two reads to be identical or disjoint."
+        "The reads on lines {other} and {line} share key {key} but cover different sets of keys. The long fork check requires any two reads to cover identical or disjoint sets of keys."
     ))
 }
 
@@ -146,7 +148,7 @@ impl<'a> Read<'a> {
 fn fork<'a>(one: &Read<'a>, other: &Read<'a>) -> Option<Fault> {
     let (first, second) = (one.beyond(other)?, other.beyond(one)?);
     let says = format!(
-        "Long fork: Line {} sees key {first} but not key {second}. Line {} sees key {second} but not key {first}.",
+        "Long fork: the read on line {} sees the write to key {first} but not to key {second}, while the read on line {} sees the write to key {second} but not to key {first}.",
         one.step.line, other.step.line
     );
     Some(Fault::shown_by(&[one.step, other.step], says))

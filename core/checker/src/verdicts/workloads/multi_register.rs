@@ -63,7 +63,7 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
     }
     let Some(explained) = search.furthest(options.steps) else {
         let says = format!(
-            "The search reached its limit of {} steps without finding a valid order.",
+            "The checker reached its limit of {} steps before it found a valid order of the transactions.",
             options.steps
         );
         return Ok(Judgement::undecided(&says));
@@ -228,10 +228,10 @@ impl<'a> Search<'a> {
             .map(|step| format!("line {}", step.line))
             .collect();
         let sources = if lines.is_empty() {
-            "No other transaction wrote the returned values".to_owned()
+            "No other transaction wrote the values that this transaction read".to_owned()
         } else {
             format!(
-                "The keys that this transaction read were last written by {}",
+                "The most recent writes to the keys read by this transaction are on {}",
                 listed(lines.iter().map(String::as_str))
             )
         };
@@ -240,7 +240,7 @@ impl<'a> Search<'a> {
         Fault::shown_by(
             &shown,
             format!(
-                "Line {line}, {told}, returned values that no valid order of the transactions up to its completion explains. {sources}."
+                "The transaction on line {line}, {told}, read values that are impossible in any valid order of the transactions. {sources}."
             ),
         )
     }

@@ -91,11 +91,15 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
         return None;
     }
     if counts.values().all(|one| one.confirmed + one.taken == 0) {
-        return Some("No element was acknowledged or dequeued.");
+        return Some(
+            "There is nothing to check, because no enqueue was acknowledged and no element was dequeued.",
+        );
     }
     let removals = || steps.iter().filter(|step| step.function != "enqueue");
     if removals().next().is_none() {
-        return Some("The history has no dequeue and no drain.");
+        return Some(
+            "The queue cannot be checked, because the history has no dequeue or drain operation.",
+        );
     }
     let missing = (counts.values()).map(|one| one.confirmed.saturating_sub(one.taken));
     let missing = missing.sum::<u32>() as usize;
@@ -103,7 +107,7 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
     let may_have_taken =
         unknown.clone().count() >= missing || unknown.any(|step| step.function == "drain");
     (missing > 0 && may_have_taken).then_some(
-        "Elements are missing, but a dequeue or drain with an unknown outcome may have taken them.",
+        "Some enqueued elements are missing, but a dequeue or drain with an unknown outcome may have removed them.",
     )
 }
 
@@ -111,7 +115,7 @@ fn judge(counts: &Counts<'_>) -> Judgement {
     let mut evidence = Vec::new();
     for (element, count) in counts {
         if count.taken < count.confirmed {
-            let says = format!("Element {element} was acknowledged but never dequeued.");
+            let says = format!("Element {element} was successfully enqueued but never dequeued.");
             evidence.push(Fault::shown_by(&[count.first], says));
         } else if count.is_invented() {
             let says = format!("Element {element} was dequeued but never enqueued.");
@@ -130,8 +134,11 @@ fn judge(counts: &Counts<'_>) -> Judgement {
         ),
     };
     Judgement::of(
-        format!("Every acknowledged element was dequeued ({confirmed} in total).{again}"),
-        format!("Lost or unexpected elements: {}.{again}", evidence.len()),
+        format!("Every successfully enqueued element was dequeued ({confirmed} in total).{again}"),
+        format!(
+            "Elements that were lost, or dequeued without being enqueued: {}.{again}",
+            evidence.len()
+        ),
         evidence,
     )
 }

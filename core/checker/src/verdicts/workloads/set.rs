@@ -37,20 +37,27 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     }
     let known: usize = sets.values().map(|set| set.known.len()).sum();
     if known == 0 {
-        return Ok(Judgement::undecided("No element was acknowledged or read."));
+        return Ok(Judgement::undecided(
+            "There is nothing to check, because no add was acknowledged and no element was read from the set.",
+        ));
     }
     let well = match sets.values().flat_map(Set::missing).count() {
-        0 => format!("Every acknowledged element is present ({known} in total)."),
+        0 => {
+            format!("The set contains every element whose add was acknowledged ({known} in total).")
+        }
         late if late == known && evidence.is_empty() => {
             return Ok(Judgement::undecided(
-                "Lost elements cannot be checked, because no read started after an add was acknowledged.",
+                "The set cannot be checked for lost elements, because no read started after an add was acknowledged.",
             ));
         }
         late => format!(
-            "No element is lost. Elements added too late for the final read: {late} of {known}."
+            "No element is lost, but {late} of {known} elements were added too late for the final read to check them."
         ),
     };
-    let badly = format!("Lost or unexpected elements: {}.", evidence.len());
+    let badly = format!(
+        "Elements that were lost, or read without being added: {}.",
+        evidence.len()
+    );
     Ok(Judgement::of(well, badly, evidence))
 }
 
@@ -138,16 +145,16 @@ impl<'a> Set<'a> {
             let (last, _) = self.last.filter(|(last, _)| told.turns.1 < last.turns.0)?;
             let line = told.line;
             let says =
-                format!("Element {element}, added on line {line}, was acknowledged and then lost.");
+                format!("Element {element} was successfully added on line {line} but later lost from the set.");
             Some(Fault::shown_by(&[told, last], says))
         });
         let known = self.known.iter();
         lost.chain(known.filter_map(|(element, read)| {
             let says = match self.tried.get(*element) {
-                None => format!("Element {element} was read but never added."),
+                None => format!("Element {element} was read from the set but never added."),
                 Some(invoked) if *invoked > read.turns.1 => {
                     format!(
-                        "Line {} reads element {element} before it is added.",
+                        "The read on line {} returns element {element} before that element was added.",
                         read.line
                     )
                 }

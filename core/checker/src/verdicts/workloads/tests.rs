@@ -107,7 +107,7 @@ fn an_aborted_append_must_not_be_read() {
     assert!(
         found.evidence[0]
             .says
-            .contains("(G1a): Line 3 read the value that line 1 wrote to key x"),
+            .contains("(G1a): The transaction on line 3 read the value of key x written by the transaction on line 1"),
         "{found:?}"
     );
     let unknown = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");
@@ -184,7 +184,7 @@ fn banks_keep_their_total() {
         (good.holds, good.says.as_str()),
         (
             Holds::Yes,
-            "Every read returns a total of 20 and no negative balance (2 reads checked)."
+            "Every read returns a total balance of 20 and no negative balance (2 reads checked)."
         )
     );
     assert_eq!(
@@ -300,7 +300,7 @@ fn registers_that_change_together_are_read_together() {
     }
     assert_eq!(
         found("ok", half).evidence[0].says,
-        "Line 3, [[read x 1] [read y nil]], returned values that no valid order of the transactions up to its completion explains. The keys that this transaction read were last written by line 1."
+        "The transaction on line 3, [[read x 1] [read y nil]], read values that are impossible in any valid order of the transactions. The most recent writes to the keys read by this transaction are on line 1."
     );
 }
 
@@ -377,7 +377,7 @@ fn only_operations_that_overlap_need_a_process() {
     assert_eq!(read([begins, ends, begins, ends]).unwrap().len(), 2);
     let refused = read([begins, begins, ends, ends]).unwrap_err().to_string();
     assert!(
-        refused.starts_with("line 2: expected a process"),
+        refused.starts_with("line 2: this operation overlaps another, so it needs a process field"),
         "{refused}"
     );
 }

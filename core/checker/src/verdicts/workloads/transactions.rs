@@ -56,7 +56,7 @@ pub(super) fn internal(step: &Step) -> Option<Fault> {
         known.insert(key, value).is_some_and(|last| last != value) && word == "r"
     })?;
     let says = format!(
-        "Internal inconsistency: Line {} reads a value of key {key} that differs from its own preceding read or write.",
+        "Internal inconsistency: the transaction on line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line
     );
     Some(Fault::shown_by(&[step], says))

@@ -159,7 +159,10 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
     }
     if let Some(mut config) = cluster.message("least_request_lb_config") {
         if config.uint("choice_count").is_some_and(|count| count != 2) {
-            config.note("choice_count", "not modelled; two instances are compared");
+            config.note(
+                "choice_count",
+                "not modelled; the simulated load balancer always compares two instances",
+            );
         }
         config.finish("", "active_request_bias slow_start_config");
     }

@@ -247,8 +247,9 @@ impl Config {
             }
         }
         for (path, users) in limit_users.into_iter().filter(|(_, users)| *users > 1) {
-            let problem =
-                format!("{users} routes share this bucket; each imported policy has its own");
+            let problem = format!(
+                "{users} routes share this token bucket, but each imported route gets its own"
+            );
             notes.add(path, &problem);
         }
         entries

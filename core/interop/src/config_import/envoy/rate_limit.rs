@@ -88,7 +88,7 @@ fn bucket(mut bucket: Fields<'_>) -> Option<Value> {
     let interval = bucket.duration("fill_interval");
     let required = burst.zip(interval.filter(|time| *time > Span::ZERO));
     if required.is_none() {
-        let problem = "expected max_tokens and a fill_interval above 0, found a missing or invalid value; the rate limit is not imported";
+        let problem = "the rate limit is not imported, because it needs max_tokens and a fill_interval above 0";
         bucket.notes.add(&bucket.path, problem);
     }
     bucket.finish("", "");

@@ -199,7 +199,7 @@ impl Proxy {
         if failures.len() > 1 {
             notes.add(
                 section,
-                "HAProxy delays only the retries of connection failures; the simulation delays all",
+                "HAProxy waits before a retry only after a connection failure, but the simulation waits before every retry",
             );
         }
     }
@@ -239,7 +239,7 @@ fn balance(at: Located<'_>) -> Option<&'static str> {
         "random" if algorithm == "random(1)" => Some("random"),
         "random" => {
             if !matches!(algorithm, "random" | "random(2)") {
-                at.note("not modelled; two instances are compared");
+                at.note("not modelled; the simulated load balancer always compares two instances");
             }
             Some("two-choices")
         }

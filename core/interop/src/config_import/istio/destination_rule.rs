@@ -147,7 +147,7 @@ fn traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
             Some(port) => drop(ports.insert(port, sections(settings))),
             None => settings.note(
                 "port",
-                "expected a port number; these settings are left out",
+                "these port-level settings are left out, because they have no port number",
             ),
         }
     }
@@ -237,8 +237,7 @@ fn connection_pool(mut fields: Fields<'_>) -> Policy {
             "does not limit concurrent requests over HTTP/2",
         );
     } else if requests.is_some_and(|requests| pool.connections < requests) {
-        let problem =
-            "not reached over HTTP/1.1, which is assumed, because tcp.maxConnections is lower";
+        let problem = "this limit is never reached, because tcp.maxConnections is lower and HTTP/1.1 is assumed";
         fields.note("http.http2MaxRequests", problem);
     }
     policy.set_pool(&pool, &fields, "http.http1MaxPendingRequests");
@@ -263,8 +262,7 @@ fn outlier_detection(mut fields: Fields<'_>) -> Policy {
     }
     if policy.set_ejection_threshold(&fields, (errors > 0).then_some(errors), (GATEWAY, gateway)) {
         policy.set_ejection_times(&mut fields, None);
-        let description =
-            "maxEjectionPercent is 10, so Istio ejects no host of a service with fewer than 10";
+        let description = "maxEjectionPercent is 10, so Istio ejects no host of a service with fewer than 10 hosts";
         let percent = policy.or(positive(&mut fields, "maxEjectionPercent"), 10, description);
         policy
             .call

@@ -43,7 +43,7 @@ pub(super) fn read(block: &[Directive], section: &str, report: &Report<'_>) -> U
                 balance = "consistent-hash";
             }
             "keepalive" => at.note(
-                "not modelled; it limits only idle connections, and the call's connections are free unless it has a pool",
+                "not modelled; keepalive limits only idle connections, and simulated connections cost nothing unless the call has a connection pool",
             ),
             _ => at.skip(
                 "zone resolver resolver_timeout state ntlm",

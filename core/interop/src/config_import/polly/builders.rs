@@ -50,7 +50,8 @@ pub(super) struct Pipeline<'a> {
     removes_defaults: bool,
 }
 
-pub(super) const UNKNOWN: &str = "not imported; the file does not determine its argument";
+pub(super) const UNKNOWN: &str =
+    "not imported; the argument's value cannot be determined from this file";
 
 impl<'a> Interpreter<'a> {
     pub(super) fn pipeline(&mut self, name: &'a str, is_http: bool) -> usize {

@@ -76,7 +76,7 @@ impl<'a> Interpreter<'a> {
             return Ok(());
         }
         Err(format!(
-            "expected code that evaluates in at most {MAX_STEPS} steps, found more; import only the pipeline definitions"
+            "the C# code takes more than {MAX_STEPS} steps to evaluate; import only the pipeline definitions"
         ))
     }
 

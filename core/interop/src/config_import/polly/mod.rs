@@ -132,7 +132,7 @@ fn skipped_calls(
         let path = format!("{} on line {line}", shorten(name));
         (
             path,
-            "not imported; the code around it is unreachable or not understood".to_owned(),
+            "not imported; the surrounding code is unreachable or uses unsupported C#".to_owned(),
         )
     };
     skipped.into_iter().take(5).map(describe).collect()
@@ -207,7 +207,7 @@ fn convert(
 fn refusal(mut problems: Problems) -> String {
     const MAX_PROBLEMS: usize = 10;
     problems.dedup();
-    let mut parts = vec!["expected a Polly strategy with constant options, found none".to_owned()];
+    let mut parts = vec!["the code has no Polly strategy whose options are constants".to_owned()];
     let listed = problems.iter().take(MAX_PROBLEMS);
     parts.extend(listed.map(|(path, problem)| format!("{path}: {problem}")));
     if problems.len() > MAX_PROBLEMS {

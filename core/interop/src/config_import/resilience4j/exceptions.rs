@@ -13,7 +13,8 @@ pub(super) fn retry_on(settings: &Settings<'_>, call: &mut Found) {
     let ignored = listed(settings, "ignoreExceptions").unwrap_or_default();
     let mut retried = retried.unwrap_or_else(|| Failed::WORDS.to_vec());
     if retried.is_empty() {
-        let problem = "no class stands for a simulated failure, so retry.on is not set";
+        let problem =
+            "none of these exception classes matches a simulated failure, so retry.on is not set";
         return settings.note("retryExceptions", problem);
     }
     retried.retain(|failure| !ignored.contains(failure));

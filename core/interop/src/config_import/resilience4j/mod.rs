@@ -168,7 +168,7 @@ fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'
         .all(|one| one.instances.is_empty() && one.configs.is_empty());
     match misplaced.filter(|_| is_empty) {
         Some(name) => Err(format!(
-            "expected resilience4j at the top level, found {}",
+            "the resilience4j key must be at the top level of the file, but is at {}",
             shorten(name)
         )),
         None => Ok(all),
@@ -202,14 +202,14 @@ impl<'a> Sections<'a> {
                 (None, Some((key, value))) => {
                     let value = shorten(value);
                     return Err(format!(
-                        "{key}: expected a name under configs, found \"{value}\"; add that config to the file"
+                        "{key}: no config named \"{value}\" is defined under configs; add that config to the file"
                     ));
                 }
             }
         }
         let name = shorten(name);
         Err(format!(
-            "{name}: expected at most {MAX_INHERITANCE} baseConfig references, found a cycle or a longer chain"
+            "{name}: the baseConfig references form a cycle or a chain longer than {MAX_INHERITANCE}"
         ))
     }
 }

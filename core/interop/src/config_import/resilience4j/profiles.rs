@@ -32,10 +32,7 @@ pub(super) fn active<'a>(
         .flat_map(names)
         .find(|name| !is_known(name))
     {
-        let problem = format!(
-            "expected a profile of this file, found \"{}\"",
-            shorten(name)
-        );
+        let problem = format!("the file has no Spring profile \"{}\"", shorten(name));
         return Err(if offered.is_empty() {
             format!("{problem}; the file has no profiles").into()
         } else {
@@ -57,14 +54,14 @@ pub(super) fn active<'a>(
     if !skipped.is_empty() && !selected.iter().copied().any(has_policies) {
         if let ([(expression, only)], None) = (&skipped[..], chosen) {
             let problem = format!(
-                "read {}, the only profile with policies",
+                "imported {}, the only profile with policies",
                 shorten(expression)
             );
             notes.add(CONDITION, &problem);
             selected.push(*only);
             return Ok(selected);
         }
-        let problem = "expected resilience4j settings, found them only in inactive profiles";
+        let problem = "all resilience4j settings are in inactive profiles";
         return Err(Refusal::ambiguous(problem.to_owned(), "profile", choices()));
     }
     for (expression, _) in skipped.iter().filter(|_| chosen.is_none()) {

@@ -138,7 +138,7 @@ fn broken_files_are_refused_with_the_cause() {
     for (text, cause) in [
         (
             "resilience4j.retry.instances.a.baseConfig=gone",
-            "found \"gone\"",
+            "no config named \"gone\"",
         ),
         ("resilience4j.retry.configs.a.baseConfig=a", "cycle"),
         (

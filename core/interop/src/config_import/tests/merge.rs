@@ -44,5 +44,8 @@ fn a_concurrency_limit_sets_the_size_of_a_connection_pool() {
     let text = "circuit_breakers: { thresholds: [{ max_connections: 7, max_retries: 1000000 }] }";
     let pool = |size| json!({ "connections": { "size": size } });
     let notes = assert_merged(text, &pool(4), &pool(7));
-    assert!(notes[0].contains("sets connections.size"), "{notes:?}");
+    assert!(
+        notes[0].contains("sets the pool size (connections.size)"),
+        "{notes:?}"
+    );
 }

@@ -221,5 +221,5 @@ fn values_that_a_call_cannot_have_are_left_out_and_reported() {
     assert_note(&found, "retry.attempts: expected");
     let found = import("a->b: { timeout: 1s }\nc->d: { timeout: 2s }", Format::Grpc);
     let error = found.unwrap().settings("x->y").unwrap_err();
-    assert!(error.contains("found policies for a->b, c->d"), "{error}");
+    assert!(error.contains("has policies for a->b, c->d"), "{error}");
 }

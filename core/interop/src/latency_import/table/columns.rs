@@ -107,13 +107,12 @@ pub(super) fn choose_among(
         }
     }
     if numeric.is_empty() {
-        return Err(
-            "expected a column of latencies, found no column with numbers"
-                .to_owned()
-                .into(),
-        );
+        return Err("the table has no numeric column to read latencies from"
+            .to_owned()
+            .into());
     }
-    let problem = "expected a header that names a column of raw latency samples, such as latency_ms, found none";
+    let problem =
+        "no column header identifies raw latency samples; use a header such as latency_ms";
     Err(Refusal::ambiguous(
         problem.to_owned(),
         "column",

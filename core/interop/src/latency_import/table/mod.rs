@@ -99,7 +99,7 @@ fn notation<'a>(layout: &Layout, cells: impl Iterator<Item = &'a str>) -> Result
             return Ok(Notation::DecimalComma);
         }
         Err(format!(
-            "cannot tell whether \"{}\" has a decimal or a thousands separator; write numbers without thousands separators, and one with a fraction such as 12.0",
+            "cannot tell whether \"{}\" has a decimal or a thousands separator; remove any thousands separators, and write at least one value with a decimal point, such as 12.0",
             shorten(cell)
         ))
     })
@@ -175,7 +175,7 @@ fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refus
         && request.column.is_none()
     {
         let problem = format!(
-            "expected one request per row, found a column \"{title}\" as in a histogram, which is not read as a weight"
+            "the column \"{title}\" suggests that the table is a histogram, but each row is read as one request"
         );
         return Err(Refusal::ambiguous(
             problem,

@@ -59,8 +59,7 @@ pub(super) fn columns(
     if usual.is_some() || groups.is_empty() {
         return Ok(usual.cloned());
     }
-    let problem =
-        "expected one group of latency percentile columns, found several or others".to_owned();
+    let problem = "cannot tell which group of percentile columns holds the latencies".to_owned();
     Err(Refusal::ambiguous(
         problem,
         "column",
@@ -110,7 +109,7 @@ pub(super) fn read_columns(
         }
         if all.len() + latest.len() > MAX_SERIES {
             return Err(format!(
-                "line {line}: expected at most {MAX_SERIES} rows of percentiles, found more"
+                "line {line}: the table has more than {MAX_SERIES} rows of percentiles"
             )
             .into());
         }
@@ -123,7 +122,7 @@ pub(super) fn read_columns(
     }
     if is_history {
         extracted.selection.push("last row".to_owned());
-        let note = "With --csv-full-history, a row's percentiles cover only the last few seconds. Locust's _stats.csv covers the whole run.";
+        let note = "With Locust's --csv-full-history, each row's percentiles cover only the last few seconds. For percentiles of the whole run, import Locust's _stats.csv file.";
         extracted.notes.push(note.to_owned());
     }
     Ok(extracted)
@@ -162,7 +161,7 @@ fn common_unit(
         .filter_map(|(index, _)| layout.columns[*index].name.unit());
     if units.clone().min() != units.clone().max() {
         return Err(
-            "expected one unit in the headers of the percentile columns, found several"
+            "the headers of the percentile columns use different units; use the same unit in all of them"
                 .to_owned()
                 .into(),
         );

@@ -74,8 +74,7 @@ pub(super) fn Cheapest(props: &StudyCardProps) -> Html {
     html! {
         <>
             <p class="hint">
-                { "Finds the cheapest combination of values that meets the SLOs under the scenario's faults, and confirms it on fresh seeds. \
-                   Values are a range (1..8), a range with a step (100ms..900ms:200ms) or a list (1,2,4)." }
+                { "The optimizer finds the cheapest combination of parameter values that meets the SLOs under the scenario's faults, and confirms it on fresh seeds. Enter each parameter's values as a range (1..8), a range with a step (100ms..900ms:200ms) or a list (1,2,4)." }
             </p>
             { prerequisites(&suggestions, &props.dispatch) }
             <form {onsubmit} ref={place}>
@@ -107,7 +106,7 @@ fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
         <>
             if suggestions.lacks_slos {
                 <p class="caution" role="status">
-                    { "This scenario has no SLO for a design to meet. " }
+                    { "The optimizer needs at least one SLO, but this scenario has none. " }
                     <button type="button" class="do" {onclick}>{ "Add SLOs for 99.9 % availability and a p99 of 250 ms" }</button>
                     { ", then select their badges above the metrics to edit them." }
                 </p>

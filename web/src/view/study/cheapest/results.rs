@@ -128,7 +128,7 @@ fn caveats(outcome: &Outcome) -> Html {
     html! {
         <>
             if outcome.has_equal_costs() {
-                <p class="caution">{ "All designs cost the same, so the first one that passes wins. Vary a replica count too, or minimize another metric." }</p>
+                <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To compare costs, also vary a replica count; otherwise, minimize another metric." }</p>
             }
             { notes("Verdicts that failed in some runs of this design (add them as SLOs to require them)", verdicts) }
             { listed("Inconclusive designs that might be the cheapest", inconclusive) }
@@ -227,7 +227,7 @@ fn table(outcome: &Outcome, dispatch: &Dispatch) -> Html {
                 <thead><tr>{ for headings.into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
                 <tbody>{ for outcome.frontier_with_winner().into_iter().map(row) }</tbody>
             </table>
-            <p class="hint">{ "An unconfirmed design has not failed, but did not run on every seed because it cannot beat the winner." }</p>
+            <p class="hint">{ "An unconfirmed design passed every run so far, but was not tested on all seeds because it cannot beat the winning design." }</p>
         </>
     }
 }

@@ -102,8 +102,11 @@ impl Check {
     pub(super) fn failure(&self, sample: &Sample, seed: u32) -> Failure {
         let (name, run) = (&self.name, &sample.runs[seed as usize - 1]);
         let found = checks(run).find(|(known, ..)| known == name);
-        let (_, holds, says) =
-            found.unwrap_or((name, Holds::Undecided, "The check was not evaluated"));
+        let (_, holds, says) = found.unwrap_or((
+            name,
+            Holds::Undecided,
+            "This SLO or verdict was not evaluated",
+        ));
         let (rule, verb) = match (holds, self.objective) {
             (Holds::No, Some(_)) => ("slo-failed", "failed"),
             (Holds::No, None) => ("verdict-failed", "failed"),

@@ -56,7 +56,7 @@ impl Failure {
             remedy: change.remedy,
             fix: change.fix,
             lab,
-            source: "Measured on this scenario",
+            source: "Simulation of this scenario",
             milder: Vec::new(),
             trouble: Value::Null,
             tells: &[],
@@ -82,7 +82,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             failure.causes = causes::causes(&system, &check, &baseline, seed, simulator);
         }
         if baseline.is_truncated() {
-            let advice = "No fix can be measured on a truncated run: shorten the duration or lower the request rate";
+            let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
         } else if failure.holds == Holds::No || check.objective.is_some() {
             let found = Search::new(&check, &baseline, &failure, simulator).run(&cures);
@@ -103,7 +103,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             }
         } else {
             failure.no_cure = Some(
-                "The search for a fix was skipped, because this verdict is not an SLO".to_owned(),
+                "Lint searches for fixes only for SLOs; add this verdict to `objectives` to get a fix".to_owned(),
             );
         }
         failures.push(failure);
