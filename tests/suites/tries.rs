@@ -94,6 +94,17 @@ fn nothing_in_a_preset_means_nothing() {
     }
 }
 
+#[test]
+fn a_story_has_at_most_four_sentences() {
+    for preset in presets::all() {
+        let document = preset.document();
+        let claim = &document.scenario().expect("a preset").story.claim;
+        let words = claim.split_whitespace();
+        let sentences = words.filter(|word| word.ends_with(['.', '?', '!'])).count();
+        assert!((1..=4).contains(&sentences), "{}: {claim}", preset.id);
+    }
+}
+
 /// The figures that a lab shows beside what its source says are those of the default seed.
 #[test]
 fn tables_of_sources_show_what_is_measured() {
