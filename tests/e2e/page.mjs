@@ -150,8 +150,8 @@ async function moveSlider(slider, [moves, part]) {
 
 /** Waits until the worker is idle, and returns its cache's `hits`, `misses` and `prefetched` runs; not in Firefox. */
 export async function workerCounters(page) {
-  // The page sends its hint after it has drawn.
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 100))));
+  // The page sends its whole hint 200 ms after it has drawn.
+  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 400))));
   return page.workers()[0].evaluate(async () => {
     while (!globalThis.idleCounters) await new Promise((resolve) => setTimeout(resolve, 20));
     return globalThis.idleCounters;

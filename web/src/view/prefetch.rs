@@ -1,11 +1,18 @@
 //! Tells the worker what to prefetch, and stops it while the page is out of sight.
 
+use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::turn::use_sight;
 use super::wiring::{Handle, use_listener};
 use crate::browser;
 use crate::engine::Engine;
+
+/// Positions that are prefetched while a slider moves. More would take the processor from the drawing.
+const NEAREST: usize = 3;
+
+/// Milliseconds without a move after which the other positions are prefetched.
+const REST: u32 = 200;
 
 /// Sends a hint whenever it may have changed. `place` is the page's root element, which an embedding page may scroll out of sight.
 #[hook]
@@ -21,6 +28,11 @@ pub(super) fn use_hint(state: &Handle, engine: &Engine, place: &NodeRef, is_draw
     let slider = state.slider.clone().filter(|_| !state.playing);
     let slider = slider.map(|slider| (slider, state.cursor, state.wanted_figure().to_owned()));
     use_memo((is_visible, state.playing, state.run, slider), |_| {
-        engine.hint(&state.hint(is_visible));
+        let mut hint = state.hint(is_visible);
+        let all = (hint.changes.len() > NEAREST).then(|| hint.clone());
+        hint.changes.truncate(NEAREST);
+        engine.hint(&hint);
+        let engine = engine.clone();
+        all.map(|all| Timeout::new(REST, move || engine.hint(&all)))
     });
 }
