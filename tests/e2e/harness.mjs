@@ -152,6 +152,14 @@ const PERMISSIONS = process.env.FIREFOX ? {} : { permissions: ["clipboard-read",
 /** Drawing every frame of the playback takes a quarter of a test's CPU time, so only `--full` does that in all tests. */
 const MOTION = FULL || process.env.FIREFOX ? {} : { reducedMotion: "reduce" };
 
+/** Keeps the page's hints from its worker, which then neither prefetches nor sends early frames. */
+function dropHints() {
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (message, ...others) {
+    if (!message?.hint) postMessage.call(this, message, ...others);
+  };
+}
+
 /** One test's world: fresh profiles, each of whose pages is watched. */
 export class World {
   constructor(browser, { origin, blog }) {
@@ -160,6 +168,8 @@ export class World {
     this.blog = blog;
     /** Addresses that may be missing from the site. */
     this.absent = /^$/;
+    /** False if the pages should simulate only what the test asks for. */
+    this.prefetches = true;
     this.complaints = [];
     this.contexts = [];
     this.pages = [];
@@ -178,6 +188,7 @@ export class World {
     this.contexts.push(context);
     // What a service worker answers no test could hold up or take away.
     if (options.serviceWorkers !== "allow") await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
+    if (!this.prefetches) await context.addInitScript(dropHints);
     context.setDefaultTimeout(PATIENCE / 2);
     const page = await context.newPage();
     await this.#watch(context, page);

@@ -3,13 +3,16 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
-import { PATIENCE, RESULTS, Skipped, World, launch, serve } from "./harness.mjs";
+import { FULL, PATIENCE, RESULTS, Skipped, World, launch, serve } from "./harness.mjs";
 
 /** No test may take longer; those that visit every lab say how long they need by a `minutes` of their own. */
 const LIMIT = 3 * PATIENCE;
 
 /** Tests at once: each waits for its browser most of the time. In Firefox only one window has the focus. */
 const LANES = process.env.FIREFOX ? 1 : 2;
+
+/** Prefetching simulates for seconds after each page load. Without `--full`, it is on only in these suites, which drag sliders. */
+const PREFETCHING = /^(controls|memory|playground|prefetch|system):/;
 
 const only = process.argv[2]?.toLowerCase() ?? "";
 
@@ -40,6 +43,7 @@ async function within(limit, work) {
 
 async function attempt({ name, test }, browser, site) {
   const world = new World(browser, site);
+  world.prefetches = FULL || PREFETCHING.test(name);
   const start = performance.now();
   try {
     await within(test.minutes ? test.minutes * 60_000 : LIMIT, test(world));
