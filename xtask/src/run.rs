@@ -23,10 +23,14 @@ pub(crate) fn run(command: &mut Command, advice: &str) -> Outcome {
     Err(format!("`{}` failed. {advice}", line(command)))
 }
 
-/// The same, after printing the command as a heading.
+/// The same, with the command as a heading and its duration as a footer.
+#[expect(clippy::disallowed_types, reason = "a build takes real time")]
 pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
     println!("\n== {}", line(command));
-    run(command, advice)
+    let start = std::time::Instant::now();
+    let outcome = run(command, advice);
+    println!("== {} s for {}", start.elapsed().as_secs(), line(command));
+    outcome
 }
 
 /// Standard output of a command, if it starts and succeeds.

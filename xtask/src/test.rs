@@ -47,7 +47,7 @@ const DRIVER: &str = "60";
 /// Time for each fuzz target in the full tests.
 const FUZZ_SECONDS: u64 = 600;
 
-/// Runs one part, or all; `only` selects end-to-end tests, which run in `browser`.
+/// Runs one part, or all but [`Part::Wasm`]; `only` selects end-to-end tests, which run in `browser`.
 pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outcome {
     match part {
         None => all_parts(&[], only, browser),
@@ -59,7 +59,7 @@ pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outco
     }
 }
 
-/// Runs every part with the long campaigns, then the end-to-end tests in Firefox, the fuzz targets and the packages.
+/// Runs every part with the long campaigns, then the WebAssembly tests, the end-to-end tests in Firefox, the fuzz targets and the packages.
 pub(crate) fn full() -> Outcome {
     let campaigns = [
         ("NETSPLIT_SEEDS", "100"),
@@ -67,6 +67,7 @@ pub(crate) fn full() -> Outcome {
         ("NETSPLIT_FULL", "1"),
     ];
     all_parts(&campaigns, None, In::Chromium)?;
+    wasm()?;
     end_to_end(&campaigns, None, In::Firefox)?;
     fuzz::fuzz(None, FUZZ_SECONDS)?;
     package::package()
@@ -83,12 +84,6 @@ fn all_parts(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> O
         let site = site.join().map_err(|_| "the site build panicked")?;
         tests.and(site)
     })?;
-    // Without the long campaigns, the end-to-end tests alone compare digests in the browser: that saves an optimised build.
-    if environment.is_empty() {
-        wasm_of_page()?;
-    } else {
-        wasm()?;
-    }
     end_to_end(environment, only, browser)
 }
 
@@ -157,16 +152,7 @@ fn growth() -> Outcome {
     )
 }
 
-/// Runs the page's own browser tests, which hardly simulate.
-fn wasm_of_page() -> Outcome {
-    let mut cargo = in_browser("test")?;
-    cargo.args(["--profile", "draft", "--package", "netsplit-web"]);
-    step(
-        cargo.args(["--test", "browser"]),
-        "See the message above, and `web/tests/browser.rs`.",
-    )
-}
-
+/// Compiles the core once more, so only `--full` includes it. The end-to-end tests compare digests and open links in the browser too.
 fn wasm() -> Outcome {
     let mut cargo = in_browser("test")?;
     // Few suites run in the browser, so optimising the largest crate fully would take longer than it saves.
