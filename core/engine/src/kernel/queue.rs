@@ -82,7 +82,7 @@ const TOLERATED: usize = 8192;
 impl Key {
     #[inline]
     fn new(at: Instant, class: Class, scheduled: u64, place: u32) -> Self {
-        debug_assert!(place >> PLACE_BITS == 0 && scheduled >> SCHEDULED_BITS == 0);
+        assert!(place >> PLACE_BITS == 0 && scheduled >> SCHEDULED_BITS == 0);
         let order = (class as u64) << 63 | scheduled << PLACE_BITS | u64::from(place);
         Self(u128::from(at.0) << 64 | u128::from(order))
     }

@@ -280,7 +280,7 @@ impl Simulation {
                 number,
             } => self.wake_gate((process, route), gate, number),
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
-            other => debug_assert!(false, "{other:?} runs by no clock of a host"),
+            _ => unreachable!("only timers use a host's clock"),
         }
     }
 

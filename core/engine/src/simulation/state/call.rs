@@ -119,13 +119,7 @@ impl UnderWay {
 
     pub(crate) fn add(&mut self, attempt: Attempt) {
         let free = self.0.iter_mut().find(|place| place.is_none());
-        debug_assert!(
-            free.is_some(),
-            "more attempts under way than a call may have"
-        );
-        if let Some(place) = free {
-            *place = Some(attempt);
-        }
+        *free.expect("a call has room for its attempts in flight") = Some(attempt);
     }
 
     /// Notes that the callee works on an attempt, and takes out the other one. Returns nothing if that attempt is not under way.
