@@ -9,6 +9,9 @@ use serde::Serialize;
 
 use super::{Catalogue, Comparison, Goal};
 
+/// The end of the problem of [`Notice::vanished`].
+const VANISHED: &str = ", but the node has no such instance, so the fault has no effect";
+
 /// Something worth knowing about a scenario that is fine otherwise.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Notice {
@@ -55,14 +58,18 @@ impl Notice {
     #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
-        let problem = format!(
-            "the fault targets {target}, but the node has no such instance, so the fault has no effect"
-        );
+        let problem = format!("the fault targets {target}{VANISHED}");
         Self::new(
             path,
             problem,
             "add replicas, or target an existing instance or the whole node",
         )
+    }
+
+    /// True if this notice was made by [`Self::vanished`].
+    #[doc(hidden)]
+    pub fn is_vanished(&self) -> bool {
+        self.problem.ends_with(VANISHED)
     }
 
     /// The notice of a rolling update whose processes all have to serve.

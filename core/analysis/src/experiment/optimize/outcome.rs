@@ -146,12 +146,13 @@ impl DesignResult {
 }
 
 impl Outcome {
-    /// The designs to plot, cheapest first: the frontier, and the winner even if a design of equal cost is faster.
+    /// The designs to plot, cheapest first: the frontier, and the winner or the closest design even if another one dominates it.
     pub fn frontier_with_winner(&self) -> Vec<&DesignResult> {
         let mut designs: Vec<_> = self.frontier.iter().collect();
-        if let Some(winner) = self.winner.as_ref().filter(|own| !designs.contains(own)) {
-            let index = designs.partition_point(|design| design.cost < winner.cost);
-            designs.insert(index, winner);
+        let best = self.winner.as_ref().or(self.closest.as_ref());
+        if let Some(best) = best.filter(|own| !designs.contains(own)) {
+            let index = designs.partition_point(|design| design.cost < best.cost);
+            designs.insert(index, best);
         }
         designs
     }

@@ -50,3 +50,18 @@ fn a_design_cannot_win_by_removing_the_target_of_a_fault() {
     assert_eq!(design.status, Status::Invalid);
     assert!(design.reason.as_ref().unwrap().contains("app/2"));
 }
+
+#[test]
+fn the_closest_design_is_plotted_even_if_it_is_not_on_the_frontier() {
+    let mut optimizer = optimizer();
+    while let Some((number, trial)) = optimizer.next_trial() {
+        optimizer.record(number, trial.evaluate());
+    }
+    let mut outcome = optimizer.outcome();
+    let closest = outcome.winner.take().unwrap();
+    outcome.frontier.retain(|design| *design != closest);
+    outcome.closest = Some(closest.clone());
+    let plotted = outcome.frontier_with_winner();
+    assert!(plotted.contains(&&closest));
+    assert!(plotted.is_sorted_by(|a, b| a.cost <= b.cost));
+}
