@@ -119,22 +119,22 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.router.pairs",
             json!(["search"]),
-            "pairs: expected a request type that is not in `everywhere`, found search",
+            "pairs: expected each request type in only one list, found search both here and in `everywhere`",
         ),
         (
             "nodes.router.distance",
             json!(12),
-            "distance: expected 1 to 11 (less than `keys`), found 12",
+            "distance: expected a key distance from 1 to 11 (less than `keys`), found 12",
         ),
         (
             "nodes.router.keys",
             json!(1),
-            "keys: expected at least 2 keys with `pairs`, found 1",
+            "keys: expected at least 2 keys for cross-shard transactions (`pairs`), found 1",
         ),
         (
             "nodes.b.replication",
             json!({ "mode": "quorum" }),
-            "shards.1: expected a store that supports compare-and-set, which `pairs` needs, found b",
+            "shards.1: expected a store that supports compare-and-set, which cross-shard transactions (`pairs`) need, found b",
         ),
     ] {
         let mut document = labs::document(scenario(&json!({ "mode": "single" })));

@@ -121,7 +121,7 @@ fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
         let (old, new) = (run(&older), run(current.trim()));
         let (notice, rest) = old.err.split_once('\n').unwrap_or_default();
         assert!(
-            notice.contains("made with engine 1"),
+            notice.contains("made with simulation engine version 1"),
             "{command}: {}",
             old.err
         );

@@ -189,7 +189,7 @@ fn links_that_are_not_whole() {
             format!("#s1={}", &whole[..whole.len() / 2]),
             "damaged or truncated",
         ),
-        (format!("#s1={bomb}"), "a link that decompresses to more"),
+        (format!("#s1={bomb}"), "a link that decompresses to at most"),
         (
             format!("#s1={}", pack(&json!({ "v": 99 }))),
             "needs a newer Netsplit",

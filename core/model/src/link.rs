@@ -238,7 +238,7 @@ impl Link {
         let each = |issues: Issues| issues.0.iter().map(ToString::to_string).collect();
         let Value::Array(faults) = unpack(packed).map_err(each)? else {
             return Err(vec![
-                "expected a list of faults, found another JSON value".to_owned(),
+                "expected a JSON list of faults, found a JSON value that is not a list".to_owned(),
             ]);
         };
         for fault in faults {
@@ -300,7 +300,7 @@ fn unused(lab: &str) -> Issue {
     Issue {
         path: "lab".to_owned(),
         problem: format!(
-            "expected either a lab or a scenario after #, found both; the lab \"{found}\" was ignored"
+            "expected the link to contain either a lab name or a scenario, found both; the lab \"{found}\" was ignored"
         ),
     }
 }
@@ -309,7 +309,9 @@ fn unused(lab: &str) -> Issue {
 fn twice(name: &str) -> Issue {
     Issue {
         path: shorten(name),
-        problem: "expected this parameter once, found it twice; the first value is used".to_owned(),
+        problem:
+            "expected this parameter once in the link, found it twice; the first value is used"
+                .to_owned(),
     }
 }
 
@@ -337,7 +339,7 @@ fn source(
         return fallback();
     }
     if !fragment.is_empty() {
-        let problem = "expected s1=... after #, found another format; the link may come from a newer Netsplit";
+        let problem = "expected the link's fragment to start with #s1=, found an unknown format; the link may come from a newer Netsplit";
         problems.push(Issue {
             path: "#".to_owned(),
             problem: problem.to_owned(),

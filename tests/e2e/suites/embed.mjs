@@ -214,7 +214,7 @@ export const tests = {
   "an element with a link from an older engine shows the run and a notice": async (world) => {
     const page = await posted(world, { link: `?lab=${LAB}&e=1` });
     await frameOf(page).waitFor();
-    await page.frameLocator("netsplit-lab iframe").getByText("This link was made with engine 1").waitFor();
+    await page.frameLocator("netsplit-lab iframe").getByText("This link was made with simulation engine version 1").waitFor();
   },
 
   "an element in a blog of another origin shows the run, as high as it says": async (world) => {

@@ -70,7 +70,7 @@ export const tests = {
   "a link from an older engine runs, with a notice": async (world) => {
     const page = await world.open(`?lab=${LAB}&seed=7&e=1`);
     assert.equal(await state(page), "ready");
-    await alert(page).getByText("This link was made with engine 1").waitFor();
+    await alert(page).getByText("This link was made with simulation engine version 1").waitFor();
   },
 
   "a link from a newer engine runs, with a warning": async (world) => {
@@ -89,7 +89,7 @@ export const tests = {
       return [...brief, await run(`${link}&e=999`).catch((error) => error.message)];
     }, [world.address("netsplit.js"), `?lab=${LAB}&seed=7`]);
     assert.match(old.digest, /^[0-9a-f]{16}$/);
-    assert.match(old.notices[0], /made with engine 1/);
+    assert.match(old.notices[0], /made with simulation engine version 1/);
     assert.deepEqual(parsed.notices, old.notices);
     assert.deepEqual(current.notices, []);
     assert.match(refusal, /made by a newer Netsplit/);
@@ -102,7 +102,7 @@ export const tests = {
       const [, lab, engine] = file.match(/^(.+)\.e(\d+)\.json$/);
       const link = `?lab=${lab}&e=${engine}`;
       const page = await world.open(link);
-      await alert(page).getByText("This link opens its earlier revision").waitFor();
+      await alert(page).getByText("This link opens the lab as it was").waitFor();
       await page.goto(`${world.origin}/post`);
       const parsed = await page.evaluate(async ([script, link]) => (await import(script)).parse(link), [world.address("netsplit.js"), link]);
       assert.deepEqual(parsed.scenario, JSON.parse(readFileSync(new URL(file, folder), "utf8")), file);

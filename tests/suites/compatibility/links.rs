@@ -122,7 +122,9 @@ fn a_link_from_an_older_engine_opens_with_a_notice() {
             (Some(1), &[][..])
         );
         let notices = link.notices();
-        assert!(notices[0].contains(&format!("made with engine 1 and runs on engine {ENGINE}")));
+        assert!(notices[0].contains(&format!(
+            "engine version 1 but now runs on version {ENGINE}"
+        )));
         assert_eq!(
             Opened::of(&link).expect("the page opens it").problems,
             notices

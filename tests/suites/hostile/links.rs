@@ -213,7 +213,7 @@ fn bombs_and_depths_do_not_unfold() {
         unpack(&bomb)
             .expect_err("a bomb")
             .to_string()
-            .contains("decompresses to more")
+            .contains("decompresses to at most")
     );
     open("", &format!("s1={bomb}"));
     open(&format!("lab=start&x={bomb}"), "");

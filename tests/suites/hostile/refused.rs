@@ -167,7 +167,10 @@ const SMALL: [(&str, &str); 14] = [
     ("{\"v\":\"1\"}", "not a version"),
     ("{\"v\":1e400}", "invalid JSON"),
     ("{\"v\":NaN}", "invalid JSON"),
-    ("{\"v\":1}", "nodes: expected a value, found nothing"),
+    (
+        "{\"v\":1}",
+        "nodes: expected a value for this required key, found nothing",
+    ),
     ("{\"v\":1,\"nodes\":{},\"workload\":1e400}", "invalid JSON"),
 ];
 

@@ -32,7 +32,9 @@ impl Zipf {
             return Err(format!("expected 1 to {MOST_KEYS} keys, found {n}"));
         }
         if !(0.0..=STEEPEST).contains(&s) {
-            return Err(format!("expected a skew of 0 to {STEEPEST}, found {s}"));
+            return Err(format!(
+                "expected a key skew (Zipf exponent) from 0 to {STEEPEST}, found {s}"
+            ));
         }
         let cumulative = cumulative(n, s);
         let guide = guide(&cumulative).into();

@@ -187,7 +187,7 @@ impl<'a> Object<'a> {
         if value.is_none() && declared.default.is_none() {
             issues.add(
                 path,
-                "expected a value, found nothing; add this required key",
+                "expected a value for this required key, found nothing; add the key",
             );
         }
         value

@@ -75,7 +75,7 @@ impl Judgement {
             return self;
         }
         Self::inconclusive(format!(
-            "No violation so far, but the run ended with a backlog (unfinished {cases}: {count}). Lower the load or raise `cool_down`."
+            "No violation was found, but the check is inconclusive because the run ended with a backlog (unfinished {cases}: {count}). To let the backlog drain, lower the load or raise `cool_down`."
         ))
     }
 
@@ -99,7 +99,7 @@ impl Judgement {
             return self;
         }
         Self::inconclusive(format!(
-            "The run was truncated at {:.3} s, with no violation up to then.",
+            "The run was truncated at {:.3} s, and no violation had occurred by then.",
             facts.recording.end.as_secs()
         ))
     }

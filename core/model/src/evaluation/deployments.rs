@@ -45,7 +45,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Neither,
         shown: Shown::First,
         line: None,
-        text: "The highest number of replicas in the measured window, including starting and terminating ones. Summed over the services that scale or roll out.",
+        text: "The highest number of replicas in the measurement window, including replicas that are starting or terminating. Replica counts are summed over all services that scale or roll out a new version.",
         applies: has_deployments,
         measure: |facts| {
             let counts = facts.get::<ReplicaCounts>();
@@ -62,7 +62,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Neither,
         shown: Shown::Later,
         line: None,
-        text: "The number of replicas when the run ends, summed over the services that scale or roll out.",
+        text: "The total number of replicas at the end of the run, over all services that scale or roll out a new version.",
         applies: has_deployments,
         measure: |facts| {
             let counts = facts.get::<ReplicaCounts>();
@@ -77,7 +77,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The number of times that a service scaled in the opposite direction to its previous change, over the whole run. Many reversals indicate oscillation (flapping).",
+        text: "The number of times that a service switched from scaling up to scaling down or back, over the whole run. Frequent changes of scaling direction mean that the autoscaler is oscillating (flapping).",
         applies: has_autoscalers,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();
@@ -92,7 +92,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Requests that were still queued or in service when their replica was removed, over the whole run.",
+        text: "Number of requests that were aborted because their replica was removed before they finished, over the whole run.",
         applies: has_deployments,
         measure: |facts| {
             Some(total(facts, |change| match change {
@@ -109,7 +109,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Neither,
         shown: Shown::First,
         line: None,
-        text: "The number of replicas that run a newer version than the initial one when the run ends.",
+        text: "The number of replicas that run a newly deployed version at the end of the run.",
         applies: has_releases,
         measure: |facts| {
             let counts = facts.get::<ReplicaCounts>();
@@ -130,7 +130,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Neither,
         shown: Shown::First,
         line: None,
-        text: "The number of rollouts that were rolled back because the analysis measured too many errors.",
+        text: "The number of rollouts that were rolled back because the new version's error rate was too high.",
         applies: has_releases,
         measure: |facts| {
             Some(total(facts, |change| {
@@ -146,7 +146,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The longest time from the start of a rollout until it or its rollback was complete, including the analysis. An unfinished rollout is measured up to the end of the run.",
+        text: "The duration of the longest rollout, including its error rate checks and any rollback. An unfinished rollout is timed up to the end of the run.",
         applies: has_releases,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();

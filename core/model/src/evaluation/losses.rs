@@ -17,7 +17,7 @@ pub(super) const LOSSES: Observer = Observer {
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Acknowledged writes that are missing from the final state, over the whole run. A recovery point objective (RPO) states how much data loss is acceptable, as a period of time.",
+        text: "Number of acknowledged writes that are missing at the end of the run. Use the lost writes to judge whether a design meets its recovery point objective (RPO), the acceptable amount of data loss.",
         applies: may_lose,
         measure: |facts| Some(facts.get::<All>().0.len() as f64),
         note: no_note,

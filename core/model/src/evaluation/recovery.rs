@@ -82,16 +82,16 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     // The users of a closed loop send nothing more while their requests hang.
     if after.is_empty() && all.iter().all(|one| one.outcome.is_some()) {
         return Recovery::Unknown(
-            "No request was measured after the last fault. Raise `duration`.",
+            "No request was measured after the last fault, so recovery cannot be checked. Raise `duration`.",
         );
     }
     let is_observed = faults.last_change + MIN_OBSERVED <= facts.window().1;
     match recovered_at(&after, faults.last_change, baseline) {
         _ if !is_observed => Recovery::Unknown(
-            "The measurement window ends less than 2 s after the last fault. Raise `duration`.",
+            "The measurement window ends less than 2 s after the last fault, too soon to check recovery. Raise `duration`.",
         ),
         Some(at) if at + MIN_OBSERVED > facts.window().1 => Recovery::Unknown(
-            "Availability recovered less than 2 s before the measurement window ends. Raise `duration`.",
+            "Availability recovered less than 2 s before the measurement window ends, too late to confirm that the recovery lasts. Raise `duration`.",
         ),
         Some(at) => Recovery::After(at - faults.last_change),
         None if faults.outlasts_run => Recovery::Unknown(

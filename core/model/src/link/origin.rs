@@ -37,12 +37,12 @@ impl Link {
     pub fn notices(&self) -> Vec<String> {
         let engine = self.older_engine().map(|engine| {
             format!(
-                "This link was made with engine {engine} and runs on engine {ENGINE}, so its results may have changed."
+                "This link was made with simulation engine version {engine} but now runs on version {ENGINE}, so its results may have changed."
             )
         });
         let revision = self.revision().map(|engine| {
             format!(
-                "The lab has changed. This link opens its earlier revision, from engine {engine}."
+                "The lab has changed since this link was made. This link opens the lab as it was in engine version {engine}."
             )
         });
         engine.into_iter().chain(revision).collect()
@@ -116,8 +116,7 @@ impl Link {
                 return;
             }
             Ok(engine) => format!(
-                "expected engine {ENGINE} or older, found engine {engine}: this link was made by a newer Netsplit, whose labs and \
-                 results may differ; upgrade Netsplit, or remove the `e` parameter from the link to run it anyway"
+                "expected engine {ENGINE} or older, found engine {engine}: this link was made by a newer Netsplit; upgrade Netsplit, or remove the `e` parameter from the link to run it with possibly different results"
             ),
             Err(_) => format!(
                 "expected an engine version such as {ENGINE}, found \"{}\"",

@@ -59,7 +59,7 @@ fn unfold(bytes: &[u8]) -> Result<Vec<u8>, String> {
             }
             TINFLStatus::HasMoreOutput => {
                 return Err(format!(
-                    "expected at most {LARGEST} bytes, found a link that decompresses to more"
+                    "expected a link that decompresses to at most {LARGEST} bytes, found a larger one"
                 ));
             }
             _ => return Err(BROKEN.to_owned()),
@@ -77,7 +77,7 @@ mod tests {
         let bomb = pack(&Value::from("a".repeat(50_000_000)));
         assert!(bomb.len() < 100_000);
         let said = unpack(&bomb).unwrap_err().to_string();
-        assert!(said.contains("decompresses to more"), "{said}");
+        assert!(said.contains("decompresses to at most"), "{said}");
     }
 
     #[test]

@@ -100,7 +100,8 @@ impl<'a> Site<'a> {
         let topics = self.topics_of(broker);
         if topics.is_empty() {
             let found = shorten(broker);
-            let problem = format!("expected a broker that has the topic, found \"{found}\"");
+            let problem =
+                format!("expected the name of the broker that hosts this topic, found \"{found}\"");
             issues.add(&path.child("to"), problem);
         } else if !topics.contains(&topic) {
             let (found, known) = (shorten(topic), listed(topics));
@@ -137,7 +138,9 @@ impl<'a> Site<'a> {
         }
         let (name, at) = (shorten(name), shorten(database));
         let problem = if known.is_empty() {
-            format!("expected a database with transactions, found {at}, which has none")
+            format!(
+                "expected a database with transactions, found {at}, which declares no transactions"
+            )
         } else {
             let known = listed(known);
             format!("expected a transaction of {at} ({known}), found \"{name}\"")
@@ -189,7 +192,9 @@ impl<'a> Site<'a> {
     pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
         let route = format!("{}->{callee}", self.name);
         let says = |found: &str| {
-            format!("expected only request_size and response_size, found {found}; {why}")
+            format!(
+                "expected no call policy other than request_size and response_size, found {found}; {why}"
+            )
         };
         let path = Path::root().child("calls").child(&route);
         if let Some(call) = self.scenario.calls.get(&route) {

@@ -44,12 +44,12 @@ macro_rules! node {
         $(#[doc = $more:literal])* threads: $default:literal; $($rest:tt)*
     ) => {
         node!(@add $about $name [$($fields)*
-            /// Threads per instance: the maximum number of requests in service at once.
+            /// Threads per instance: the maximum number of requests that one instance processes concurrently.
             $(#[doc = $more])*
             concurrency: u32 = $default, in 1.0..=100_000.0;
             /// Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted.
             queue: Option<u32> = None, in 0.0..=10_000_000.0;
-            /// The order in which queued requests are served (queue discipline), and when they are dropped (load shedding).
+            /// How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding).
             queueing: $crate::scenario::Queueing = $crate::scenario::defaults();
         ] $methods $($rest)*);
 
@@ -62,8 +62,8 @@ macro_rules! node {
     };
     (@add $about:tt $name:ident [$($fields:tt)*] [$($methods:tt)*] connections; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
-            /// The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections
-            /// are unlimited and have no overhead.
+            /// Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any
+            /// number of connections at no cost.
             connections: Option<$crate::scenario::Accepts> = None;
         ] [$($methods)*
             fn connection_limit(&self) -> Option<&$crate::scenario::Accepts> {
@@ -73,7 +73,8 @@ macro_rules! node {
     };
     (@add $about:tt $name:ident [$($fields:tt)*] $methods:tt $(#[doc = $more:literal])* zones; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
-            /// Availability zones, each written `region/zone`. Instances are assigned to the zones round-robin.
+            /// The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones
+            /// round-robin.
             $(#[doc = $more])*
             zones: Vec<String> = vec![$crate::node_kinds::shared::DEFAULT_ZONE.to_owned()], @fixed;
         ] $methods $($rest)*);
@@ -82,7 +83,8 @@ macro_rules! node {
         node!(@add $about $name [$($fields)*
             /// The availability zone of all instances, written `region/zone`.
             zone: String = $crate::node_kinds::shared::DEFAULT_ZONE.to_owned(), @fixed;
-            /// Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin.
+            /// Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones
+            /// round-robin.
             $(#[doc = $more])*
             zones: Vec<String> = Vec::new(), @fixed;
         ] [$($methods)*

@@ -131,7 +131,7 @@ fn factor_problem(scenario: &Scenario, name: &str) -> Option<(&'static str, &'st
         ))
     } else {
         (callee.traits().is_led && callee.hosting().processes() > 1).then_some((
-            "the leader serves all requests, so bounded loads apply only until it is found",
+            "the leader serves all requests, so bounded loads apply only until the caller finds the leader",
             "remove `balance_factor`",
         ))
     }

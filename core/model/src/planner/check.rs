@@ -55,7 +55,7 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
     if scenario.requests.len() > REQUEST_TYPES {
         let found = scenario.requests.len();
         let problem = format!(
-            "expected at most {REQUEST_TYPES} request types, found {found}; use one type whose handler branches by weight"
+            "expected at most {REQUEST_TYPES} request types, found {found}; merge similar request types into one, and use a weighted `branch` step in its handler"
         );
         issues.add(&Path::root().child("requests"), problem);
     }
@@ -204,7 +204,7 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
             issues.add(
                 &path.child("name"),
                 format!(
-                    "expected a name not already used by another control or a link parameter, found {}",
+                    "expected a unique control name, found {}, which another control or a URL parameter already uses",
                     shorten(&control.name)
                 ),
             );
@@ -246,7 +246,7 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
         && from > to
     {
         let allowed = format!(
-            "expected at least {} (the value of `from`), found {}",
+            "expected a slider maximum of at least {} (the value of `from`), found {}",
             kind.print(from),
             kind.print(to)
         );
@@ -255,7 +255,7 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
     if step.is_some_and(|step| step <= 0.0) {
         issues.add(
             &path.child("step"),
-            "expected a step above 0, found 0 or less",
+            "expected a slider step size above 0, found 0 or less",
         );
     }
 }
@@ -274,13 +274,13 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
         };
         issues.add(
             path,
-            format!("expected either `path` or `options`, found {found}"),
+            format!("expected a control with either `path` or `options`, found {found}"),
         );
     }
     if control.template.is_some() && control.default.is_none() {
         issues.add(
             &path.child("default"),
-            "expected a default for the template, found nothing; add `default`",
+            "expected a default value for a control with a `template`, found none; add `default`",
         );
     }
     let own = control.path.iter().chain(&control.also);

@@ -87,13 +87,13 @@ fn check_rollout(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &m
     match service(scenario, &rollout.target) {
         None if has_defects(rollout) => {
             let problem = format!(
-                "expected a whole service, because `errors` and `slowdown` describe its new version; found {target}"
+                "expected a whole service as the rollout's target, found {target}; `errors` and `slowdown` apply only to a new version of a service"
             );
             issues.add(&path.child("target"), problem);
         }
         Some(service) if service.rollout.is_some() && rollout.serve != 1 => {
             let problem = format!(
-                "expected no rollout strategy, because {} sets `serve` to {}; use `max_unavailable` instead of `serve`",
+                "expected either a rollout strategy or `serve`, found both ({} sets `serve` to {}); use `max_unavailable` instead of `serve`",
                 path.as_str(),
                 rollout.serve
             );

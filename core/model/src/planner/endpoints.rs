@@ -124,7 +124,9 @@ impl Search<'_> {
         if let Some(start) = self.stack.iter().position(|passed| *passed == target) {
             let cycle = self.stack[start..].iter().chain([&target]);
             let cycle = cycle.map(label).collect::<Vec<_>>().join(" -> ");
-            return Err(format!("expected calls without a cycle, found {cycle}"));
+            return Err(format!(
+                "expected calls without a cycle, found {cycle}; remove one of these calls"
+            ));
         }
         let known = self.heights.get(&target).copied();
         if self.stack.len() + known.unwrap_or(1) > CHAIN {

@@ -266,7 +266,7 @@ impl Base {
         }
         let allowed = READ_ANEW / each;
         Err(format!(
-            "expected at most {allowed} `set` faults in a scenario of this size, found {sets}"
+            "expected at most {allowed} parameter changes (`set` faults) in a scenario of this size, found {sets}"
         ))
     }
 
@@ -310,7 +310,7 @@ fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     match param {
         None => Err(refused(
             path,
-            "expected the path of a parameter, found no parameter there",
+            "expected the path of a parameter, found a path that matches no parameter",
         )),
         Some(param)
             if !param.live
@@ -421,7 +421,7 @@ impl Finder<'_> {
                     self.processes(target, "targets", false);
                 }
                 if !std::mem::take(&mut self.leaders).is_empty() {
-                    let problem = "expected a node, an instance, a zone or a region, found a leader; chaos picks its targets before the run, when no leader is known";
+                    let problem = "expected a node, an instance, a zone or a region, found a leader; a chaos fault picks its targets before any leader is elected";
                     self.issues.add(&self.path.child("targets"), problem);
                 }
                 Hit::default()

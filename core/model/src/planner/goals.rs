@@ -50,13 +50,15 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
         _ => Some("several"),
     };
     if let Some(found) = found {
-        let problem = format!("expected one of `holds`, `violates` and `improves`, found {found}");
+        let problem = format!(
+            "expected a claim with exactly one of `holds`, `violates` and `improves`, found {found}"
+        );
         issues.add(path, problem);
     }
     if !compares && (!claim.price.is_empty() || !claim.than.is_empty()) {
         issues.add(
             path,
-            "expected `improves` when `price` or `than` is set, found none",
+            "expected `improves` in a claim that sets `price` or `than`, found none; add `improves`, or remove `price` and `than`",
         );
     }
     for (key, ids) in [("improves", &claim.improves), ("price", &claim.price)] {

@@ -69,7 +69,7 @@ pub(super) fn check(
     if let Some(failed) = counted.find(|failed| LOCAL.contains(failed)) {
         let found = failed.word();
         let problem = format!(
-            "expected failures of an instance, found \"{found}\", which the caller raises before it picks one"
+            "expected a failure type that an instance can cause, found \"{found}\", which occurs in the caller before it picks an instance"
         );
         issues.add(&path.child("eject").child("on"), problem);
     }
@@ -78,7 +78,7 @@ pub(super) fn check(
     if let Some(instances) = instances.filter(|all| call.backups > 0 && call.backups >= *all) {
         let (callee, found) = (shorten(callee), call.backups);
         let problem = format!(
-            "expected fewer backups than instances of {callee} ({instances}), found {found}"
+            "expected fewer backups than the number of instances of {callee} ({instances}), found {found}"
         );
         issues.add(&path.child("backups"), problem);
     }

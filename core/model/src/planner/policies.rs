@@ -140,15 +140,16 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
     let is_registry = |traits: Traits| traits.is_registry;
     if !matches!(node.kind, scenario::Kind::Service(_)) {
         let problem = format!(
-            "expected a service as the callee, found a node of kind {}; only services register, so use `health_check` or `dns`",
+            "expected a service as the callee, found a node of kind {}; service discovery works only for services, so use `health_check` or `dns`",
             node.kind.word()
         );
         issues.add(&path, problem);
     } else if !site.registers(callee, &own.registry)
         || !site.traits_of(&own.registry).is_some_and(is_registry)
     {
-        let problem =
-            format!("expected the registry that {callee} registers with, found \"{registry}\"");
+        let problem = format!(
+            "expected the service registry that {callee} registers with, found \"{registry}\""
+        );
         issues.add(&path, problem);
     }
 }

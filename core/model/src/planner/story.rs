@@ -71,7 +71,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         {
             let (slot, first, second) = (slot.word(), &other.name, &control.name);
             let problem = format!(
-                "expected at most one control that replaces {slot}, found {first} and {second}"
+                "expected at most one control that replaces the built-in slider {slot}, found {first} and {second}"
             );
             issues.add(&path.child("replaces"), problem);
         }

@@ -28,7 +28,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
 /// A notice if outlier detection can never eject an instance, or never for as long as `lasts`.
 fn ejection(eject: &Eject, path: &Path) -> Option<Notice> {
     let (key, problem, fix) = if eject.on.is_empty() {
-        let problem = "no failure counts, so no instance is ever ejected";
+        let problem = "`on` lists no failure type, so no instance is ever ejected";
         ("on", problem, "list a failure, or remove `eject`")
     } else if eject.most.0 <= 0.0 && !eject.always_one {
         let problem = "with 0% and without `always_one`, no instance is ever ejected";

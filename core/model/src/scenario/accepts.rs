@@ -7,10 +7,10 @@ use netsplit_base::time::Span;
 declare! {
     /// The connection limit of an instance, and the cost of opening a connection. Applies to callers with connection pools.
     pub struct Accepts {
-        /// Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused.
+        /// Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit
+        /// refuses new connections.
         most: u32 = 100, in 1.0..=1_000_000.0;
-        /// Processing time to open one connection. Opening a connection occupies a server thread
-        /// for this time.
+        /// Time for which accepting one new connection occupies a server thread.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
     }
 }

@@ -11,37 +11,43 @@ use crate::policies::connections::params::{Connections, Dns, Reconnect};
 declare! {
     /// The policies for calls from one node to another, keyed by `caller->callee`.
     pub struct Call {
-        /// Timeout of one attempt. If omitted, the caller waits indefinitely.
+        /// How long the caller waits for the response to one attempt. Without a timeout, the caller waits indefinitely.
         timeout: Option<Span> = None, in 0.000_01..=3600.0;
-        /// Deadline for the whole call, including retries. No deadline if omitted.
+        /// Deadline for the whole call, including retries. By default, a call has no deadline.
         deadline: Option<Span> = None, in 0.000_01..=3600.0;
-        /// Deadline propagation: requests carry the caller's remaining time, and the callee stops
-        /// work when that time runs out. To pass the deadline further, enable propagation on each downstream call.
+        /// Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A
+        /// deadline reaches services further downstream only if each call along the way sets `propagate`.
         propagate: bool = false;
-        /// Cancellation: the callee stops work when the caller abandons an attempt. To stop downstream work too, enable
-        /// cancellation on each downstream call.
+        /// Cancellation: the callee stops processing a request when the caller gives up on it. A cancellation reaches services further
+        /// downstream only if each call along the way sets `cancel`.
         cancel: bool = false;
         /// The retry policy.
         retry: Retry = Retry::none();
-        /// Hedged requests: sends a second attempt while the first is still in flight. Off if omitted.
+        /// Hedged requests: if a response is slow, the caller sends a duplicate request and uses whichever response arrives first. Off
+        /// if omitted.
         hedge: Option<Hedge> = None, @fixed;
-        /// A rate limit or adaptive concurrency limit at the caller. Off if omitted.
+        /// A client-side rate limit or adaptive concurrency limit on this call. Off if omitted.
         limit: Option<Limit> = None, @fixed;
-        /// Bulkhead: limits the number of attempts in flight. Off if omitted.
+        /// Bulkhead: limits concurrent requests to the callee, so that a slow callee cannot occupy all of the caller's threads. Off if
+        /// omitted.
         bulkhead: Option<Bulkhead> = None, @fixed;
-        /// Connection pool: every attempt needs a connection. If omitted, connections are free and unlimited.
+        /// Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool,
+        /// connections are unlimited and take no time to open.
         connections: Option<Connections> = None, @fixed;
-        /// Reconnection with backoff, as in gRPC: skips instances whose connection is broken. Off if omitted.
+        /// Reconnection with backoff, as in gRPC: the caller avoids an instance with a broken connection until it has reconnected. Off
+        /// if omitted.
         reconnect: Option<Reconnect> = None, @fixed;
-        /// DNS caching: the caller finds the callee's instances or primary through DNS. If omitted, it sees changes at once.
+        /// DNS caching: the caller keeps using the callee's old addresses until its cached DNS record expires. Without DNS caching,
+        /// the caller learns of a failover or a new instance immediately.
         dns: Option<Dns> = None, @fixed;
         /// Circuit breaker: stops calling a callee that keeps failing. Off if omitted.
         breaker: Option<Breaker> = None, @fixed;
-        /// Outlier detection: stops using instances of the callee that keep failing. Off if omitted.
+        /// Outlier detection: temporarily removes instances that keep failing from load balancing. Off if omitted.
         eject: Option<Eject> = None, @fixed;
-        /// Active health checks: stops using instances of the callee that fail periodic checks. Off if omitted.
+        /// Active health checks: the caller probes each instance of the callee periodically and stops sending requests to unhealthy
+        /// instances. Off if omitted.
         health_check: Option<HealthCheck> = None, @fixed;
-        /// Service discovery: gets the callee's instances from a registry. If omitted, the caller
+        /// Service discovery: the caller looks up the callee's instances in a service registry. Without service discovery, the caller
         /// uses a static list of all instances, including those that are down.
         discovery: Option<Discovery> = None, @fixed;
         /// Fallback: the response that the caller uses when the call fails or the circuit breaker
@@ -49,18 +55,19 @@ declare! {
         fallback: Fallback = Fallback::None, @fixed;
         /// Load-balancing algorithm that picks an instance of the callee.
         balance: Balance = Balance::RoundRobin;
-        /// Relative weights of the callee's instances for `weighted` load balancing, in order, each from 0.001 to 1,000. Instances
-        /// beyond the end of the list have weight 1.
+        /// Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be
+        /// between 0.001 and 1,000. An instance without an entry in `weights` has weight 1.
         weights: Vec<f64> = Vec::new();
-        /// Bounded loads for `consistent-hash`: an instance gets at most this multiple of the mean number of outstanding requests, and
-        /// further requests overflow to other instances. HAProxy's `hash-balance-factor 125` is 1.25. Unbounded if omitted.
+        /// Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean
+        /// per instance. Requests above an instance's load bound go to other instances. A `balance_factor` of 1.25 corresponds to
+        /// `hash-balance-factor 125` in HAProxy. Unbounded if omitted.
         balance_factor: Option<f64> = None, in 1.0..=100.0;
-        /// Number of backup instances. The callee's last instances get requests only while all others are ejected, unhealthy or
-        /// ruled out by `retry.host`.
+        /// Number of the callee's instances, counted from the last, that serve only as backups. A backup instance gets requests only
+        /// when every regular instance is ejected, unhealthy or excluded by `retry.host`.
         backups: u32 = 0, in 0.0..=1000.0, @fixed;
-        /// Size of a request on the wire.
+        /// Size of one request in bytes, which determines its transfer time on a link with limited bandwidth.
         request_size: Bytes = Bytes(1000), in 0.0..=1e9;
-        /// Size of a response on the wire.
+        /// Size of one response in bytes, which determines its transfer time on a link with limited bandwidth.
         response_size: Bytes = Bytes(1000), in 0.0..=1e9;
     }
 }
@@ -68,31 +75,31 @@ declare! {
 declare! {
     /// A retry policy.
     pub struct Retry {
-        /// Maximum number of attempts, including the first. 1 disables retries.
+        /// Maximum number of attempts per call, including the first. A value of 1 disables retries.
         attempts: u32 = 1, in 1.0..=100.0;
-        /// Backoff: how the delay between attempts grows.
+        /// Backoff strategy: how the delay between retries grows.
         backoff: Growth = Growth::None;
         /// Delay before the first retry.
         base: Span = Span::from_millis(100), in 0.000_1..=3600.0;
-        /// Maximum delay between attempts.
+        /// Maximum backoff delay between retries.
         cap: Span = Span::from_millis(10_000), in 0.000_1..=3600.0;
-        /// Backoff multiplier applied to the delay after each attempt.
+        /// Exponential backoff multiplier: each retry delay is this many times the previous delay.
         factor: f64 = 2.0, in 1.0..=100.0;
         /// Jitter: randomises delays so that callers that failed together do not retry together.
         jitter: Jitter = Jitter::None;
-        /// The failures to retry. The default is all transient failures.
+        /// The failure types that trigger a retry. By default, the caller retries all transient failures.
         on: Vec<Failed> = Failed::usual();
-        /// The instance of the callee that a retry goes to.
+        /// Which instance of the callee receives a retry.
         host: RetryHost = RetryHost::Other, @fixed;
-        /// Retries only idempotent requests: reads, and writes to stores that deduplicate. Other writes are retried only if the failure
-        /// proves that they had no effect.
+        /// Retries only idempotent requests: reads, and writes to stores that deduplicate. With `idempotent_only`, a non-idempotent
+        /// write is retried only if the failed attempt is known to have had no effect.
         idempotent_only: bool = false;
-        /// Honours Retry-After: if a rate-limiting callee asks for a delay, the caller waits at
-        /// least that long before retrying.
+        /// Honours the Retry-After header: the caller waits at least as long as a rate limiter asks before it retries.
         retry_after: bool = true;
         /// Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted.
         budget: Option<Budget> = None;
-        /// Retry throttling with tokens, as in gRPC. Off if omitted.
+        /// Retry throttling, as in gRPC: failures drain a token bucket, and retries stop while the bucket is at most half full. Off if
+        /// omitted.
         tokens: Option<Tokens> = None;
         /// Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted.
         active: Option<Active> = None;
@@ -103,9 +110,9 @@ declare! {
     /// Retry throttling: each failure costs a token and successes earn tokens back. The caller does
     /// not retry while the token count is at or below half of the maximum.
     pub struct Tokens {
-        /// Capacity of the retry token bucket. The bucket starts full.
+        /// Capacity of the retry token bucket, which is full at the start of the run.
         most: u32 = 10, in 1.0..=1000.0;
-        /// Number of retry tokens that each successful call earns back.
+        /// Number of tokens that each successful call adds to the retry token bucket.
         ratio: f64 = 0.1, in 0.001..=1000.0;
     }
 }
@@ -113,10 +120,9 @@ declare! {
 declare! {
     /// A limit on concurrent retries.
     pub struct Active {
-        /// Maximum retries in flight, as a percentage of the calls in flight.
+        /// Maximum number of concurrent retries, as a percentage of the calls in flight.
         share: Share = Share(0.2), in 0.0..=1.0;
-        /// Number of concurrent retries that are always allowed, regardless of the percentage
-        /// limit.
+        /// Number of concurrent retries that are always allowed, even above the percentage limit set by `share`.
         minimum: u32 = 3, in 0.0..=100_000.0;
     }
 }
@@ -126,27 +132,32 @@ declare! {
     pub struct Eject {
         /// Number of consecutive failures after which an instance is ejected from load balancing.
         failures: u32 = 5, in 1.0..=1000.0;
-        /// Base ejection time: how long an instance's first ejection lasts. Its second ejection
-        /// lasts twice as long, and so on.
+        /// Base ejection time: how long a failing instance is removed from load balancing the first time. An instance's nth ejection
+        /// lasts n times the base ejection time.
         lasts: Span = Span::from_millis(30_000), in 0.001..=3600.0;
-        /// Maximum ejection time.
+        /// Maximum time for which outlier detection ejects an instance from load balancing.
         longest: Span = Span::from_millis(300_000), in 0.001..=86400.0;
-        /// Maximum percentage of instances ejected at once, rounded down to whole instances.
+        /// Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole
+        /// instances.
         most: Share = Share(0.1), in 0.0..=1.0;
         /// Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage.
         always_one: bool = true;
-        /// Panic threshold: ejections are ignored while less than this percentage of the instances is in service. With 0%, calls fail
-        /// immediately once every instance is ejected. If omitted, the last instance is never ejected.
+        /// Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances
+        /// too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold,
+        /// outlier detection never ejects the last healthy instance.
         panic: Option<Share> = None, in 0.0..=1.0;
-        /// The failure types that count towards an ejection. Any other outcome counts as a success.
+        /// The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is
+        /// not listed in `on` as a success.
         on: Vec<Failed> = Failed::of_instance();
-        /// Failure window: a success resets an instance's failure count only if its last failure is at least this old. With 0,
-        /// only consecutive failures count.
+        /// Failure window: the time that must pass after an instance's last failure before a success resets its failure count. With a
+        /// failure window of 0, every success resets the count, so only consecutive failures cause an ejection.
         window: Span = Span::ZERO, in 0.0..=3600.0;
-        /// After its ejection, an instance gets a single trial request, and returns only if that succeeds.
+        /// Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request
+        /// succeeds.
         half_open: bool = false, @fixed;
-        /// Sweep interval: ejections end only at multiples of this interval, and each interval that an instance stays in service
-        /// shortens its next ejection by one step. If omitted, ejections end on time, and the ejection time never decreases.
+        /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each
+        /// sweep that finds an instance healthy shortens its next ejection by the base ejection time. Without a sweep interval, an
+        /// instance returns as soon as its ejection ends, and its ejection time never shrinks.
         interval: Option<Span> = None, in 0.001..=3600.0;
     }
 }
@@ -156,9 +167,9 @@ declare! {
     /// does not respond, the caller keeps its last list of instances. That list initially contains
     /// all instances, and survives a crash of the caller.
     pub struct Discovery {
-        /// The registry that the callee registers with.
+        /// The service registry in which the caller looks up the callee's instances.
         registry: String, @fixed;
-        /// Interval at which the caller refreshes its list of instances.
+        /// How often the caller fetches the callee's instances from the service registry.
         refresh: Span = Span::from_millis(10_000), in 0.001..=86400.0;
     }
 }
@@ -168,14 +179,13 @@ declare! {
     pub struct Hedge {
         /// Hedge delay: how long the caller waits for a response before it sends a second attempt.
         after: Span = Span::from_millis(50), in 0.000_01..=3600.0;
-        /// Uses this latency percentile of the last 200 attempts as the hedge delay. Until 20
-        /// attempts have finished, the fixed delay `after` is used.
+        /// Sets the hedge delay to this percentile of the latency of the last 200 attempts. The caller uses the fixed hedge delay
+        /// `after` until it has measured 20 attempts.
         quantile: Option<Share> = None, in 0.0..=1.0;
         /// Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the
         /// last ten seconds.
         budget: Share = Share(0.1), in 0.0..=1.0;
-        /// Tied requests: when one attempt starts executing, the other attempt is removed from its
-        /// queue or is never sent.
+        /// Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled.
         tied: bool = false;
     }
 }
@@ -185,9 +195,9 @@ declare! {
     pub struct Budget {
         /// Retry budget: the maximum number of retries, as a percentage of recent calls.
         ratio: Share = Share(0.2), in 0.0..=1.0;
-        /// Retries per second that are allowed regardless of the call rate.
+        /// Number of retries per second that the retry budget always allows, even when there are few calls.
         minimum: u32 = 10, in 0.0..=100_000.0;
-        /// Time window over which calls and retries are counted.
+        /// Time window over which the retry budget counts calls and retries.
         window: Span = Span::from_millis(10_000), in 0.01..=3600.0, @fixed;
     }
 }
@@ -197,13 +207,13 @@ choices! {
     pub enum Failed {
         /// The callee returned an error.
         Error = "error",
-        /// The callee's queue was full.
+        /// The callee rejected the request because its queue was full.
         Rejected = "rejected",
         /// The connection was refused or reset.
         Refused = "refused",
         /// The attempt timed out.
         Timeout = "timeout",
-        /// The replica was not the leader and knew of no leader.
+        /// The request reached a replica that was not the leader and did not know which replica was.
         NotLeader = "not leader",
         /// The leader lost its leadership while handling the request.
         Deposed = "deposed",
@@ -211,42 +221,42 @@ choices! {
         Unavailable = "unavailable",
         /// The caller's circuit breaker was open.
         BreakerOpen = "breaker open",
-        /// No permit in the caller's bulkhead became free in time.
+        /// The caller's bulkhead was full, and no slot became free in time.
         BulkheadFull = "bulkhead full",
         /// No connection in the caller's connection pool became free in time.
         NoConnection = "no connection",
-        /// A compare-and-set found that the value had changed (HTTP 409). The write may succeed if
-        /// the caller reads the value again first.
+        /// A compare-and-set found that the value had changed (HTTP 409). A retried compare-and-set can succeed if the caller first
+        /// rereads the value.
         Conflict = "conflict",
         /// A rate limit was exceeded: HTTP 429, gRPC `RESOURCE_EXHAUSTED`.
         TooManyRequests = "too many requests",
-        /// HTTP 400, gRPC `INVALID_ARGUMENT`. A retry fails in the same way.
+        /// The request was invalid (HTTP 400, gRPC `INVALID_ARGUMENT`), so a retry fails in the same way.
         BadRequest = "bad request",
-        /// HTTP 401, gRPC `UNAUTHENTICATED`.
+        /// The request had no valid credentials (HTTP 401, gRPC `UNAUTHENTICATED`).
         Unauthorized = "unauthorized",
-        /// HTTP 403, gRPC `PERMISSION_DENIED`.
+        /// The caller lacked permission (HTTP 403, gRPC `PERMISSION_DENIED`).
         Forbidden = "forbidden",
-        /// HTTP 404, gRPC `NOT_FOUND`.
+        /// The requested resource was not found (HTTP 404, gRPC `NOT_FOUND`).
         NotFound = "not found",
         /// HTTP 502.
         BadGateway = "bad gateway",
-        /// HTTP 503, gRPC `UNAVAILABLE`.
+        /// The service was unavailable (HTTP 503, gRPC `UNAVAILABLE`).
         ServiceUnavailable = "service unavailable",
-        /// HTTP 504, gRPC `DEADLINE_EXCEEDED`.
+        /// A gateway timed out (HTTP 504, gRPC `DEADLINE_EXCEEDED`).
         GatewayTimeout = "gateway timeout",
     }
 }
 
 choices! {
-    /// The instance of the callee that a retry goes to.
+    /// Which instance of the callee receives a retry.
     pub enum RetryHost {
-        /// Any instance but the one that just failed, if there is another.
+        /// A retry goes to a different instance from the one that just failed, unless the callee has only one instance.
         Other = "other",
-        /// The load balancer picks again, and may pick the instance that just failed, as in Envoy and gRPC.
+        /// A retry is load-balanced like a new request and may reach the instance that just failed, as in Envoy and gRPC.
         Any = "any",
-        /// The instance that just failed, as in HAProxy without `redispatch`.
+        /// A retry goes to the instance that just failed, as in HAProxy without `redispatch`.
         Same = "same",
-        /// An instance that this call has not tried. The call fails when none is left, as in nginx.
+        /// A retry goes to an instance that the call has not tried yet, as in nginx. The call fails once it has tried every instance.
         Untried = "untried",
     }
 }
@@ -254,10 +264,10 @@ choices! {
 choices! {
     /// The response to use when a call fails.
     pub enum Fallback {
-        /// No fallback: the caller fails too.
+        /// No fallback: if the call fails, the caller's own request fails too.
         None = "none",
-        /// The caller continues with a static response. Requests that use this fallback are counted
-        /// separately.
+        /// If the call fails, the caller continues with a static default response. A request that used a fallback counts towards
+        /// availability but not towards goodput.
         Static = "static",
     }
 }
@@ -267,7 +277,7 @@ choices! {
     pub enum Growth {
         /// No backoff: retries are immediate.
         None = "none",
-        /// Exponential backoff: the delay grows by a factor, up to a cap.
+        /// Exponential backoff: the retry delay is multiplied by `factor` after each attempt, up to the maximum `cap`.
         Exponential = "exponential",
     }
 }
@@ -294,7 +304,7 @@ choices! {
     pub enum Balance {
         /// Picks an instance uniformly at random.
         Random = "random",
-        /// Picks the instances in turn.
+        /// Round robin: sends requests to the instances in turn.
         RoundRobin = "round-robin",
         /// Power of two choices: samples two instances at random and picks the one with fewer
         /// in-flight requests from this caller.
@@ -302,13 +312,13 @@ choices! {
         /// Least outstanding requests: picks the instance with the fewest in-flight requests from
         /// this caller.
         LeastOutstanding = "least-outstanding",
-        /// Prefers instances in the caller's zone, then instances in its region, then any instance.
-        /// Ties are broken by round robin.
+        /// Prefers instances in the caller's zone, then instances in its region, then any instance. Requests are spread round-robin
+        /// over instances that are equally near.
         Nearest = "nearest",
         /// Smooth weighted round robin, as in NGINX: picks the instances in turn, in proportion to their `weights`.
         Weighted = "weighted",
-        /// Consistent hashing: sends all requests for a key to the same instance, so that its cache gets hits. A retry goes to
-        /// another instance.
+        /// Consistent hashing: sends all requests for a key to the same instance, so that its cache gets hits. With consistent
+        /// hashing, a retry goes to a different instance from the one that failed.
         ConsistentHash = "consistent-hash",
     }
 }

@@ -216,7 +216,9 @@ fn typed_value(
         first.get_or_insert(parse(&param, (param.min, max), text)?);
     }
     let value = expanded.map(Value::from).or(first);
-    value.ok_or_else(|| "expected either `path` or `options`, found neither".to_owned())
+    value.ok_or_else(|| {
+        "expected a control with either `path` or `options`, found neither".to_owned()
+    })
 }
 
 /// The labels of a control's values: its own, then the defaults of its parameter.

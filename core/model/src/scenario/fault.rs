@@ -28,12 +28,12 @@ pub struct Fault {
 declare! {
     /// The name and start time of a fault, and whether the fault is enabled.
     pub struct Occasion {
-        /// Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An
-        /// unnamed fault is addressed by its zero-based index.
+        /// Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed
+        /// fault by its zero-based index, as in `faults.0.lasts`.
         name: Option<String> = None, @fixed;
-        /// Start time of the fault.
+        /// Simulated time at which the fault starts.
         at: Span, in 0.0..=86400.0;
-        /// Set to false to switch the fault off without removing it.
+        /// Whether the fault is injected; set to false to disable the fault without deleting it.
         enabled: bool = true, @fixed;
     }
 }
@@ -41,34 +41,33 @@ declare! {
 tagged! {
     /// The type of fault.
     pub enum FaultKind by "fault" {
-        /// Crashes processes or whole hosts. State that is not on disk is lost.
+        /// Crashes processes or whole hosts. A crashed process loses all state that it has not written to disk.
         Crash(Crash) = "crash",
-        /// Stops instances and starts them again after their boot time.
+        /// Restarts instances, which stay down for their boot time.
         Restart(Restart) = "restart",
-        /// Rolling update: replaces instances in turn while a minimum number of instances keep
-        /// serving.
+        /// Rolling update: replaces instances a few at a time, while a minimum number of instances keep serving requests.
         Rollout(Rollout) = "rollout",
         /// Removes all entries from a cache.
         Flush(Flush) = "flush",
         /// Random outages: each instance fails and recovers independently.
         Outages(Outages) = "outages",
-        /// Chaos testing: injects random faults, generated from a seed that is separate from the
-        /// run's seed.
+        /// Chaos testing: injects random faults, such as crashes, pauses and network partitions.
         Chaos(Chaos) = "chaos",
-        /// Pauses processes, as in a garbage collection (GC) pause. The processes keep their state
-        /// and respond late.
+        /// Pauses processes, as in a garbage collection (GC) pause. A paused process keeps its state and handles waiting requests when
+        /// it resumes.
         Pause(Pause) = "pause",
-        /// Multiplies the processing time of instances by a factor.
+        /// Slows instances down by multiplying their processing time by a factor.
         Slow(Slow) = "slow",
         /// Network partition: blocks messages between two groups of nodes.
         Cut(Cut) = "cut",
         /// Adds network latency to links.
         Latency(Latency) = "latency",
-        /// Raises the packet loss of links.
+        /// Increases the packet loss rate of network links.
         Loss(Loss) = "loss",
         /// Makes instances fail a percentage of requests with an error.
         Errors(Errors) = "errors",
-        /// Clock skew: gives the clocks of hosts an offset or a drift, which also affects timers.
+        /// Clock skew: shifts a host's clock or makes it run fast or slow. A clock that runs fast or slow also makes the host's timers
+        /// fire early or late.
         Clock(Clock) = "clock",
         /// Changes a parameter during the run.
         Set(Set) = "set",
@@ -78,24 +77,23 @@ tagged! {
 choices! {
     /// The extent of a crash.
     pub enum Scope {
-        /// Only the process crashes; its host refuses connections.
+        /// Only the process crashes, so its host stays up and refuses connections.
         Process = "process",
-        /// The whole host fails; requests get no response.
+        /// The whole host fails, so requests to it get no response.
         Host = "host",
     }
 }
 
 declare! {
-    /// Crashes processes or whole hosts. State that is not on disk is lost.
+    /// Crashes processes or whole hosts. A crashed process loses all state that it has not written to disk.
     pub struct Crash {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// The instances to crash: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db
-        /// when the fault starts.
+        /// The instances to crash: a node name, one instance (`db/2`), a zone (`zone:eu/a`), a region (`region:eu`) or a leader
+        /// (`leader:db`). The target `leader:db` means the replica that leads the node `db` when the fault starts.
         target: String;
-        /// Whether only the process fails or its whole host fails. After a process crash,
-        /// connections are refused. After a host failure, requests get no response.
+        /// Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers
+        /// fail fast. After a host failure, requests get no response, so callers wait until they time out.
         scope: Scope = Scope::Process;
     }
 }
@@ -105,7 +103,7 @@ declare! {
     pub struct Restart {
         /// The instances to restart.
         target: String;
-        /// Boot time: how long an instance is down.
+        /// Boot time: how long a restarted instance stays down.
         boot: Span = Span::from_millis(2000), in 0.000_001..=3600.0;
     }
 }
@@ -116,13 +114,13 @@ declare! {
     pub struct Rollout {
         /// The instances to replace.
         target: String;
-        /// Minimum number of instances that must keep serving during the update.
+        /// Minimum number of instances that must keep serving during the rolling update.
         serve: u32 = 1, in 0.0..=1000.0;
         /// Boot time of a replacement instance.
         boot: Span = Span::from_millis(2000), in 0.000_001..=3600.0;
-        /// Error rate of the new version of a service: the percentage of its requests that fail.
+        /// Error rate of the newly deployed version: the percentage of its requests that fail.
         errors: Share = Share(0.0), in 0.0..=1.0;
-        /// Multiplier for the processing time of the new version of a service.
+        /// How many times longer the newly deployed version takes to process a request than the old version.
         slowdown: f64 = 1.0, in 0.01..=10_000.0;
     }
 }
@@ -138,18 +136,18 @@ declare! {
 declare! {
     /// Random outages: each instance fails and recovers independently. The availability of an instance is MTTF / (MTTF + MTTR).
     pub struct Outages {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault. All instances recover when the fault ends.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Any
+        /// instance that is still down recovers when the outage period ends.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// The instances that fail: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db
-        /// when the fault starts.
+        /// The instances that fail: a node name, one instance (`db/2`), a zone (`zone:eu/a`), a region (`region:eu`) or a leader
+        /// (`leader:db`). The target `leader:db` means the replica that leads the node `db` when the fault starts.
         target: String;
         /// Mean time to failure (MTTF) of an instance, exponentially distributed.
         mttf: Span = Span::from_millis(99_000), in 0.000_1..=86400.0;
         /// Mean time to repair (MTTR) of an instance, exponentially distributed.
         mttr: Span = Span::from_millis(1_000), in 0.000_1..=86400.0;
-        /// Whether only the process fails or its whole host fails. After a process crash,
-        /// connections are refused. After a host failure, requests get no response.
+        /// Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers
+        /// fail fast. After a host failure, requests get no response, so callers wait until they time out.
         scope: Scope = Scope::Process;
     }
 }
@@ -158,19 +156,19 @@ declare! {
     /// Chaos testing: injects random faults, generated from a seed that is separate from the run's
     /// seed. Each instance gets its own sequence of faults.
     pub struct Chaos {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault. When this duration is over, all injected faults end.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the
+        /// chaos test ends, every fault that it injected ends too.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// The targets: nodes, instances such as `db/2`, `zone:eu/a` or `region:eu`.
+        /// Where chaos testing injects faults: node names, instances (`db/2`), zones (`zone:eu/a`) or regions (`region:eu`).
         targets: Vec<String>;
-        /// The types of fault to choose from.
+        /// The fault types from which chaos testing picks at random.
         kinds: Vec<Mischief> = vec![Mischief::Crash, Mischief::Pause, Mischief::Slow];
-        /// Mean time between faults on one instance, exponentially distributed.
+        /// Mean time between the random faults that chaos testing injects into one instance, exponentially distributed.
         every: Span = Span::from_millis(10_000), in 0.01..=86400.0;
-        /// Mean duration of one fault, exponentially distributed.
+        /// Mean duration of each random fault that chaos testing injects, exponentially distributed.
         each: Span = Span::from_millis(1_000), in 0.001..=86400.0;
-        /// Random seed from which the faults are generated. This seed is independent of the run's
-        /// seed, so every run gets the same faults.
+        /// Random seed from which chaos testing generates its faults. The chaos seed is independent of the run's seed, so runs with
+        /// different seeds get the same faults.
         seed: u32 = 1, in 0.0..=1_000_000.0;
     }
 }
@@ -182,11 +180,11 @@ choices! {
         Crash = "crash",
         /// The host fails and requests get no response.
         Host = "host",
-        /// The process pauses, as in a garbage collection.
+        /// The process pauses, as in a stop-the-world garbage collection.
         Pause = "pause",
-        /// Processing takes ten times as long.
+        /// The instance takes ten times as long to process each request.
         Slow = "slow",
-        /// Half of the requests fail with an error.
+        /// The instance fails half of its requests with an error.
         Errors = "errors",
         /// Messages to and from the instance take 200 ms longer.
         Latency = "latency",
@@ -196,11 +194,10 @@ choices! {
 }
 
 declare! {
-    /// Pauses processes, as in a garbage collection (GC) pause. The processes keep their state and
-    /// respond late.
+    /// Pauses processes, as in a garbage collection (GC) pause. A paused process keeps its state and handles waiting requests when it
+    /// resumes.
     pub struct Pause {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances to pause.
         target: String;
@@ -208,14 +205,13 @@ declare! {
 }
 
 declare! {
-    /// Multiplies the processing time of instances by a factor.
+    /// Slows instances down by multiplying their processing time by a factor.
     pub struct Slow {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances to slow down.
         target: String;
-        /// Multiplier for the processing time of work that starts during the fault.
+        /// Slowdown factor: how many times longer the instances take to process work that starts during the fault.
         factor: f64 = 10.0, in 0.01..=10_000.0;
     }
 }
@@ -223,12 +219,13 @@ declare! {
 declare! {
     /// Network partition: blocks messages between two groups of nodes.
     pub struct Cut {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica.
+        /// The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` means the current
+        /// leader of the node `db` together with the next replica.
         from: Vec<String>;
-        /// Targets on the other side. Defaults to all other nodes.
+        /// The nodes, instances, zones or regions on the other side of the network partition from `from`. By default, the `from` side
+        /// is partitioned from all other nodes.
         to: Option<Vec<String>> = None;
         /// Makes the partition asymmetric: only messages sent from the `from` side to the `to` side
         /// are blocked.
@@ -239,12 +236,13 @@ declare! {
 declare! {
     /// Adds network latency to links.
     pub struct Latency {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// Targets on one side of the affected links. Defaults to all nodes.
+        /// The nodes, instances, zones or regions at one end of the links that get extra latency. By default, the latency is added to
+        /// the links of all nodes.
         from: Option<Vec<String>> = None;
-        /// Targets on the other side. Defaults to all other nodes.
+        /// The nodes, instances, zones or regions at the other end of the links that get extra latency. By default, `to` includes
+        /// every node that is not in `from`.
         to: Option<Vec<String>> = None;
         /// One-way latency added to each message.
         add: Span = Span::from_millis(100), in 0.0..=3600.0;
@@ -252,20 +250,20 @@ declare! {
 }
 
 declare! {
-    /// Raises the packet loss of links.
+    /// Increases the packet loss rate of network links.
     pub struct Loss {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// Targets on one side of the affected links. Defaults to all nodes.
+        /// The nodes, instances, zones or regions at one end of the links that lose packets. By default, the packet loss affects the
+        /// links of all nodes.
         from: Option<Vec<String>> = None;
-        /// Targets on the other side. Defaults to all other nodes.
+        /// The nodes, instances, zones or regions at the other end of the links that lose packets. By default, `to` includes every
+        /// node that is not in `from`.
         to: Option<Vec<String>> = None;
         /// Applies the packet loss in one direction only: to messages sent from the `from` side to
         /// the `to` side.
         one_way: bool = false;
-        /// Packet loss rate during the fault. A link that already has a higher loss rate keeps that
-        /// rate.
+        /// Packet loss rate during the fault. The fault never lowers the packet loss rate of a link that already loses more.
         share: Share = Share(0.1), in 0.0..=1.0;
     }
 }
@@ -273,8 +271,7 @@ declare! {
 declare! {
     /// Makes instances fail a percentage of requests with an error.
     pub struct Errors {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances that return errors.
         target: String;
@@ -284,19 +281,19 @@ declare! {
 }
 
 declare! {
-    /// Clock skew: gives the clocks of hosts an offset or a drift, which also affects timers.
+    /// Clock skew: shifts a host's clock or makes it run fast or slow. A clock that runs fast or slow also makes the host's timers
+    /// fire early or late.
     pub struct Clock {
-        /// Duration of the fault. If omitted, the fault lasts until the end of the run. A duration
-        /// of 0s disables the fault.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances whose clocks are skewed.
         target: String;
-        /// Clock offset. The clock is ahead unless `behind` is true.
+        /// How far the skewed clock is from the true time. The skewed clock is ahead of the true time unless `behind` is true.
         offset: Span = Span::ZERO, in 0.0..=86400.0;
-        /// If true, the offset sets the clock back instead of forward.
+        /// If true, the skewed clock is behind the true time by `offset` instead of ahead of it.
         behind: bool = false;
-        /// Clock drift as a speed factor: at 1 the clock is accurate, and at 1.1 it gains six
-        /// minutes per hour.
+        /// Clock drift, as the clock's speed relative to true time. A clock with rate 1 is accurate, and a clock with rate 1.1 gains
+        /// six minutes per hour.
         rate: f64 = 1.0, in 0.1..=10.0;
     }
 }
@@ -304,7 +301,7 @@ declare! {
 declare! {
     /// Changes a parameter during the run.
     pub struct Set {
-        /// Path of the parameter, such as `nodes.app.concurrency`.
+        /// Path of the parameter that the fault changes, such as `nodes.app.concurrency`.
         path: String;
         /// The new value of the parameter.
         value: Value;

@@ -9,13 +9,12 @@ declare! {
     pub struct Global {
         /// One-way latency added to every message on every link.
         latency: Span = Span::ZERO, in 0.0..=60.0;
-        /// Probability that a message is lost, on every link. Stream (TCP-like) links retransmit a
-        /// lost message after a delay.
+        /// Packet loss rate on every network link. A stream (TCP-like) link retransmits a lost message after a delay.
         loss: Share = Share(0.0), in 0.0..=1.0;
         /// Probability that a request fails with an error, at every service and store.
         errors: Share = Share(0.0), in 0.0..=1.0;
-        /// Load multiplier: scales the request rate of every open-loop workload and the number of
-        /// users of every closed-loop workload.
+        /// Load multiplier: scales the traffic of every client. The load multiplier applies to the request rate of an open-loop
+        /// workload and to the number of users of a closed-loop workload.
         load: f64 = 1.0, in 0.01..=1000.0;
     }
 }

@@ -7,20 +7,22 @@ declare! {
     /// Active health checks, with HAProxy's defaults. Each calling instance checks each instance of the callee over the network, and
     /// sends no requests to instances that it has marked down. If all instances are down, a call fails at once with HTTP 503.
     pub struct HealthCheck {
-        /// The type of check.
+        /// Whether the health check opens a TCP connection or sends an HTTP request.
         check: CheckType = CheckType::Tcp;
-        /// The callee's handler that an HTTP check runs. If omitted, the check needs a thread but does no work.
+        /// The name of the handler that an HTTP health check runs on the callee. Without an endpoint, an HTTP health check waits for a
+        /// free thread and then returns immediately.
         endpoint: Option<String> = None, @fixed;
-        /// Time from the end of one check to the start of the next.
+        /// Time from the end of one health check to the start of the next.
         interval: Span = Span::from_millis(2_000), in 0.001..=3600.0;
-        /// Timeout of one check, separate from the call's `timeout`. If omitted, it equals the interval.
+        /// Timeout of one health check, independent of the `timeout` for regular requests. By default, the health check timeout equals
+        /// the interval between checks.
         check_timeout: Option<Span> = None, in 0.000_1..=3600.0;
-        /// Healthy threshold: the number of consecutive passed checks that mark an instance up.
+        /// Healthy threshold: the number of consecutive successful health checks after which an instance is marked healthy.
         rise: u32 = 2, in 1.0..=1000.0;
-        /// Unhealthy threshold: the number of consecutive failed checks that mark an instance down.
+        /// Unhealthy threshold: the number of consecutive failed health checks after which an instance is marked unhealthy.
         fall: u32 = 3, in 1.0..=1000.0;
-        /// Panic threshold: while less than this percentage of the instances is up, the caller ignores the checks and uses all
-        /// instances (fails open). Envoy's default is 50%, and 0% disables panic mode.
+        /// Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to all instances
+        /// (fails open). A panic threshold of 0% disables panic mode; Envoy's default is 50%.
         panic: Share = Share(0.0), in 0.0..=1.0;
     }
 }
@@ -29,22 +31,23 @@ declare! {
     /// A readiness or liveness probe, with the defaults of Kubernetes. It runs on the replica's host, so network faults do not
     /// affect it. It starts after the startup probe has passed.
     pub struct Probe {
-        /// The type of check.
+        /// Whether the probe opens a TCP connection or sends an HTTP request.
         check: CheckType = CheckType::Http;
-        /// The handler that an HTTP probe runs, for example a deep check that calls a dependency. If omitted, the probe needs a
-        /// thread but does no work.
+        /// The handler that an HTTP probe runs, for example a deep check that calls a dependency. Without an endpoint, an HTTP probe
+        /// waits for a free thread and then returns immediately.
         endpoint: Option<String> = None, @fixed;
-        /// Initial delay: the time from the start of a replica to its first probe. It does not apply to the replicas that are
-        /// running when the run begins.
+        /// Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run
+        /// begins skip the initial delay.
         delay: Span = Span::ZERO, in 0.0..=3600.0;
         /// Interval between probes.
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Timeout of one probe, including its time in the queue.
+        /// Timeout of one probe, including the time that the probe waits for a free thread.
         timeout: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
         /// Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is
         /// restarted (liveness).
         failures: u32 = 3, in 1.0..=10_000.0;
-        /// Success threshold: the number of consecutive passed probes after which the replica is ready. Must be 1 for a liveness probe.
+        /// Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a
+        /// liveness probe must be 1.
         successes: u32 = 1, in 1.0..=10_000.0;
     }
 }
@@ -52,9 +55,10 @@ declare! {
 choices! {
     /// The type of a health check or probe.
     pub enum CheckType {
-        /// Opens a TCP connection. The operating system accepts it, so a paused, overloaded or failing instance passes.
+        /// The health check only opens a TCP connection. A TCP check passes even if the instance is paused, overloaded or returning
+        /// errors, because the operating system accepts the connection.
         Tcp = "tcp",
-        /// Sends an HTTP request, which waits for a thread and can fail like any other request.
+        /// The health check sends an HTTP request, which waits for a thread and can fail like any other request.
         Http = "http",
     }
 }

@@ -119,7 +119,7 @@ impl<'de> Visitor<'de> for Reader<'_> {
         while let Some(key) = entries.next_key::<String>()? {
             let place = Place::Key(self.place, &key);
             if map.contains_key(&key) {
-                let problem = "expected each key once, found this key twice; remove one";
+                let problem = "expected each key once, found this key twice; remove the duplicate";
                 self.issues.add(&place.path(), problem);
             }
             let reader = Reader {

@@ -14,39 +14,41 @@ declare! {
     /// that parameter. If it also has a `template`, its value is first inserted into that string. A
     /// control with `options` offers named groups of settings.
     pub struct Control {
-        /// Name of the control in links and in `--set`. Do not rename a control after the lab is
-        /// published.
+        /// The name that identifies this control in shared links and in the `--set` flag. Renaming a control breaks existing links to
+        /// its lab.
         name: String, @fixed;
-        /// The label that the page shows.
+        /// The label that the page shows beside the control.
         label: String;
-        /// One sentence that explains the control's effect.
+        /// Help text for the control: one sentence that explains its effect.
         help: String = String::new();
-        /// Path of the parameter to edit.
+        /// Path of the scenario parameter that the control changes.
         path: Option<String> = None;
         /// Paths of additional parameters that the control sets to the same value.
         also: Vec<String> = Vec::new();
-        /// A string to insert the value into, such as `exp({})`. `{*3}` inserts the value multiplied by 3.
+        /// A template that turns the control's value into the parameter's value: in `exp({})`, the control's value replaces `{}`. In a
+        /// template, `{*3}` stands for the control's value multiplied by 3.
         template: Option<String> = None;
-        /// Lower end of the slider. Users can type in a lower value, down to the parameter's
-        /// minimum.
+        /// Lowest value on the slider. Users can type a value below the slider's range, down to the parameter's minimum.
         from: Option<Value> = None;
-        /// Upper end of the slider. Users can type in a higher value, up to the parameter's maximum.
+        /// Highest value on the slider. Users can type a value above the slider's range, up to the parameter's maximum.
         to: Option<Value> = None;
-        /// Step size of the slider. If omitted, the slider uses round numbers.
+        /// Step size of the slider. Without a step size, the slider snaps to round numbers.
         step: Option<Value> = None;
         /// Name of another control whose value is the upper bound of this control.
         at_most: Option<String> = None;
-        /// Condition for showing the control: required parameter values, keyed by path. If any parameter has a different value,
-        /// the control is hidden and cannot be set.
+        /// Shows the control only while the listed parameters have the given values, keyed by parameter path. A control whose `when`
+        /// condition is not met is hidden and cannot be set.
         when: BTreeMap<String, Value> = BTreeMap::new();
-        /// Initial value of the control. Used if the control has a `template`, or if its parameter exists only while the `when`
-        /// condition holds. With a template, this value also sets the unit.
+        /// Initial value of the control. A control needs its own default only if it has a `template` or its parameter depends on a
+        /// `when` condition. For a control with a `template`, the default value also determines the slider's unit.
         default: Option<Value> = None;
-        /// The standard slider that this control replaces, so that the page shows one slider instead of two.
+        /// The built-in slider (latency, packet loss, error rate or load) that the page hides in favour of this control.
         replaces: Option<StandardSlider> = None;
-        /// Labels to show instead of values, keyed by value. They override the default labels, such as `unbounded` for `none`.
+        /// Display labels for particular values of the control, keyed by value. A label given here overrides the built-in label for
+        /// that value, such as `unbounded` for `none`.
         labels: BTreeMap<String, String> = BTreeMap::new();
-        /// The options to choose from. The first is the default.
+        /// The named options that the control offers, each of which sets a group of parameters. The control starts with its first
+        /// option selected.
         options: Vec<Choice> = Vec::new();
     }
 }
@@ -54,9 +56,9 @@ declare! {
 declare! {
     /// One option of a control.
     pub struct Choice {
-        /// Name of the option in links and on the page.
+        /// Name of this control option, as shown on the page and used in shared links.
         name: String;
-        /// The parameter values that the option sets, keyed by parameter path.
+        /// The parameter values that this control option sets, keyed by parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
     }
 }
@@ -64,7 +66,7 @@ declare! {
 declare! {
     /// An SLO (service level objective). SLOs determine the exit code of the CLI.
     pub struct Objective {
-        /// The SLO, such as `availability >= 99.9%` or `p99 <= 250ms`, or the name of a verdict.
+        /// The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict).
         want: String;
     }
 }
@@ -72,26 +74,26 @@ declare! {
 declare! {
     /// A statement about the lab that is tested over many seeds.
     pub struct Claim {
-        /// The claim as a plain-language sentence.
+        /// The statement about the lab that this claim tests, as a plain-language sentence.
         says: String;
         /// Settings to apply before the claim is tested, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// An SLO that must pass for at least the percentage of seeds given by `share`.
+        /// An SLO that the lab is claimed to meet, in at least the percentage of seeded runs given by `share`.
         holds: Option<String> = None;
-        /// An SLO that must fail for the default seed and for at least the percentage of seeds
-        /// given by `share`.
+        /// An SLO that the lab is claimed to miss, with the default seed and in at least the percentage of seeded runs given by
+        /// `share`.
         violates: Option<String> = None;
-        /// Ids of the metrics or verdicts that must be better with the settings in `set` than with the baseline settings in
-        /// `than`, on the same seed. The claim also
-        /// fails if a headline metric that is not in `price` gets clearly worse.
+        /// Ids of the metrics or verdicts that the settings in `set` must improve, compared with the baseline in `than`. Each
+        /// comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a headline metric gets
+        /// clearly worse, unless `price` lists that metric.
         improves: Vec<String> = Vec::new();
-        /// Ids of the metrics that the improvement may make worse.
+        /// Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement.
         price: Vec<String> = Vec::new();
-        /// Settings of the baseline for `improves`. The default is the unchanged scenario.
+        /// The baseline settings against which an `improves` claim is compared. By default, the baseline is the unchanged scenario.
         than: BTreeMap<String, Value> = BTreeMap::new();
-        /// Number of seeds to test.
+        /// Number of runs, each with a different random seed, over which the claim is tested.
         seeds: u32 = 100, in 1.0..=10_000.0;
-        /// Percentage of seeds for which the claim must be true.
+        /// Percentage of the seeded runs in which the claim must be true.
         share: Share = Share(1.0), in 0.0..=1.0;
     }
 }
@@ -99,30 +101,31 @@ declare! {
 declare! {
     /// The explanation that the page shows with a lab.
     pub struct Story {
-        /// The lab's introduction: the pattern, what goes wrong and what to look at.
+        /// The lab's introduction, which explains the pattern, the failure that the lab demonstrates and where to look.
         claim: String = String::new();
-        /// The figure that is shown first, such as `consensus` or `queue:app`; `diagram` is the architecture diagram.
+        /// The visualisation that the lab opens with, such as `consensus`, `queue:app` or `diagram` (the architecture diagram).
         figure: String = crate::figures::DIAGRAM.to_owned();
-        /// The simulated time at which the lab opens. The default is half a second after the first
-        /// cue.
+        /// The simulated time that the timeline shows when the lab opens. By default, a lab opens half a second after the first event
+        /// marked on its timeline.
         opens_at: Option<Span> = None, in 0.0..=86400.0;
-        /// Ids of the metrics to show as tiles, the most important first. An embed shows the first three.
+        /// Ids of the metrics that the lab shows as summary tiles, most important first. A lab that is embedded in another page shows
+        /// only its first three tiles.
         tiles: Vec<String> = Vec::new();
-        /// Names of the one to three controls that an embed shows.
+        /// Names of up to three controls to show when the lab is embedded in another page.
         embed_controls: Vec<String> = Vec::new();
-        /// Search terms: synonyms, abbreviations and product names.
+        /// Extra search terms that find this lab in the gallery, such as synonyms, abbreviations and product names.
         keywords: Vec<String> = Vec::new();
-        /// Suggested experiments, in the order shown.
+        /// The experiments that the lab suggests to the user, in display order.
         tries: Tries = Tries::default();
-        /// A comparison table from the lab's source, shown beside measured values.
+        /// A table that compares designs, showing statements from the lab's source material beside the simulator's measurements.
         table: Option<SourceTable> = None;
-        /// What to watch during playback.
+        /// A hint that tells the user what to watch while the simulation plays.
         watch: String = String::new();
         /// Aspects of real systems that the lab does not model.
         not_modelled: Vec<String> = Vec::new();
         /// The source material that the lab is based on.
         source: String = String::new();
-        /// Notable events, marked on the timeline.
+        /// Notable events that the lab marks on its timeline.
         cues: Vec<Cue> = Vec::new();
     }
 }
@@ -142,9 +145,9 @@ impl Scenario {
 declare! {
     /// A comparison of designs that shows the source's statements beside the lab's measurements.
     pub struct SourceTable {
-        /// The properties to compare.
+        /// The table's columns: the properties on which the designs are compared.
         columns: Vec<SourceColumn>;
-        /// The designs to compare.
+        /// The table's rows: the designs that are compared.
         rows: Vec<SourceRow>;
     }
 }
@@ -152,9 +155,9 @@ declare! {
 declare! {
     /// One property in a comparison table.
     pub struct SourceColumn {
-        /// The column title, as in the source.
+        /// The column heading, copied from the lab's source material.
         name: String;
-        /// Id of the metric that measures the property.
+        /// Id of the metric whose measured value appears in this table column.
         metric: String;
     }
 }
@@ -162,13 +165,13 @@ declare! {
 declare! {
     /// One design in a comparison table.
     pub struct SourceRow {
-        /// The design's name in the source.
+        /// The name that the lab's source material gives to the design in this table row.
         name: String;
-        /// The settings that select this design, by control name or path.
+        /// The settings that produce the design in this table row, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// What the source says about this design, with one entry per column.
+        /// The statements that the lab's source material makes about this design, one per table column.
         says: Vec<String>;
-        /// The measured value for each column, with the default seed.
+        /// The values that the simulator measures for this design with the default seed, one per table column.
         measured: Vec<String>;
     }
 }
@@ -176,11 +179,12 @@ declare! {
 declare! {
     /// A notable event, marked on the timeline.
     pub struct Cue {
-        /// Time of the event.
+        /// Simulated time at which this event is marked on the timeline.
         at: Span, in 0.0..=86400.0;
-        /// Duration of the event. Playback slows down so that the event stays on screen for a few seconds.
+        /// Duration of the event that is marked on the timeline. Playback slows down during a short marked event, so that it stays on
+        /// screen for a few seconds.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// A short description of the event.
+        /// The caption that the timeline shows for this event.
         says: String;
     }
 }
@@ -188,19 +192,21 @@ declare! {
 declare! {
     /// An experiment that the user can run with one click.
     pub struct Try {
-        /// What to try and what to look at.
+        /// The text of a suggested experiment, which tells the user what to change and what to observe.
         says: String;
         /// The answer to the experiment's question, revealed after the user runs the experiment.
         answer: String = String::new();
-        /// The figure to switch to. If omitted, the current figure stays open.
+        /// The visualisation that the page opens when the user runs this experiment. By default, running an experiment keeps the
+        /// current visualisation open.
         figure: Option<String> = None;
-        /// Settings to apply, by control name or path.
+        /// The settings that this experiment applies, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// The simulated time to move the timeline cursor to. Opening a verdict's evidence
-        /// overrides this time.
+        /// The simulated time to which the timeline jumps when the user runs this experiment. If the experiment opens the evidence for
+        /// a failed check, the timeline jumps to that evidence instead.
         at: Option<Span> = None, in 0.0..=86400.0;
-        /// Parts of the page to open or highlight. The experiment must change each listed metric.
-        /// The experiment must also change each listed verdict, unless that verdict has evidence to show.
+        /// The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the
+        /// value of every metric listed in `shows`. A verdict listed in `shows` must either change in the experiment or have evidence
+        /// to display.
         shows: Vec<Shown> = Vec::new();
     }
 }
@@ -234,11 +240,11 @@ choices! {
         Charts = "charts",
         /// The latency histogram.
         Latencies = "latencies",
-        /// Operations from invocation to completion.
+        /// A timeline of client operations, each drawn from its start to its completion.
         Operations = "operations",
         /// A space-time diagram of the messages between instances.
         SpaceTime = "space-time",
-        /// The event log around the cursor.
+        /// The log of events near the selected time on the timeline.
         Log = "log",
     }
 }

@@ -10,20 +10,20 @@ tagged! {
         TokenBucket(TokenBucket) = "token-bucket",
         /// Leaky bucket: releases requests at even intervals and queues requests that arrive early.
         LeakyBucket(LeakyBucket) = "leaky-bucket",
-        /// Fixed window: admits a set number of requests per window, then resets the count.
+        /// Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins.
         FixedWindow(Window) = "fixed-window",
-        /// Sliding log: keeps an exact count of recent requests, and admits up to a set number in
-        /// any time window.
+        /// Sliding log: records the time of every request, and admits at most a set number in any time window.
         SlidingLog(Window) = "sliding-log",
         /// Sliding window counter: estimates the request count from the current window and part of
         /// the previous window.
         SlidingWindow(Window) = "sliding-window",
-        /// Adaptive concurrency limit (AIMD): the limit rises by one after a timely response, and falls by 10% after a slow or failed call.
+        /// Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a
+        /// fast response and falls by 10% after a slow or failed call.
         Aimd(Adaptive) = "aimd",
-        /// Adaptive concurrency limit that falls when latency rises above its usual level.
+        /// Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average.
         Gradient(Adaptive) = "gradient",
-        /// Client-side adaptive throttling: while the callee is rejecting many requests, the caller
-        /// randomly rejects some before sending them.
+        /// Client-side adaptive throttling: the more requests the callee rejects, the more the caller drops locally without sending
+        /// them.
         Throttle(Throttle) = "throttle",
     }
 }
@@ -31,11 +31,12 @@ tagged! {
 declare! {
     /// A token bucket: a steady rate with bursts.
     pub struct TokenBucket {
-        /// Refill rate, in requests per second.
+        /// Rate at which the token bucket refills, in requests per second.
         rate: Rate = Rate(100.0), in 0.001..=1e6;
-        /// Bucket size: the largest burst after an idle period.
+        /// Token bucket size: the largest burst of requests that is admitted after an idle period.
         burst: u32 = 10, in 1.0..=1_000_000.0;
-        /// Maximum wait for a token. A request that would wait longer is rejected immediately.
+        /// Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that
+        /// would have to wait longer than `wait`.
         wait: Span = Span::ZERO, in 0.0..=3600.0;
     }
 }
@@ -43,9 +44,9 @@ declare! {
 declare! {
     /// A leaky bucket: evenly spaced requests with a queue.
     pub struct LeakyBucket {
-        /// Drain rate, in requests per second.
+        /// Rate at which the leaky bucket releases requests, per second.
         rate: Rate = Rate(100.0), in 0.001..=1e6;
-        /// Maximum number of waiting requests. Further requests are rejected.
+        /// Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests.
         queue: u32 = 100, in 0.0..=1_000_000.0;
     }
 }
@@ -53,9 +54,9 @@ declare! {
 declare! {
     /// A request limit per time window.
     pub struct Window {
-        /// Maximum number of requests per window.
+        /// Maximum number of requests that the rate limiter admits per time window.
         limit: u32 = 100, in 1.0..=10_000_000.0;
-        /// Length of the window.
+        /// Length of the rate limiter's time window.
         window: Span = Span::from_millis(1_000), in 0.001..=86400.0;
     }
 }
@@ -69,7 +70,7 @@ declare! {
         min: u32 = 1, in 1.0..=100_000.0;
         /// Maximum concurrency limit.
         max: u32 = 200, in 1.0..=100_000.0;
-        /// Latency threshold: a call that takes longer than this counts as a failure.
+        /// Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure.
         slow: Span = Span::from_millis(5_000), in 0.000_01..=3600.0;
     }
 }
@@ -77,10 +78,9 @@ declare! {
 declare! {
     /// Client-side adaptive throttling.
     pub struct Throttle {
-        /// Throttling starts when the caller's request count exceeds this multiple of the number of
-        /// requests that the callee accepted.
+        /// The caller starts to throttle itself when its requests exceed this multiple of the requests that the callee accepted.
         multiplier: f64 = 2.0, in 1.0..=100.0;
-        /// Time window over which requests and responses are counted.
+        /// Time window over which adaptive throttling counts total and accepted requests.
         window: Span = Span::from_millis(120_000), in 0.1..=3600.0;
     }
 }

@@ -88,40 +88,42 @@ declare! {
     pub struct Scenario {
         /// Version of the scenario format.
         v: u32, in 1.0..=1.0, @fixed;
-        /// Id of the lab, if the scenario is a lab.
+        /// The lab's id, if this scenario is a lab.
         id: Option<String> = None, @fixed;
-        /// The lab family under which the gallery lists this scenario.
+        /// The category under which the lab gallery lists this scenario.
         family: String = "own".to_owned(), @fixed;
         /// Title of the scenario.
         title: String = "Untitled".to_owned();
         /// Simulated duration of the run.
         duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
-        /// Warm-up period: requests that arrive within this time of the start of the run are not measured.
+        /// Warm-up period: the time at the start of the run whose requests are excluded from the metrics.
         warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
-        /// Cool-down period: requests that arrive within this time of the end of the run are not measured, because they may not finish.
+        /// Cool-down period: the time at the end of the run whose requests are excluded from the metrics, because they may not finish.
         cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
-        /// The nodes of the system, by name.
+        /// The nodes of the system, such as clients, services and stores, keyed by name.
         nodes: BTreeMap<String, Node>;
-        /// Call policies, keyed by `caller->callee`. A call without an entry uses the defaults.
+        /// Call policies, such as timeouts and retries, keyed by `caller->callee`. A call that is not listed in `calls` uses the
+        /// default policies.
         calls: BTreeMap<String, Call> = BTreeMap::new();
         /// Network latency, packet loss and bandwidth.
         network: Network = Network::default();
-        /// Request types that clients can send and services can handle separately, by name.
+        /// Named request types, such as `checkout` or `search`, each of which can have its own handler in a service.
         requests: BTreeMap<String, RequestType> = BTreeMap::new();
-        /// The workload of each client, by client name.
+        /// The traffic that each client sends, keyed by client name.
         workload: BTreeMap<String, Workload>;
         /// Latency, packet loss, errors and load that apply to the whole system.
         global: Global = defaults();
         /// The faults to inject.
         faults: Vec<Fault> = Vec::new();
-        /// The source of each value in an imported scenario, keyed by parameter path. An entry also covers the values that the
-        /// scenario sets below that path. Default values always count as assumed.
+        /// Records whether each value of an imported scenario was measured, declared or assumed, keyed by parameter path. The
+        /// provenance of a path also applies to all values that the scenario sets under that path. A parameter that keeps its default
+        /// value always counts as assumed.
         provenance: BTreeMap<String, Provenance> = BTreeMap::new(), @fixed;
-        /// The sliders, switches and choices that the page shows first.
+        /// The sliders, switches and choices that the page offers for changing this scenario.
         controls: Vec<Control> = Vec::new();
         /// SLOs (service level objectives) that the run must meet.
         objectives: Vec<Objective> = Vec::new();
-        /// Statements about the lab that are tested over many seeds.
+        /// Statements about the lab's results, which are tested over many runs with different random seeds.
         claims: Vec<Claim> = Vec::new();
         /// The explanation that the page shows with the lab.
         story: Story = defaults();

@@ -13,26 +13,26 @@ declare! {
         latency: Distribution = Distribution::Constant(Span(500_000));
         /// One-way latency between zones in the same region.
         zones: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// One-way latency between pairs of regions, keyed like `eu~us`.
+        /// One-way latency between specific pairs of regions, keyed by a region pair such as `eu~us`.
         regions: BTreeMap<String, Distribution> = BTreeMap::new();
-        /// Default one-way latency for any pair of regions that `regions` does not list.
+        /// One-way latency between any two regions that have no entry in `regions`.
         wide: Distribution = Distribution::Constant(Span::from_millis(40));
         /// Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram
         /// (UDP-like) link, a lost message never arrives.
         loss: Share = Share(0.0), in 0.0..=1.0;
-        /// Percentage of datagrams that are delivered twice.
+        /// Percentage of messages on datagram (UDP-like) links that are delivered twice.
         duplicate: Share = Share(0.0), in 0.0..=1.0;
-        /// Percentage of datagrams that are delayed, so that later ones arrive first.
+        /// Percentage of messages on datagram (UDP-like) links that are delayed so that they arrive out of order.
         reorder: Share = Share(0.0), in 0.0..=1.0;
-        /// Extra delay of a reordered datagram.
+        /// Extra delay added to each datagram that the network delivers out of order.
         reorder_by: Span = Span::from_millis(10), in 0.0..=3600.0;
         /// Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted.
         bandwidth: Option<Bytes> = None, in 1.0..=1e12;
-        /// Initial retransmission timeout of a stream (TCP-like) link. The timeout doubles after
-        /// each loss.
+        /// Initial retransmission timeout of a stream (TCP-like) link. The retransmission timeout doubles each time the same message
+        /// is lost.
         retransmit: Span = Span::from_millis(200), in 0.001..=60.0;
-        /// Overrides for the links between two nodes, keyed by `caller->callee`. Each override
-        /// applies in both directions.
+        /// Network settings for the link between two specific nodes, keyed by `caller->callee`. A link's settings apply to messages in
+        /// both directions.
         links: BTreeMap<String, Link> = BTreeMap::new();
     }
 }
@@ -40,14 +40,14 @@ declare! {
 declare! {
     /// Network settings for the links between two nodes.
     pub struct Link {
-        /// One-way latency. If omitted, the network's latency for the zones of the two nodes applies.
+        /// One-way latency of this link. By default, a link's latency depends on the zones of its two nodes, as set in `network`.
         latency: Option<Distribution> = None;
-        /// Extra one-way delay for each message type. Use the type names from the event log, such
-        /// as `write` or `vote`. The delay models processing or disk time at the sender.
+        /// Extra one-way delay on this link for specific message types. Message types are named as in the event log, such as `write`
+        /// or `vote`. A per-type delay models processing or disk time at the sender.
         kinds: BTreeMap<String, Distribution> = BTreeMap::new();
-        /// Packet loss rate. If omitted, the network's rate applies.
+        /// Packet loss rate of this link. Defaults to `network.loss`.
         loss: Option<Share> = None, in 0.0..=1.0;
-        /// Bandwidth in one direction, in bytes per second. If omitted, the network's bandwidth applies.
+        /// Bandwidth of this link in each direction, in bytes per second. Defaults to `network.bandwidth`.
         bandwidth: Option<Bytes> = None, in 1.0..=1e12;
         /// Whether messages use a stream (like TCP) or datagrams (like UDP).
         transport: Transport = Transport::Stream, @fixed;

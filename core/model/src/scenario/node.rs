@@ -27,7 +27,7 @@ tagged! {
     pub enum Kind by "kind" {
         /// A client that generates requests.
         Client(Client) = "client",
-        /// A load balancer that forwards each request to one instance behind it.
+        /// A load balancer that forwards each request to one instance of its backend.
         Balancer(Balancer) = "balancer",
         /// A service that handles requests and may call other nodes.
         Service(Service) = "service",
@@ -41,15 +41,15 @@ tagged! {
         Broker(Broker) = "broker",
         /// A database table with an optional transactional outbox.
         Table(Table) = "table",
-        /// An event consumer that reserves stock or funds and releases them on failure.
+        /// An event consumer that reserves stock or funds for each order, and releases them if the order fails.
         Ledger(Ledger) = "ledger",
         /// A shared rate limiter that admits or rejects requests for its callers.
         Limiter(Limiter) = "limiter",
         /// A saga orchestrator or two-phase commit (2PC) coordinator.
         Orchestrator(Orchestrator) = "orchestrator",
-        /// A saga or 2PC participant that holds account balances.
+        /// A service that holds account balances and takes part in sagas or two-phase commit (2PC).
         Participant(Participant) = "participant",
-        /// A transactional database with rows of integers and a choice of isolation levels.
+        /// A transactional database with a configurable isolation level, whose rows hold integer columns.
         Database(Database) = "database",
         /// A distributed lock service.
         Locks(Locks) = "locks",
@@ -67,9 +67,9 @@ tagged! {
 declare! {
     /// The label and position of a node.
     pub struct Common {
-        /// The label in the architecture diagram. Defaults to the node's name.
+        /// The node's label in the architecture diagram. The label defaults to the node's name.
         label: Option<String> = None;
-        /// Position of the node in the architecture diagram. Automatic if omitted.
+        /// Position of the node in the architecture diagram. By default, nodes are laid out automatically.
         place: Option<Place> = None, @fixed;
     }
 }
@@ -77,9 +77,9 @@ declare! {
 declare! {
     /// A position in the architecture diagram, in grid cells.
     pub struct Place {
-        /// Column, from the left.
+        /// The node's column in the architecture diagram, counted from the left.
         x: f64, in 0.0..=100.0;
-        /// Row, from the top.
+        /// The node's row in the architecture diagram, counted from the top.
         y: f64, in 0.0..=100.0;
     }
 }

@@ -232,7 +232,7 @@ fn unknown(scenario: &Scenario, path: &str) -> String {
     let inside = keys(&format!("{path}."));
     if !inside.is_empty() {
         return format!(
-            "expected a parameter, found a group; {} has {}",
+            "expected a parameter, found a group of parameters; {} has {}",
             shorten(path),
             listed(inside)
         );
@@ -241,7 +241,9 @@ fn unknown(scenario: &Scenario, path: &str) -> String {
         let (group, rest) = path.split_at(dot + 1);
         let (known, key) = (keys(group), rest.split('.').next().unwrap_or_default());
         if known.contains(&key) {
-            return format!("expected the path of a parameter, found no parameter below `{key}`");
+            return format!(
+                "expected the path of a parameter, found that `{key}` contains no parameter with that name"
+            );
         }
         if !known.is_empty() {
             return unknown_key(key, &known);

@@ -5,11 +5,11 @@ use netsplit_base::params::choices;
 choices! {
     /// The source of a value.
     pub enum Provenance {
-        /// Measured in traces.
+        /// The value was measured in distributed traces.
         Measured = "measured",
-        /// Declared in a manifest.
+        /// The value was declared in a deployment manifest.
         Declared = "declared",
-        /// Assumed, because no file states it.
+        /// The value was assumed, because no imported file specifies it.
         Assumed = "assumed",
     }
 }

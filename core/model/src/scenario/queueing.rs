@@ -8,7 +8,8 @@ declare! {
     pub struct Queueing {
         /// The order in which waiting requests get a thread.
         order: Order = Order::Fifo;
-        /// Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted.
+        /// Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target.
+        /// Off if omitted.
         codel: Option<CoDel> = None;
     }
 }
@@ -16,9 +17,9 @@ declare! {
 declare! {
     /// Controlled delay (`CoDel`, RFC 8289): rejects requests while the minimum queueing delay in an interval exceeds a target.
     pub struct CoDel {
-        /// Target queueing delay.
+        /// The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`.
         target: Span = Span::from_millis(5), in 0.000_01..=60.0;
-        /// How long the queueing delay may exceed the target before requests are rejected.
+        /// How long the queueing delay may stay above `target` before `CoDel` starts to reject requests.
         interval: Span = Span::from_millis(100), in 0.000_1..=600.0;
     }
 }
@@ -30,13 +31,13 @@ choices! {
         Fifo = "fifo",
         /// Last in, first out.
         Lifo = "lifo",
-        /// FIFO, switching to LIFO once the queue has been non-empty for 100 ms.
+        /// Adaptive LIFO: serves the oldest request first, but switches to newest first once the queue has not been empty for 100 ms.
         AdaptiveLifo = "adaptive-lifo",
-        /// Priority queue: the request type with the highest priority is served first. When the
-        /// queue is full, a lower-priority request is dropped.
+        /// Priority queue: the request type with the highest priority is served first. A full priority queue drops a lower-priority
+        /// request to make room for a higher-priority one.
         Priority = "priority",
-        /// Weighted fair queueing, with each request type's priority (at least 1) as its weight.
-        /// When the queue is full, a request is dropped from the type with the longest backlog
+        /// Weighted fair queueing: each request type gets a share of the threads in proportion to its `priority`. Weighted fair
+        /// queueing treats a priority of 0 as a weight of 1. A full queue drops a request of the type that has the longest backlog
         /// relative to its weight.
         Shares = "shares",
     }

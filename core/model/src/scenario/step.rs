@@ -67,15 +67,15 @@ pub enum Step {
 declare! {
     /// Publishes an event with the request's key to a topic.
     pub struct Publish {
-        /// The topic to publish to.
+        /// The topic to which this step publishes an event.
         publish: String, @fixed;
-        /// The broker that hosts the topic.
+        /// The broker to which this step publishes the event.
         to: String, @fixed;
-        /// Waits for the broker to acknowledge the event. If no acknowledgement arrives, the
-        /// handler fails.
+        /// Makes the handler wait until the broker acknowledges the published event. The handler fails if the broker never
+        /// acknowledges a confirmed publish.
         confirmed: bool = true;
-        /// Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must
-        /// come from the same broker.
+        /// Publishes the new event and acknowledges the consumed event in one atomic transaction, as in Kafka transactions. A
+        /// transactional publish must go to the same broker that delivered the consumed event.
         transactional: bool = false;
     }
 }
@@ -83,15 +83,16 @@ declare! {
 declare! {
     /// Scatter-gather: many parallel calls to one node, such as a search over all shards of an index.
     pub struct FanOut {
-        /// The node to call.
+        /// The node to which this step sends many parallel calls (scatter-gather).
         fan_out: String, @fixed;
-        /// Number of parallel calls.
+        /// Number of parallel calls in the fan-out.
         calls: u32 = 10, in 1.0..=1000.0;
-        /// Number of responses that the handler needs before it continues. If omitted or larger
-        /// than `calls`, all responses are needed. A partial result counts as a fallback.
+        /// Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the
+        /// handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded
+        /// response).
         need: Option<u32> = None, in 0.0..=1000.0;
-        /// How long the handler waits for all responses. After this time, it continues as soon as it has `need` responses. If
-        /// omitted, the handler continues as soon as it has `need` responses.
+        /// How long a fan-out waits for all responses before it settles for the minimum number given by `need`. Without `within`, the
+        /// handler continues as soon as `need` responses have arrived.
         within: Option<Span> = None, in 0.000_01..=3600.0;
     }
 }
@@ -99,7 +100,7 @@ declare! {
 declare! {
     /// Runs a database transaction. The handler fails if the transaction is declined or aborted.
     pub struct Transaction {
-        /// Name of the transaction, as the database declares it.
+        /// Name of the transaction to run, from the database's `transactions`.
         transaction: String, @fixed;
         /// The database that runs the transaction.
         at: String, @fixed;
@@ -110,10 +111,10 @@ declare! {
     /// Runs steps while holding the lock for the request's key. Transactions in these steps carry
     /// the lock's fencing token.
     pub struct Locked {
-        /// The lock service.
+        /// The lock service from which this step acquires the lock for the request's key.
         locked: String, @fixed;
-        /// The steps to run. The lock is released afterwards, even if a step fails. The lock is not
-        /// released after a crash or an expired deadline.
+        /// The steps to run while the lock is held. The handler releases the lock after the locked steps, even if one of them fails.
+        /// If the handler crashes or exceeds its deadline, the lock stays held until its lease expires.
         r#do: Steps, @fixed;
     }
 }
@@ -121,13 +122,14 @@ declare! {
 declare! {
     /// Cache-aside: a read that hits the cache skips the `load` steps.
     pub struct Cached {
-        /// The cache to use.
+        /// The cache in which this step looks up the request's key (cache-aside).
         cached: String, @fixed;
-        /// The steps that run on a cache miss or a write. The result of a read is stored in the cache.
+        /// The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that
+        /// the `load` steps return is stored in the cache.
         load: Steps, @fixed;
-        /// What a write does to the cached value.
+        /// How a write updates or invalidates the cached value.
         on_write: OnWrite = OnWrite::Invalidate;
-        /// What a read does if its cache lookup fails. A failure to store or invalidate an entry is always ignored.
+        /// How a read proceeds if its cache lookup fails. The handler always ignores a failure to store or invalidate a cache entry.
         on_error: OnCacheError = OnCacheError::Load;
     }
 }
@@ -135,23 +137,23 @@ declare! {
 choices! {
     /// What a read does if its cache lookup fails.
     pub enum OnCacheError {
-        /// The read runs the `load` steps, as on a cache miss.
+        /// If the cache lookup fails, the read treats it as a cache miss and runs the `load` steps.
         Load = "load",
-        /// The step fails, so an enclosing `try` can fall back to another cache.
+        /// If the cache lookup fails, the whole `cached` step fails, so that an enclosing `try` step can fall back to another cache.
         Fail = "fail",
     }
 }
 
 choices! {
-    /// What a write does to the cached value.
+    /// How a write updates or invalidates the cached value.
     pub enum OnWrite {
         /// The writer invalidates the cache entry and waits for the cache to respond.
         Invalidate = "invalidate",
-        /// The writer invalidates the entry asynchronously; the message may be late or lost.
+        /// The writer invalidates the cache entry asynchronously, so the invalidation may arrive late or be lost.
         Event = "event",
         /// The writer stores the new value in the cache and waits for the cache to respond.
         Update = "update",
-        /// The entry stays in the cache until it expires.
+        /// A write leaves the old value in the cache until the entry expires.
         Nothing = "nothing",
     }
 }
@@ -159,12 +161,12 @@ choices! {
 declare! {
     /// Runs a list of steps, and runs fallback steps if one of them fails.
     pub struct TryElse {
-        /// The steps to try.
+        /// The steps to attempt first; if one of them fails, the `else` steps run.
         r#try: Steps, @fixed;
-        /// The steps that run if a step in `try` fails. If the list is empty, the failure is ignored.
+        /// The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues.
         r#else: Steps = Steps(Vec::new()), @fixed;
-        /// Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to
-        /// false if they give the full response, as a failover to another region does.
+        /// Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to
+        /// false if the `else` steps give a full response, such as a failover to another region.
         degraded: bool = true, @fixed;
     }
 }
@@ -316,7 +318,7 @@ impl Step {
     fn poison_param() -> Param {
         Param {
             name: "poison",
-            help: "Percentage of client requests that crash the replica at this step, on every retry and redelivery.".to_owned(),
+            help: "Percentage of client requests that are poison messages: they crash the replica at this step, again on every retry or redelivery.".to_owned(),
             ..Self::share_param()
         }
     }

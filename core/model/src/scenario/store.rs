@@ -20,13 +20,13 @@ tagged! {
         /// Leaderless replication: a write must be acknowledged by W replicas, and a read needs
         /// responses from R replicas.
         Quorum(Quorum) = "quorum",
-        /// One leader accepts all writes and replicates its log to followers.
+        /// Leader-follower replication: one leader accepts all writes and replicates its log to the followers.
         LeaderFollower(LeaderFollower) = "leader-follower",
-        /// Every replica accepts writes and replicates them asynchronously.
+        /// Multi-leader replication: every replica accepts writes and replicates them asynchronously.
         MultiLeader(MultiLeader) = "multi-leader",
-        /// A replicated log with one Paxos instance per entry and no leader.
+        /// Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry.
         Paxos(Paxos) = "paxos",
-        /// A replicated log with Multi-Paxos: a stable leader and flexible quorums.
+        /// Multi-Paxos consensus: a stable leader replicates a log, with configurable quorum sizes (Flexible Paxos).
         MultiPaxos(MultiPaxos) = "multi-paxos",
     }
 }

@@ -21,21 +21,20 @@ tagged! {
 declare! {
     /// An open-loop workload: requests arrive at a given rate, regardless of responses.
     pub struct Open {
-        /// The node that receives the requests.
+        /// The node to which this client sends its requests.
         to: String, @fixed;
         /// Request rate.
         rate: Rate = Rate(100.0), in 0.001..=1e6;
-        /// The arrival process: evenly spaced or Poisson.
+        /// The arrival process: whether requests arrive at even intervals or at random (Poisson).
         arrivals: Arrivals = Arrivals::Poisson;
-        /// Changes the request rate linearly to a new value.
+        /// A load ramp: the request rate changes linearly to a new value over a period of time.
         ramp: Option<Ramp> = None;
-        /// A traffic spike: a different request rate for a limited time.
+        /// A traffic spike: a temporary change in the request rate.
         spike: Option<Spike> = None;
-        /// Number of returning users. Each request comes from a randomly chosen user. If omitted, each request comes from a new
-        /// user with no
-        /// session history.
+        /// Number of distinct users who send this workload's requests. Each request comes from a randomly chosen user. If `users` is
+        /// omitted, each request comes from a new user with no session history.
         users: Option<u32> = None, in 1.0..=100_000.0, @fixed;
-        /// The read/write mix and the key distribution.
+        /// The workload's request mix: its request types, read/write ratio and key distribution.
         mix: Mix = defaults();
     }
 }
@@ -43,7 +42,7 @@ declare! {
 declare! {
     /// A closed-loop workload: each user sends a request, waits for the response, pauses and repeats.
     pub struct Closed {
-        /// The node that receives the requests.
+        /// The node to which this client sends its requests.
         to: String, @fixed;
         /// Number of concurrent users.
         users: u32 = 10, in 1.0..=100_000.0, @fixed;
@@ -51,13 +50,14 @@ declare! {
         think: Distribution = Distribution::Constant(Span::from_millis(100));
         /// Number of requests that each user sends. Unlimited if omitted.
         requests: Option<u32> = None, in 1.0..=1e9, @fixed;
-        /// A sequence of operations that each user repeats. If empty, operations are drawn from `mix`.
+        /// A user journey: the sequence of reads and writes that each user repeats. Without a journey, each user picks operations at
+        /// random according to `mix`.
         journey: Vec<Deed> = Vec::new(), @fixed;
-        /// Read-your-writes tokens: each read carries a token for the user's last acknowledged
-        /// write, and a projection waits until it has applied that write. Other nodes ignore the
-        /// token.
+        /// Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read
+        /// model) delays a read until it has applied the write in the read's token. Only projections honour read-your-writes tokens;
+        /// all other nodes ignore them.
         tokens: bool = false;
-        /// The read/write mix and the key distribution.
+        /// The workload's request mix: its request types, read/write ratio and key distribution.
         mix: Mix = defaults();
     }
 }
@@ -67,9 +67,9 @@ declare! {
     pub struct Ramp {
         /// Request rate at the end of the ramp and afterwards.
         to: Rate = Rate(300.0), in 0.001..=1e6;
-        /// Start of the ramp.
+        /// Time at which the request rate starts to ramp.
         at: Span = Span::ZERO, in 0.0..=86400.0;
-        /// Duration of the ramp.
+        /// Time that the ramp takes to reach its final request rate.
         over: Span = Span::from_millis(10_000), in 0.001..=86400.0;
     }
 }
@@ -77,11 +77,11 @@ declare! {
 declare! {
     /// A traffic spike.
     pub struct Spike {
-        /// Rate during the spike.
+        /// Request rate during the traffic spike.
         rate: Rate = Rate(500.0), in 0.001..=1e6;
-        /// Start of the spike.
+        /// Time at which the traffic spike starts.
         at: Span = Span::from_millis(10_000), in 0.0..=86400.0;
-        /// Duration of the spike.
+        /// Duration of the traffic spike.
         lasts: Span = Span::from_millis(5_000), in 0.001..=86400.0;
     }
 }
@@ -89,20 +89,20 @@ declare! {
 declare! {
     /// A request type, such as one page of a site.
     pub struct RequestType {
-        /// Whether the request reads or writes.
+        /// Whether requests of this type are reads or writes.
         does: Deed = Deed::Read;
-        /// Relative weight of this type among a client's requests.
+        /// Relative weight of this request type in a client's traffic.
         share: f64 = 1.0, in 0.0..=1e6;
-        /// Number of distinct keys.
+        /// Number of distinct keys that requests of this type access.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic.
+        /// Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;
-        /// Priority in a priority queue. Higher values are served first.
+        /// Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first.
         priority: u32 = 0, in 0.0..=9.0;
-        /// Cost of one stale read, such as a refund to a customer who was charged an old price.
+        /// Cost in dollars of one stale read, such as a refund to a customer who was charged an outdated price.
         stale_cost: Money = Money(0.0), in 0.0..=1e6, @fixed;
-        /// Marks these requests as forged: their sender has no valid credentials. A service with `authenticate` rejects them, and
-        /// every other node handles them like genuine requests.
+        /// Marks requests of this type as forged, meaning that they carry no valid credentials. Only a service with `authenticate`
+        /// rejects forged requests; all other nodes execute them.
         forged: bool = false, @fixed;
     }
 }
@@ -110,16 +110,17 @@ declare! {
 declare! {
     /// The read/write mix and the key distribution.
     pub struct Mix {
-        /// The request types that the client sends, in proportion to their weights. If empty, it sends plain reads and writes.
+        /// The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client
+        /// sends generic reads and writes.
         requests: Vec<String> = Vec::new(), @fixed;
-        /// Percentage of requests that are reads. The rest are writes.
+        /// Percentage of requests that are reads rather than writes.
         reads: Share = Share(0.8), in 0.0..=1.0;
-        /// Number of distinct keys.
+        /// Number of distinct keys that this client's requests access.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// The first key of this client's key range, for all request types. Set different first
-        /// keys to give clients separate key ranges.
+        /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, give
+        /// them `first` values at least `keys` apart.
         first: u32 = 0, in 0.0..=1_000_000.0;
-        /// Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic.
+        /// Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;
     }
 }

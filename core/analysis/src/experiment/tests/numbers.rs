@@ -142,7 +142,7 @@ fn latency_of_all_is_what_users_waited() {
         all.says
     );
     assert!(
-        successes.says.contains("failed and are excluded"),
+        successes.says.contains("This latency excludes the"),
         "{}",
         successes.says
     );

@@ -99,7 +99,7 @@ impl Distribution {
         let parts = self.parts();
         if parts > MOST_PARTS {
             return Err(format!(
-                "expected at most {MOST_PARTS} components or quantiles, found {parts}"
+                "expected a distribution with at most {MOST_PARTS} components or quantiles, found {parts}"
             ));
         }
         Ok(())

@@ -227,7 +227,7 @@ pub(super) fn refuse(found: &str, allowed: &str) -> String {
 pub(super) fn deeper(level: u32) -> Result<u32, String> {
     if level == DEEPEST {
         return Err(format!(
-            "expected mixtures nested at most {DEEPEST} deep, found more levels"
+            "expected `mix(...)` distributions nested at most {DEEPEST} levels deep, found deeper nesting"
         ));
     }
     Ok(level + 1)

@@ -27,7 +27,7 @@ fn judge(recording: &Recording) -> Judgement {
     let ended = operations.len() as u64 - unended;
     let says = if violated {
         format!(
-            "Requests do not add up: {} sent, {ended} completed, {} in flight at the end.",
+            "The request counts are inconsistent: {} sent, {ended} completed, {} in flight at the end.",
             operations.len(),
             recording.in_flight
         )
@@ -125,7 +125,7 @@ mod tests {
         assert_eq!(verdict.holds, Holds::No);
         assert_eq!(
             verdict.says,
-            "Requests do not add up: 5 sent, 3 completed, 1 in flight at the end."
+            "The request counts are inconsistent: 5 sent, 3 completed, 1 in flight at the end."
         );
         let evidence = verdict.evidence.unwrap();
         assert_eq!(evidence.requests, [2]);

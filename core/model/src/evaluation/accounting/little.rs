@@ -28,17 +28,17 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         requests: Vec::new(),
         processes: nodes[index].processes().collect(),
         says: format!(
-            "Mean concurrency L differs from arrival rate times mean residence time in {}.",
+            "Little's law does not hold in {}: mean concurrency differs from the arrival rate times the mean time per request.",
             sides(index)
         ),
     });
     let says = match (wrong, busiest) {
         (Some(index), _) => format!(
-            "Little's law (L = lambda T) is violated in {}.",
+            "Little's law (concurrency = arrival rate x time per request) is violated in {}.",
             sides(index)
         ),
         (None, Some(index)) => format!(
-            "Mean concurrency equals arrival rate times mean residence time (L = lambda T) in every node; {}.",
+            "Little's law holds in every node: mean concurrency equals the arrival rate times the mean time per request; {}.",
             sides(index)
         ),
         (None, None) => "The scenario has no nodes.".to_owned(),

@@ -71,12 +71,12 @@ fn failed(facts: &Facts<'_>) -> Option<String> {
 /// Says of a latency of all how many of them failed.
 pub(super) fn of_failures(facts: &Facts<'_>) -> Option<String> {
     failed(facts)
-        .map(|share| format!("{share} of requests failed; their time to failure is included."))
+        .map(|share| format!("This latency includes the {share} of requests that failed, each timed until its failure."))
 }
 
 /// Says of a latency of successes how many it leaves out.
 pub(super) fn without_failures(facts: &Facts<'_>) -> Option<String> {
-    failed(facts).map(|share| format!("{share} of requests failed and are excluded."))
+    failed(facts).map(|share| format!("This latency excludes the {share} of requests that failed."))
 }
 
 /// Latencies of successful requests, in the order of arrival.

@@ -52,7 +52,7 @@ pub(super) fn if_reads_have_values(
     {
         return check(facts);
     }
-    let says = "Session guarantees cannot be checked, because some reads are served by nodes that do not model stored values.";
+    let says = "Session guarantees cannot be checked, because some reads go to nodes for which the simulator does not track stored values.";
     Judgement::inconclusive(says.to_owned())
 }
 

@@ -199,13 +199,13 @@ fn gaps(operations: &[ClientRequest], turns: &[Turn]) -> (u32, Vec<Gap>) {
 }
 
 /// Why nothing can be said of sessions.
-pub(super) const NOBODY_CAME_BACK: &str = "No user sent a second request. In an open-loop workload every request comes from a new user; set `users` to model sessions.";
+pub(super) const NOBODY_CAME_BACK: &str = "No user sent a second request, so causal consistency cannot be checked. In an open-loop workload, every request comes from a new user unless the workload sets `users`.";
 
 fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     let writes = operations.iter().filter(|own| own.kind.mutates()).count();
     if writes > WRITES {
         return Judgement::inconclusive(format!(
-            "The run has too many writes to check causal order: {writes}, and the limit is {WRITES}."
+            "The run has too many writes to check causal consistency: {writes} writes, above the limit of {WRITES}."
         ));
     }
     let (judged, gaps) = gaps(operations, turns);
@@ -216,13 +216,14 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
         return Judgement::checked(
             judged as usize,
             "reads",
-            "No user saw an effect without its cause.".to_owned(),
+            "No user saw a write without also seeing the writes that causally precede it."
+                .to_owned(),
             None,
         );
     };
     let own = &operations[first.read as usize];
     let says = format!(
-        "Found {}. At {:.3} s, a read of key {} (request #{}) missed the write of request #{}, although the user had already seen an effect of that write.",
+        "Found {}. At {:.3} s, a read of key {} (request #{}) missed the write of request #{}, although the user had already seen a result that depends on that write.",
         counted(gaps.len() as u32, "violation", "violations"),
         own.arrived.as_secs(),
         own.key,

@@ -98,7 +98,7 @@ impl Known<'_> {
             }
             if self.steps / STEPS > self.operations.len() {
                 return Judgement::inconclusive(format!(
-                    "The stale reads have too many dependencies to check: the limit is {STEPS} steps per request."
+                    "The check is inconclusive, because tracing the causal dependencies of stale reads exceeded the limit of {STEPS} steps per request."
                 ));
             }
         }
@@ -177,7 +177,7 @@ impl Known<'_> {
         let own = self.request(read);
         let (at, key, done) = (own.arrived.as_secs(), own.key, self.done());
         let says = format!(
-            "A user had {done} key {key} (request #{cause}) before making a write (request #{write}). A reader saw that write (request #{seen}), but at {at:.3} s got an older value of key {key} (request #{read})."
+            "A user had {done} key {key} (request #{cause}) before making a write (request #{write}). A reader saw the write of request #{write} (in request #{seen}), but at {at:.3} s read an outdated value of key {key} (in request #{read})."
         );
         let evidence = Evidence {
             at,

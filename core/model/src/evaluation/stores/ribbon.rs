@@ -24,7 +24,7 @@ pub(super) const RIBBON: TimelineDefinition = TimelineDefinition {
         vec![StateTimeline {
             id: "guarantees".to_owned(),
             title: "Consistency guarantees".to_owned(),
-            definition: "Each bar shows how long a consistency guarantee held, up to the first request that violated it. Inconclusive checks have no bar.".to_owned(),
+            definition: "Each bar shows how long a consistency guarantee held, up to the first request that violated it. A guarantee whose check was inconclusive has no bar.".to_owned(),
             rows: judged.map(|verdict| row(facts, verdict)).collect(),
         }]
     },

@@ -218,7 +218,7 @@ impl Sessions {
 
     fn judge(&self, verb: Verb) -> Judgement {
         if self.after_writes + self.after_reads == 0 {
-            return Judgement::inconclusive("No user read a key twice. In an open-loop workload every request comes from a new user; set `users` to model sessions.".to_owned());
+            return Judgement::inconclusive("No user read a key twice, so monotonic reads cannot be checked. In an open-loop workload, every request comes from a new user unless the workload sets `users`.".to_owned());
         }
         let broken: Vec<_> = self.back.iter().filter(|step| step.verb == verb).collect();
         let Some(first) = broken.first() else {

@@ -10,10 +10,11 @@ use crate::node_kinds::shared::node;
 node! {
     /// A load balancer forwards each request to one replica of its backend. The `balance` setting of its call selects the algorithm.
     pub struct Balancer {
-        /// Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each
-        /// request picks a pool at random. If empty, the balancer has one backend, named by its entry in `calls`.
+        /// Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request
+        /// goes to a random pool, in proportion to the weights. If no pools are listed, the balancer forwards to the one callee that
+        /// `calls` gives it.
         to: BTreeMap<String, Weight> = BTreeMap::new();
-        /// Number of replicas.
+        /// Number of load balancer replicas.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
     }
     shared {

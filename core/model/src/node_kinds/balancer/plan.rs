@@ -88,7 +88,10 @@ impl Balancer {
             }
         }
         if self.to.values().all(|weight| weight.0 == 0.0) {
-            issues.add(path, "expected at least one weight above 0, found only 0");
+            issues.add(
+                path,
+                "expected at least one weight above 0, found that every weight is 0",
+            );
         }
     }
 

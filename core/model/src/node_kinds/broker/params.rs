@@ -11,22 +11,23 @@ use crate::node_kinds::shared::node;
 node! {
     /// A message broker, such as Kafka or SQS. It stores published events and delivers each to every subscriber of its topic.
     pub struct Broker {
-        /// The topics, by name. Topic names are unique across brokers.
+        /// The broker's topics, keyed by name. Two brokers cannot use the same topic name.
         topics: BTreeMap<String, Topic>;
         /// Where the broker stores unconsumed events.
         keeps: Keeps = Keeps::Disk, @fixed;
-        /// Service time to accept an event.
+        /// Time that the broker takes to process one published event.
         work: Distribution = Distribution::Constant(Span(100_000));
-        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
+        /// Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group
+        /// commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling this option
-        /// disables log cleanup.
+        /// Idempotent producer: the broker detects a retried publish request and stores the event once. With an idempotent producer,
+        /// the broker never removes consumed events from its log.
         idempotent: bool = false, @fixed;
-        /// Replicates the log from a leader to followers. If omitted, the broker is a single instance.
+        /// Replicates the broker's log from a leader to followers. Without replication, the broker is a single instance.
         replicated: Option<Replicated> = None, @fixed;
     }
     shared {
-        /// Only publish requests need a thread.
+        /// A broker uses threads only for publish requests, not for deliveries.
         threads: 64;
         connections;
         zone;
@@ -37,24 +38,25 @@ node! {
 declare! {
     /// Log replication. An event is delivered once every in-sync replica (ISR) has it on disk.
     pub struct Replicated {
-        /// Replication factor, including the leader. A separate controller elects the leader.
+        /// Replication factor: the number of broker replicas, including the leader. A separate controller process elects the leader
+        /// replica.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
-        /// Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the controller
-        /// in a specific zone, list one zone per replica, then that zone. Otherwise, the controller spans the replicas' zones and
-        /// fails only if a majority of those zones fail.
+        /// Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas
+        /// run in the broker's `zone`. If the list has one more zone than there are replicas, the controller runs in the last zone. A
+        /// controller without its own zone fails only if a majority of the replicas' zones fail.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Producer acks: the replicas that must store an event before the broker acknowledges it.
         acknowledge: Copies = Copies::All;
         /// Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is
         /// below this value.
         minimum: u32 = 2, in 1.0..=7.0;
-        /// Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that
-        /// the new leader has not replicated are lost.
+        /// Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election
+        /// loses the events that the new leader had not yet received.
         unclean: bool = false;
-        /// Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas
-        /// (ISR). The leader checks the lag at intervals of half this time.
+        /// Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The
+        /// leader checks each follower's lag twice per `lag` period.
         lag: Span = Span::from_millis(30_000), in 0.01..=3600.0;
-        /// Interval between the controller's health probes, and between the heartbeats that an idle leader sends.
+        /// Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers.
         heartbeat: Span = Span::from_millis(500), in 0.001..=60.0;
         /// Failover timeout: the controller replaces a leader that has not responded for this long.
         timeout: Span = Span::from_millis(6_000), in 0.002..=3600.0;
@@ -64,10 +66,10 @@ declare! {
 choices! {
     /// Producer acks: the replicas that must store an event before the broker acknowledges it.
     pub enum Copies {
-        /// acks=0: the broker acknowledges immediately. A leader crash loses events that are not yet on disk.
+        /// acks=0: the broker acknowledges immediately. With acks=0, a leader crash loses events that are not yet on disk.
         None = "none",
-        /// acks=1: the broker acknowledges once the event is on the leader's disk. After a failover, the new leader may not
-        /// have the event.
+        /// acks=1: the broker acknowledges once the event is on the leader's disk. With acks=1, a failover can lose an acknowledged
+        /// event that no follower had received.
         Leader = "leader",
         /// acks=all: the broker acknowledges once the event is on the disk of every in-sync replica.
         All = "all",
@@ -78,23 +80,24 @@ declare! {
     /// A topic and its delivery settings. The timeout on the broker's call to a subscriber acts as the visibility timeout.
     /// Without a timeout, the broker detects a crashed consumer only when the connection breaks.
     pub struct Topic {
-        /// The subscribing services. Each subscriber receives every event, independently of the others.
+        /// The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers.
         to: Vec<String>, @fixed;
-        /// Delivery order: a partitioned log or an unordered queue.
+        /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
-        /// For a log, the number of partitions. For a queue, the maximum number of in-flight messages per subscriber.
+        /// Number of partitions of a log topic. For a queue topic, `parallel` is the maximum number of unacknowledged messages per
+        /// subscriber.
         parallel: u32 = 8, in 1.0..=10_000.0, @fixed;
         /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
         acknowledge: Acknowledge = Acknowledge::After;
-        /// Maximum number of delivery attempts before an event moves to the dead-letter queue; unlimited if omitted.
+        /// Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted.
         deliveries: Option<u32> = None, in 1.0..=10_000.0;
-        /// Redelivery delay for an unacknowledged event.
+        /// Time that the broker waits before it redelivers an unacknowledged event.
         pause: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Retention period: events older than this are deleted, even if they were not consumed. If omitted, retention is
-        /// unlimited.
+        /// Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted.
         retention: Option<Span> = None, in 0.001..=31_536_000.0, @fixed;
-        /// Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to
-        /// this broker so that its instances send heartbeats. Without a consumer group, any instance may receive any event.
+        /// Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing
+        /// service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any
+        /// instance of the subscriber.
         group: Option<Group> = None, @fixed;
     }
 }
@@ -102,17 +105,18 @@ declare! {
 declare! {
     /// A consumer group. Each partition is assigned to one consumer, and is reassigned when that consumer's session times out.
     pub struct Group {
-        /// Session timeout: the time after a consumer's last heartbeat until its partitions are reassigned.
+        /// Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions.
         session: Span = Span::from_millis(10_000), in 0.001..=86400.0;
         /// Rebalance protocol: which partitions pause during a rebalance.
         rebalance: Stops = Stops::All;
-        /// Fetch mode: long polling or short polling.
+        /// Whether consumers fetch events by long polling or short polling.
         sends: Sends = Sends::AtOnce;
-        /// Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions.
-        /// Otherwise a restart causes a rebalance, which waits until the old session has expired.
+        /// Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without
+        /// static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire.
         static_membership: bool = false;
-        /// Maximum poll interval (`max.poll.interval.ms`): a consumer that takes longer than this to process an event leaves the
-        /// group, and rejoins when it has finished. Its events are redelivered. Unlimited if omitted.
+        /// Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is
+        /// removed from its consumer group. The broker redelivers a removed consumer's events. A removed consumer rejoins the group
+        /// when it finishes processing. Unlimited if omitted.
         max_poll_interval: Option<Span> = None, in 0.001..=86400.0;
     }
 }
@@ -120,19 +124,19 @@ declare! {
 choices! {
     /// Rebalance protocol: which partitions pause during a rebalance.
     pub enum Stops {
-        /// Eager: every consumer revokes all its partitions and waits for the last consumer to rejoin.
+        /// Eager rebalancing: all consumers give up their partitions until every consumer has rejoined the group.
         All = "all",
-        /// Cooperative: only the partitions that change owner pause.
+        /// Cooperative rebalancing: consumption pauses only on the partitions that move to another consumer.
         Moved = "moved",
     }
 }
 
 choices! {
-    /// Fetch mode: long polling or short polling.
+    /// Whether consumers fetch events by long polling or short polling.
     pub enum Sends {
         /// Long polling: the broker sends events as soon as they arrive.
         AtOnce = "at once",
-        /// Short polling: a consumer fetches all waiting events at each heartbeat.
+        /// Short polling: a consumer fetches the waiting events each time it sends a heartbeat.
         Asked = "when asked",
     }
 }
@@ -140,20 +144,20 @@ choices! {
 choices! {
     /// Where the broker stores unconsumed events.
     pub enum Keeps {
-        /// Events are written to disk before the broker acknowledges them. A crash loses no acknowledged event.
+        /// The broker writes each event to disk before acknowledging it, so a crash loses no acknowledged event.
         Disk = "disk",
-        /// In memory. Publishing is faster, but a crash loses all unconsumed events.
+        /// The broker keeps events only in memory, so publishing is faster but a crash loses all unconsumed events.
         Memory = "memory",
     }
 }
 
 choices! {
-    /// Delivery order: a partitioned log or an unordered queue.
+    /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
     pub enum Delivery {
-        /// Partitioned log: events with the same key are delivered in order. An event whose processing keeps failing blocks its
-        /// partition.
+        /// Partitioned log: events with the same key are delivered in order. An event that a consumer repeatedly fails to process
+        /// blocks the later events in its partition.
         Log = "log",
-        /// Queue: events are delivered concurrently, and later events overtake an event whose processing keeps failing.
+        /// Queue: events are delivered concurrently and in no fixed order, so a failing event does not block later events.
         Queue = "queue",
     }
 }
@@ -161,10 +165,11 @@ choices! {
 choices! {
     /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
     pub enum Acknowledge {
-        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. A duplicate delivery occurs only
-        /// if the broker crashes before the acknowledgement is durable.
+        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. The broker can still deliver an event
+        /// twice if it crashes before it has saved the acknowledgement.
         Before = "before",
-        /// At-least-once: the event is acknowledged after processing. A consumer crash loses nothing but can cause duplicates.
+        /// At-least-once: the event is acknowledged after processing. If a consumer crashes, no event is lost, but an event may be
+        /// processed twice.
         After = "after",
     }
 }

@@ -117,14 +117,15 @@ impl Replicated {
         }
         let (replicas, minimum) = (self.replicas, self.minimum);
         if minimum > replicas {
-            let problem =
-                format!("expected at most {replicas} (the number of replicas), found {minimum}");
+            let problem = format!(
+                "expected min in-sync replicas of at most {replicas} (the number of replicas), found {minimum}"
+            );
             issues.add(&path.child("minimum"), problem);
         }
         let (timeout, heartbeat) = (self.timeout, self.heartbeat);
         if timeout < heartbeat + heartbeat {
             let problem = format!(
-                "expected at least twice the heartbeat interval of {heartbeat}, found {timeout}"
+                "expected a failover timeout of at least twice the heartbeat interval of {heartbeat}, found {timeout}"
             );
             issues.add(&path.child("timeout"), problem);
         }
@@ -265,7 +266,7 @@ impl NodeKind for Broker {
         if self.topics.is_empty() || all.len() + types.len() > TOPICS {
             let found = all.len();
             let problem = format!(
-                "expected at least 1 topic and at most {TOPICS} topics and request types combined, found {found} topics"
+                "expected at least 1 topic, and at most {TOPICS} topics and request types in total, found {found} topics"
             );
             issues.add(&path, problem);
         }

@@ -11,21 +11,25 @@ node! {
     /// A write appends an event that adds a random amount between 1 and 100 to the balance. A compare-and-set appends its event
     /// only if the entity has the expected version.
     pub struct EventStore {
-        /// Snapshot interval, in events. A snapshot holds the state of all entities. If omitted, no snapshots are written.
+        /// Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event
+        /// store. If `snapshots` is omitted, the event store writes no snapshots.
         snapshots: Option<u32> = None, in 1.0..=1e6;
-        /// Time to write one entity to a snapshot, or to load it after a restart. Appends wait while a snapshot is written.
+        /// Time per entity that the event store takes to write or load a snapshot. The event store appends no events while it writes a
+        /// snapshot.
         save: Span = Span(20_000), in 0.0..=1.0;
-        /// Time to replay one event after a restart. The store serves no requests until the replay ends.
+        /// Time to replay one event after a restart. A restarted event store serves no requests until it has replayed its log.
         replay: Span = Span(100_000), in 0.0..=1.0;
-        /// Injected bug: the percentage of events that are applied twice to the balance. The stored events remain correct.
+        /// Injected bug: the percentage of events that the event store wrongly applies twice to an entity's balance. The injected bug
+        /// corrupts only the balances, not the stored events.
         bug: Share = Share(0.0), in 0.0..=1.0;
         /// Which snapshots the event store may load after a restart.
         trusts: Trusts = Trusts::SameCode;
-        /// Service time of a read.
+        /// Time that the event store takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Service time of a write, excluding the fsync.
+        /// Time that the event store takes to process one write, excluding the disk flush (fsync).
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
+        /// Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group
+        /// commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -39,10 +43,10 @@ node! {
 choices! {
     /// Which snapshots the event store may load after a restart.
     pub enum Trusts {
-        /// Loads a snapshot only if it was built entirely by the current code version. Otherwise, the event store replays the whole
-        /// log. Changing `bug` counts as a new code version.
+        /// The event store loads only snapshots that the current version of its code produced. Without a snapshot from the current
+        /// code version, the event store replays its whole log. Changing the `bug` parameter simulates deploying a new code version.
         SameCode = "same-code",
-        /// Loads the latest snapshot, regardless of the code version that wrote it.
+        /// The event store loads its latest snapshot, even if an older version of the code wrote it.
         Any = "any",
     }
 }
@@ -51,25 +55,27 @@ node! {
     /// A projection (CQRS read model). It polls an event store and serves reads from its own state. It is read-only and
     /// eventually consistent.
     pub struct Projection {
-        /// The event store to read from.
+        /// The event store whose events the projection applies.
         follows: String, @fixed;
-        /// Number of instances. Each instance reads the log independently.
+        /// Number of projection instances. Each projection instance reads the event log independently.
         replicas: u32 = 1, in 1.0..=1000.0, @fixed;
-        /// Polling interval once the projection has caught up.
+        /// How often a projection that has caught up polls the event store for new events.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
-        /// Maximum number of events fetched per poll.
+        /// Maximum number of events that the projection fetches in one poll.
         batch: u32 = 100, in 1.0..=100_000.0;
-        /// Timeout of a poll, after which the poll is repeated.
+        /// How long the projection waits for the event store to respond before it polls again.
         timeout: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Time to apply one event. An instance applies events sequentially, without using a request thread.
+        /// Time that the projection takes to apply one event. Each projection instance applies events one at a time, without occupying
+        /// a request thread.
         apply: Distribution = Distribution::Constant(Span(100_000));
         /// Where the projection stores its state.
         keeps: Keeps = Keeps::Disk;
-        /// Time of the checkpoint, measured from the start of the run. At the first poll after this time, the projection saves
-        /// its state and log offset. If a crash or a `flush` fault erases the state, the rebuild replays only the events after
-        /// the checkpoint. If omitted, a rebuild replays the whole log.
+        /// Time after the start of the run at which the projection saves a checkpoint of its state and log offset. The projection
+        /// writes the checkpoint at its first poll after the `checkpoint` time. A projection that loses its state in a crash or a
+        /// `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the
+        /// whole event log.
         checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;
-        /// Service time of a read.
+        /// Time that the projection takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -83,10 +89,10 @@ node! {
 choices! {
     /// Where the projection stores its state.
     pub enum Keeps {
-        /// The state is stored on disk, together with the log offset. After a restart, the projection resumes from that offset.
+        /// The projection stores its state and log offset on disk, and resumes from that offset after a restart.
         Disk = "disk",
-        /// In memory. After a restart, the projection rebuilds from its checkpoint or the first event, and rejects reads until it
-        /// has caught up.
+        /// The projection keeps its state only in memory, and rebuilds it from the event log after a restart. The projection rejects
+        /// reads until its rebuild is complete.
         Memory = "memory",
     }
 }

@@ -28,7 +28,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "99th percentile of the time from placing an order until the last ledger change for that order. An order is included only if it is in the measurement window and the ledgers agree on it.",
+            text: "99th percentile of the time from placing an order until the last ledger finished updating it. Only orders that were placed in the measurement window and ended in a consistent state are timed.",
             applies: has_ledgers,
             measure: p99,
             note: no_note,
@@ -40,7 +40,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Orders in the measurement window that one ledger rejected, but for which another ledger still holds a reservation at the end of the run.",
+            text: "Number of orders in the measurement window that one ledger rejected while another ledger never released its reserved stock or funds.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, Order::is_phantom)),
             note: no_note,
@@ -52,7 +52,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Compensated orders: orders in the measurement window for which one ledger made a reservation and released it because another ledger rejected the order.",
+            text: "Compensated orders: the number of orders in the measurement window whose reservation one ledger released because another ledger rejected the order.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, Order::is_passing)),
             note: no_note,
@@ -64,7 +64,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Inconsistent orders: orders in the measurement window for which the ledgers hold different reservations at the end of the run. Orders with pending events are excluded.",
+            text: "Inconsistent orders: the number of orders in the measurement window on which the ledgers disagree at the end of the run. An order whose events are still pending does not count as inconsistent.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, |order| !order.is_whole())),
             note: no_note,
@@ -197,7 +197,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let done = done.filter(|order| order.is_whole() && order.0[0].taken > 0);
     let says = match torn.len() {
         0 => format!(
-            "The ledgers agree on every order (orders: {}, completed: {}); the rest were rejected or compensated.",
+            "The ledgers agree on every order (orders: {}, completed: {}); all other orders were rejected or compensated.",
             orders.0.len(),
             done.count()
         ),

@@ -10,27 +10,29 @@ node! {
     /// An event consumer that reserves stock or funds for each order and releases them on failure. An order is a client request
     /// together with all events that it causes.
     pub struct Ledger {
-        /// The states that an order can be in. The first entry is the initial state.
+        /// The states that an order can be in. Every order starts in the first state of the list.
         states: Vec<String> = Vec::new(), @fixed;
-        /// The order's state transitions, each triggered by an event.
+        /// The transitions of the order state machine, each triggered by an event.
         transitions: Vec<Transition> = Vec::new(), @fixed;
-        /// The topic whose events make the ledger reserve stock or funds. This is a shorthand for defining `states` and
-        /// `transitions`.
+        /// The topic whose events make the ledger reserve stock or funds. Setting `takes` defines a simple order state machine, in
+        /// place of `states` and `transitions`.
         takes: Option<String> = None, @fixed;
-        /// Confirmation topic: the ledger makes a reservation only after it has received events from both this topic and the
-        /// `takes` topic. Applies when `rule` is `state`.
+        /// A topic whose event must also arrive, in addition to the `takes` event, before the ledger reserves stock or funds. The
+        /// ledger waits for this confirmation only if `rule` is `state`.
         confirms: Option<String> = None, @fixed;
-        /// The topics whose events release the reservation. Used with `takes`.
+        /// The topics whose events make the ledger release the stock or funds that a `takes` event reserved.
         returns: Vec<String> = Vec::new(), @fixed;
-        /// How late, early and duplicate events are handled.
+        /// How the ledger handles events that arrive twice or out of order.
         rule: Rule = Rule::Trust;
-        /// Percentage of orders that are rejected, for example as out of stock.
+        /// Percentage of orders that the ledger rejects, for example because an item is out of stock.
         refuse: Share = Share(0.0), in 0.0..=1.0;
-        /// Events that the ledger publishes about its changes. The default is none.
+        /// The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger
+        /// publishes no events.
         tells: Option<Tells> = None, @fixed;
-        /// Processing time per event.
+        /// Time that the ledger takes to process one event.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
-        /// Time to flush changes to disk. Changes that arrive during a flush are batched into the next flush (group commit).
+        /// Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next
+        /// fsync (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -44,13 +46,14 @@ node! {
 declare! {
     /// A state transition that an event triggers.
     pub struct Transition {
-        /// Topic of the event.
+        /// The topic whose events trigger this state transition.
         on: String, @fixed;
-        /// Guard: the states in which the transition is allowed.
+        /// The order states from which this transition is allowed.
         from: Vec<String>, @fixed;
-        /// The state after the transition. The order enters this state even if its reservation is rejected.
+        /// The state that the order enters after this transition. An order changes state even if the ledger refuses to reserve stock
+        /// or funds for it.
         into: String, @fixed;
-        /// Side effect of the transition.
+        /// Whether this state transition reserves stock or funds, releases them, or does neither.
         does: Effect = Effect::Nothing, @fixed;
     }
 }
@@ -60,9 +63,9 @@ choices! {
     pub enum Effect {
         /// No side effect.
         Nothing = "nothing",
-        /// Reserves one unit of stock or funds, unless the ledger rejects the order.
+        /// The transition reserves one unit of stock or funds, unless the ledger rejects the order.
         Take = "take",
-        /// Releases one reserved unit.
+        /// The transition releases one reserved unit of stock or funds.
         Return = "return",
     }
 }
@@ -70,16 +73,16 @@ choices! {
 declare! {
     /// Events that a ledger publishes through a transactional outbox.
     pub struct Tells {
-        /// Broker that hosts the topics.
+        /// The broker to which the ledger publishes its events.
         to: String, @fixed;
-        /// Topic to which the ledger publishes an event for each reservation. If omitted, these events are not published.
+        /// Topic to which the ledger publishes an event for each reservation. By default, the ledger does not publish reservations.
         taken: Option<String> = None, @fixed;
-        /// Topic to which the ledger publishes an event for each rejected order. If omitted, these events are not published.
+        /// Topic to which the ledger publishes an event for each rejected order. By default, the ledger does not publish rejections.
         refused: Option<String> = None, @fixed;
-        /// Topic to which the ledger publishes an event for each released reservation. If omitted, these events are not
-        /// published.
+        /// Topic to which the ledger publishes an event for each released reservation. By default, the ledger does not publish
+        /// releases.
         returned: Option<String> = None, @fixed;
-        /// Polling and retry interval of the outbox relay.
+        /// How often the ledger's outbox relay polls for unpublished events and retries failed publishes.
         poll: Span = Span::from_millis(10), in 0.000_1..=3600.0;
     }
 }
@@ -87,16 +90,18 @@ declare! {
 choices! {
     /// How a ledger handles late, early and duplicate events.
     pub enum Rule {
-        /// Does not check the order's current state: every event triggers the first transition defined for its topic.
+        /// The ledger applies every event as it arrives, even a duplicate or an out-of-order event. Each event triggers the first
+        /// transition listed for its topic, whatever state the order is in.
         Trust = "trust",
-        /// Discards duplicate events, but does not check the order's current state.
+        /// The ledger discards duplicate events, but still applies events that arrive out of order.
         Deduplicate = "deduplicate",
-        /// Resequencer: buffers an event until the order's earlier events have arrived and the order's state allows the
-        /// transition. Brokers assign the sequence numbers.
+        /// Resequencer: the ledger buffers an out-of-order event until the earlier events for the same purchase have arrived. An event
+        /// also stays buffered until the order's state allows its transition. The brokers assign the sequence numbers that put events
+        /// in order.
         Sequence = "sequence",
-        /// Guarded state machine: discards an event if the order's current state does not allow its transition.
+        /// State machine: the ledger discards an event if the order's current state does not allow that event's transition.
         State = "state",
-        /// Event sourcing: stores all events of an order and replays them in sequence whenever a new event arrives.
+        /// Event sourcing: the ledger stores all events of an order, and replays them in sequence whenever a new event arrives.
         Replay = "replay",
     }
 }

@@ -10,11 +10,11 @@ node! {
     /// A global rate limiter, shared by all its callers. A handler calls it before doing other work. If the call to the limiter
     /// has a fallback, requests proceed even when that call fails (fail open).
     pub struct Limiter {
-        /// The rate limiting algorithm, which is either bucket-based or window-based.
+        /// The rate limiting algorithm, such as a token bucket or a sliding window.
         limit: Limit = Limit::TokenBucket(defaults::<TokenBucket>()), @fixed;
-        /// Applies the limit to each key separately, for example per customer.
+        /// Applies the rate limit to each request key separately, for example per customer.
         per_key: bool = false, @fixed;
-        /// Service time per request.
+        /// Time that the rate limiter takes to process one request.
         work: Distribution = Distribution::Constant(Span(200_000));
     }
     shared {

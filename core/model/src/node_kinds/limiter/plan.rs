@@ -47,7 +47,7 @@ impl NodeKind for Limiter {
     fn check(&self, _: Site<'_>, path: &Path, issues: &mut Issues) {
         if limiter::by_rate(&self.limit).is_none() {
             let problem = format!(
-                "expected a bucket or window limit, found {}; set adaptive limits on a call instead",
+                "expected a bucket or window rate limit, found {}; an adaptive limit belongs in a call's `limit` policy, not on a limiter node",
                 self.limit.word()
             );
             issues.add(&path.child("limit").child("by"), problem);

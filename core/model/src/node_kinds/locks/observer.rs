@@ -34,7 +34,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "99th percentile of the time that a request waited at the lock service, for locks granted in the measurement window.",
+        text: "99th percentile of the time that a request waited to acquire a lock, for locks granted in the measurement window.",
         applies: has_locks,
         measure: |facts| {
             let changes = changes(facts);
@@ -56,7 +56,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Of the leases that ended in the measurement window, the percentage that expired instead of being released. A lease expires if its holder crashes or is too slow.",
+        text: "Percentage of lock leases that expired before their holder released them, among the leases that ended in the measurement window. A lease expires if its holder crashes or is too slow.",
         applies: has_locks,
         measure: |facts| {
             let ends = |wanted: &[LeaseChange]| {
@@ -110,7 +110,7 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
     if leases.clone().any(|change| change == LeaseChange::Expired)
         && !all.clone().any(is_transaction)
     {
-        let says = "A lease expired, so two lock holders may have overlapped. Detecting an overlap needs database transactions, and this run has none.";
+        let says = "A lease expired, so two requests may have held the same lock at once. Mutual exclusion can be checked only through database transactions, and this run has none.";
         return Judgement::inconclusive(says.to_owned());
     }
     let says = match (written, refused) {
@@ -131,7 +131,7 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
             requests: vec![request, newer],
             processes: vec![seen.process],
             says: if request == newer {
-                format!("Two attempts of request {request} overlapped: the older attempt wrote after the lock had passed to the newer.")
+                format!("Two attempts of request {request} overlapped: the older attempt wrote after the lock had passed to the newer attempt.")
             } else {
                 format!("Request {request} wrote after its lock had passed to request {newer}.")
             },

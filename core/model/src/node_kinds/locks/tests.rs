@@ -130,7 +130,7 @@ fn only_lock_services_grant_locks_and_one_at_a_time() {
     for (steps, says) in [
         (
             locked("bank", json!([])),
-            "expected a node of kind locks, found bank",
+            "a node of kind `locks`), found bank",
         ),
         (locked("nowhere", json!([])), "found a call to \"nowhere\""),
         (

@@ -117,7 +117,7 @@ fn what_is_no_registry_is_refused() {
         (
             "calls.users->app.discovery.registry",
             json!("app"),
-            "expected the registry that app registers with",
+            "expected the service registry that app registers with",
         ),
         (
             "workload.users.to",

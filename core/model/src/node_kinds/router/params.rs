@@ -10,45 +10,48 @@ node! {
     /// A shard router: partitions keys among stores and forwards each request to the shard that owns its key. If the placement
     /// changes during a run, keys migrate, and requests for a key wait while that key is being copied.
     pub struct Router {
-        /// The stores or databases that act as shards, in order.
+        /// The ordered list of stores or databases that the router uses as shards.
         shards: Vec<String>, @fixed;
-        /// Number of replicas. All forward requests and share one routing table. The first replica migrates keys, and resharding
-        /// pauses while any replica is unreachable.
+        /// Number of router replicas. All router replicas forward requests using one shared routing table. Only the first router
+        /// replica migrates keys between shards. Resharding pauses while any router replica is unreachable.
         replicas: u32 = 1, in 1.0..=50.0, @fixed;
-        /// The number of active shards, counted from the start of `shards`. By default, all shards are active. With range
-        /// partitioning and explicit split points, the default is one shard per key range.
+        /// Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router
+        /// uses all shards. With range partitioning and explicit split points, `active` defaults to the number of key ranges.
         active: Option<u32> = None, in 1.0..=50.0;
         /// Partitioning strategy: how keys are assigned to shards.
         by: Division = Division::Ring;
-        /// Virtual nodes per shard on the hash ring. More virtual nodes spread keys more evenly.
+        /// Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards.
         points: u32 = 100, in 1.0..=1000.0;
-        /// Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset.
+        /// Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard.
+        /// Unbounded if omitted.
         bound: Option<f64> = None, in 1.0..=100.0;
-        /// Split points for range partitioning: the first key of each active shard's range, omitting the first shard. If the list
-        /// is empty, all ranges have the same size.
+        /// Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without
+        /// split points, the router divides the keys into ranges of equal size.
         borders: Vec<u32> = Vec::new();
-        /// The number of keys, numbered from 0. A request for any other key fails as not found.
+        /// Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key of `keys` or
+        /// higher fails as not found.
         keys: u32 = 1000, in 1.0..=100_000.0, @fixed;
-        /// Migration rate: the number of key migrations started per second. `bandwidth` can lower this rate further.
+        /// Migration rate: the number of keys per second that the router starts to move during resharding. A `bandwidth` limit can
+        /// make migration slower than `pace`.
         pace: Rate = Rate(100.0), in 0.1..=1e5;
-        /// Migration bandwidth in bytes per second. Keys are transferred one at a time. Unlimited if unset.
+        /// Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted.
         bandwidth: Option<Bytes> = None, in 1e3..=1e12;
-        /// The size of one key's data. This size and `bandwidth` determine how long requests wait while their key is being
-        /// migrated.
+        /// Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key
+        /// wait meanwhile.
         key_size: Bytes = Bytes(1_000_000), in 1.0..=1e10;
-        /// Scatter-gather: request types, such as searches, that query every shard that owns keys.
+        /// Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys.
         everywhere: Vec<String> = Vec::new(), @fixed;
-        /// Range scans: request types that read adjacent keys. With range partitioning, a scan queries one shard. With any
-        /// other strategy, it queries every shard.
+        /// Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every
+        /// shard under any other partitioning strategy.
         neighbours: Vec<String> = Vec::new(), @fixed;
-        /// Cross-shard transactions: request types that read or write two keys atomically. The router locks both keys until the
-        /// shards respond, so set a timeout on the router's calls to the shards. Shards must support compare-and-set and have
-        /// no other callers.
+        /// Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls,
+        /// because a cross-shard transaction keeps both keys locked until the shards respond. Cross-shard transactions need shards
+        /// that support compare-and-set and that only this router calls.
         pairs: Vec<String> = Vec::new(), @fixed;
-        /// The offset from the first key of a cross-shard transaction to its second key, modulo the number of keys. The default
-        /// is half of `keys`.
+        /// Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`.
+        /// The default distance is half the number of keys.
         distance: Option<u32> = None, in 1.0..=99_999.0, @fixed;
-        /// The time that the router's disk takes to log a migration or a commit.
+        /// Time that the router takes to write a key migration or a commit to its log on disk (fsync).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -61,15 +64,16 @@ node! {
 choices! {
     /// Partitioning strategy: how keys are assigned to shards.
     pub enum Division {
-        /// Modulo hashing: the key modulo the number of shards. Changing that number moves most keys.
+        /// Modulo hashing: a key's shard is the key modulo the number of shards. With modulo hashing, adding or removing a shard moves
+        /// most keys.
         Modulo = "modulo",
-        /// Consistent hashing: each key belongs to the next virtual node on a hash ring. When a shard is added, only the keys
-        /// assigned to the new shard move.
+        /// Consistent hashing: each key belongs to the next virtual node on a hash ring. With consistent hashing, adding a shard moves
+        /// only the keys that the new shard takes over.
         Ring = "ring",
         /// Range partitioning: adjacent keys stay on the same shard.
         Range = "range",
-        /// Geo-partitioning: consistent hashing over the shards in the router's own region, so that data never leaves that
-        /// region.
+        /// Geo-partitioning: the router uses only the shards in its own region, so data never leaves that region. Within the region,
+        /// keys are assigned to shards by consistent hashing.
         Region = "region",
     }
 }

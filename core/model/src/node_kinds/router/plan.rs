@@ -131,7 +131,7 @@ impl Router {
         let replicas = self.replicas;
         if replicas > 1 && !self.pairs.is_empty() {
             let problem = format!(
-                "expected 1 replica with `pairs`, because one router locks both keys of a transaction, found {replicas}"
+                "expected 1 router replica, found {replicas}; cross-shard transactions (`pairs`) need a single router to lock both keys"
             );
             issues.add(&path.child("replicas"), problem);
         }
@@ -141,7 +141,7 @@ impl Router {
         {
             let (home, other) = (shorten(self.region()), shorten(other));
             let problem = format!(
-                "expected zones in one region with geo-partitioning, found {home} and {other}; use one router per region"
+                "expected all zones of a geo-partitioning router to be in one region, found {home} and {other}; use one router per region"
             );
             issues.add(&path.child("zones"), problem);
         }
@@ -194,7 +194,7 @@ impl Router {
         let found = self.borders.len();
         if found + 1 != active {
             let problem = format!(
-                "expected one fewer split point than active shards (active shards: {active}), found {found}"
+                "expected one split point fewer than the number of active shards ({active}), found {found}"
             );
             issues.add(&path, problem);
         }
@@ -213,7 +213,7 @@ impl Router {
             let name = shorten(name);
             issues.add(
                 path,
-                format!("expected a request type that is not in `{field}`, found {name}; remove it from one of the two lists"),
+                format!("expected each request type in only one list, found {name} both here and in `{field}`; remove it from one of the two lists"),
             );
         }
     }
@@ -223,10 +223,12 @@ impl Router {
         if most == 0 {
             issues.add(
                 &path.child("keys"),
-                "expected at least 2 keys with `pairs`, found 1",
+                "expected at least 2 keys for cross-shard transactions (`pairs`), found 1",
             );
         } else if let Some(found) = self.distance.filter(|found| *found > most) {
-            let problem = format!("expected 1 to {most} (less than `keys`), found {found}");
+            let problem = format!(
+                "expected a key distance from 1 to {most} (less than `keys`), found {found}"
+            );
             issues.add(&path.child("distance"), problem);
         }
     }
@@ -238,7 +240,7 @@ impl Router {
                 .is_some_and(|traits| traits.cannot_compare.is_some())
             {
                 let problem = format!(
-                    "expected a store that supports compare-and-set, which `pairs` needs, found {}; use mode `single` or `raft`",
+                    "expected a store that supports compare-and-set, which cross-shard transactions (`pairs`) need, found {}; use mode `single` or `raft`",
                     shorten(name)
                 );
                 issues.add(&path.child(&place.to_string()), problem);

@@ -131,7 +131,7 @@ fn routers_that_disagree_are_found_out() {
     let run = shards(&changes).unwrap();
     let (holds, says) = verdict(&run, "one-shard-a-key");
     assert_eq!(holds, Holds::No);
-    assert!(says.contains("and had not migrated"), "{says}");
+    assert!(says.contains("had not been migrated"), "{says}");
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.borders",
             json!([5]),
-            "(active shards: 3), found 1",
+            "active shards (3), found 1",
         ),
         (
             "nodes.router.borders",

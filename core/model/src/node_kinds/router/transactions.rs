@@ -25,13 +25,13 @@ impl Router {
             if declared(shard).is_some_and(|own| Some(own) != declared(first)) {
                 let (first, shard) = (shorten(first), shorten(shard));
                 let problem = format!(
-                    "expected a database with the same transactions as {first}, found other transactions in {shard}"
+                    "expected a database with the same transactions as {first}, found different transactions in {shard}; declare the same transactions on every shard"
                 );
                 issues.add(&path.child("shards").child(&index.to_string()), problem);
             }
         }
         if !self.pairs.is_empty() {
-            let problem = "expected no `pairs` on a router that forwards transactions, found some; use an orchestrator with two-phase commit";
+            let problem = "expected no `pairs` on a router that forwards database transactions, found some; for cross-shard transactions, use an orchestrator with two-phase commit";
             issues.add(&path.child("pairs"), problem);
         }
         let prefix = format!("nodes.{}.", site.name);
@@ -41,7 +41,7 @@ impl Router {
                 && PLACEMENT.iter().any(|name| field.starts_with(name))
             {
                 let problem = format!(
-                    "expected a fixed placement, found a change of `{}`; a router that forwards transactions cannot migrate their rows",
+                    "expected no resharding during the run, found a change of `{}`; a router that forwards database transactions cannot migrate rows between shards",
                     shorten(field)
                 );
                 issues.add(&fault.path(index), problem);

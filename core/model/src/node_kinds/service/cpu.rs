@@ -13,15 +13,17 @@ use netsplit_engine::recording::CpuUsage;
 declare! {
     /// The CPU of each replica. The `work` steps of its requests share the cores equally (processor sharing).
     pub struct Cpu {
-        /// Number of CPU cores. The default is 4, or more if `request` or `limit` needs more.
+        /// Number of CPU cores per replica. By default, a replica has 4 cores, or enough cores to cover a larger CPU `request` or
+        /// `limit`.
         cores: Option<u32> = None, in 1.0..=1024.0;
-        /// CPU request in cores: 0.2 is Kubernetes' 200m. An autoscaler measures usage against it; it does not change the speed of
-        /// work. Defaults to `limit`, or to the number of cores if there is no limit.
+        /// Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of
+        /// the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to
+        /// the number of cores if there is no limit.
         request: Option<f64> = None, in 0.001..=1024.0;
-        /// CPU limit in cores (CFS quota). Once the threads together have used `limit` times `period`, the replica is throttled: it
-        /// is paused until the next period. Unlimited if omitted.
+        /// CPU limit per replica, in cores (CFS quota). A replica that uses up its CPU quota (`limit` times `period`) is throttled
+        /// until the next period begins. Unlimited if omitted.
         limit: Option<f64> = None, in 0.001..=1024.0;
-        /// CFS period: the interval at which the CPU quota is refilled.
+        /// CFS period: the interval at which the Linux scheduler refills a replica's CPU quota.
         period: Span = Span::from_millis(100), in 0.001..=1.0, @fixed;
     }
 }
@@ -39,8 +41,9 @@ impl Cpu {
             if let Some((request, max)) = self.request.zip(max)
                 && request > max
             {
-                let problem =
-                    format!("expected at most {max} (the value of `{name}`), found {request}");
+                let problem = format!(
+                    "expected a CPU request of at most {max} (the value of `{name}`), found {request}"
+                );
                 issues.add(&path.child("request"), problem);
             }
         }
@@ -57,7 +60,7 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "CPU time used in the measured window, as a percentage of the CPU limit (or of the cores, if they are fewer) of the running replicas. The highest value among the services with `cpu`.",
+            text: "CPU utilisation: the CPU time used in the measurement window, as a percentage of the CPU time available to the running replicas. A replica's available CPU is its CPU limit or its number of cores, whichever is lower. If several services have `cpu` settings, the highest CPU utilisation is reported.",
             applies: has_cpu,
             measure: |facts| highest(facts, utilisation).map(|(_, value)| value),
             note: |facts| name_highest(facts, utilisation),
@@ -69,7 +72,7 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Percentage of the CFS periods with runnable threads in which the replica was throttled (nr_throttled / nr_periods), in the measured window. The highest value among the services with `cpu`; 0% without a limit.",
+            text: "CPU throttling: the percentage of active CFS periods in which a replica hit its CPU limit (nr_throttled / nr_periods), in the measurement window. If several services have `cpu` settings, the highest throttling percentage is reported. A service without a CPU limit is never throttled.",
             applies: has_cpu,
             measure: |facts| Some(highest(facts, throttling).map_or(0.0, |(_, value)| value)),
             note: |facts| name_highest(facts, throttling),

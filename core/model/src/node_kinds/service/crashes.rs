@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::{CrashCause, Observed};
 declare! {
     /// An out-of-memory (OOM) kill: a replica crashes when it holds too many requests, and restarts with the backoff of `startup`.
     pub struct OutOfMemory {
-        /// Maximum number of requests that fit in the memory of a replica, whether in service or queued.
+        /// Maximum number of running and queued requests that a replica can hold before it runs out of memory.
         requests: u32 = 1000, in 1.0..=10_000_000.0;
     }
 }
@@ -38,7 +38,7 @@ pub(in crate::node_kinds) const CRASHES: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Number of times that a `poison` step crashed a replica, over the whole run.",
+            text: "Number of times that a poison message (a `poison` step) crashed a replica, over the whole run.",
             applies: |plan| nodes(plan).any(|node| node.handlers.has_poison()),
             measure: |facts| count(facts, CrashCause::Poison),
             note: no_note,

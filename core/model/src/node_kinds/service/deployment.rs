@@ -11,18 +11,20 @@ use crate::scenario::defaults;
 declare! {
     /// The Kubernetes Horizontal Pod Autoscaler (HPA): it scales the number of replicas by the ratio of their utilisation to the target.
     pub struct Autoscale {
-        /// Minimum number of replicas.
+        /// Minimum number of replicas that the autoscaler keeps.
         min: u32 = 1, in 1.0..=1000.0, @fixed;
-        /// Maximum number of replicas.
+        /// Maximum number of replicas that the autoscaler may run.
         max: u32 = 10, in 1.0..=1000.0, @fixed;
-        /// Target utilisation: CPU usage as a percentage of `cpu.request`, or without `cpu`, the percentage of busy threads.
+        /// The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings,
+        /// utilisation is the percentage of busy threads.
         target: Share = Share(0.8), in 0.01..=100.0, @fixed;
-        /// Interval between decisions. Each decision uses the mean utilisation since the previous one.
+        /// Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous
+        /// decision.
         period: Span = Span::from_millis(15_000), in 0.1..=3600.0, @fixed;
-        /// Tolerance: no scaling occurs while utilisation is within this percentage of the target.
+        /// The autoscaler does not scale while utilisation differs from the target by no more than this percentage.
         tolerance: Share = Share(0.1), in 0.0..=1.0, @fixed;
-        /// Stabilisation windows and rate limits. If omitted, a step scales up to at most twice the replica count or 4 replicas,
-        /// whichever is more, and scaling down waits 5 minutes.
+        /// The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up at most doubles the replica count
+        /// or raises it to 4, whichever is more. By default, the autoscaler waits 5 minutes before it scales down.
         behavior: Option<ScalingBehavior> = None, @fixed;
     }
 }
@@ -30,9 +32,11 @@ declare! {
 declare! {
     /// Stabilisation windows and rate limits of an autoscaler.
     pub struct ScalingBehavior {
-        /// Rules for scaling up. By default: immediately, by 4 replicas or 100% per 15 s, whichever is more.
+        /// The autoscaler's rules for scaling up. By default, the autoscaler may add 4 replicas or double the replica count every 15
+        /// s, whichever adds more.
         up: ScalingLimits = defaults(), @fixed;
-        /// Rules for scaling down. By default: after a stabilisation window of 5 minutes, by any number of replicas.
+        /// The autoscaler's rules for scaling down. By default, the autoscaler may remove any number of replicas after a stabilisation
+        /// window of 5 minutes.
         down: ScalingLimits = defaults(), @fixed;
     }
 }
@@ -40,18 +44,20 @@ declare! {
 declare! {
     /// Rules for scaling in one direction. Setting `pods` or `percent` replaces both default policies.
     pub struct ScalingLimits {
-        /// Stabilisation window: scaling up uses the lowest recommendation within this time, and scaling down the highest. Defaults
-        /// to 0 s for scaling up and 300 s for scaling down.
+        /// Stabilisation window: how long the autoscaler must keep recommending a change before it scales in this direction. The
+        /// autoscaler scales up to the lowest replica count recommended during the window, and down to the highest. The stabilisation
+        /// window defaults to 0 s for scaling up and 300 s for scaling down.
         window: Option<Span> = None, in 0.0..=3600.0, @fixed;
-        /// Policy: the maximum number of replicas to add or remove per period.
+        /// Maximum number of replicas that the autoscaler may add or remove per `period`.
         pods: Option<u32> = None, in 1.0..=1000.0, @fixed;
-        /// Policy: the maximum change per period, as a percentage of the replicas at the start of the period.
+        /// Maximum percentage of the current replicas that the autoscaler may add or remove per `period`.
         percent: Option<Share> = None, in 0.01..=100.0, @fixed;
-        /// The period over which `pods` and `percent` limit the change.
+        /// The time period to which the autoscaler's `pods` and `percent` limits apply.
         period: Span = Span::from_millis(15_000), in 0.1..=1800.0, @fixed;
-        /// Selects between the `pods` and `percent` policies (selectPolicy).
+        /// Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes).
         select: ScalingSelect = ScalingSelect::Max, @fixed;
-        /// Tolerance in this direction. If omitted, the autoscaler's `tolerance`.
+        /// How far utilisation may differ from the target before the autoscaler scales in this direction. Defaults to
+        /// `autoscale.tolerance`.
         tolerance: Option<Share> = None, in 0.0..=1.0, @fixed;
     }
 }
@@ -59,11 +65,11 @@ declare! {
 choices! {
     /// The choice among the scaling policies of one direction.
     pub enum ScalingSelect {
-        /// The policy that allows the larger change.
+        /// The autoscaler uses whichever limit, `pods` or `percent`, allows the larger change in replicas.
         Max = "max",
-        /// The policy that allows the smaller change.
+        /// The autoscaler uses whichever limit, `pods` or `percent`, allows the smaller change in replicas.
         Min = "min",
-        /// No scaling in this direction.
+        /// The autoscaler never scales in this direction.
         Disabled = "disabled",
     }
 }
@@ -72,9 +78,11 @@ declare! {
     /// Graceful shutdown: a replica that is removed leaves its load balancers and its registry, drains its requests, and then leaves
     /// its consumer group.
     pub struct Shutdown {
-        /// The preStop delay: the time for which the replica still accepts requests after it was deregistered.
+        /// How long a terminating replica keeps accepting requests after it is removed from load balancing (the Kubernetes preStop
+        /// delay).
         delay: Span = Span::ZERO, in 0.0..=3600.0, @fixed;
-        /// Termination grace period, including the delay. A replica that still has requests in flight after this time is killed.
+        /// Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that
+        /// still has requests in flight at the end of the grace period is killed.
         grace: Span = Span::from_millis(30_000), in 0.0..=3600.0, @fixed;
     }
 }
@@ -84,14 +92,16 @@ declare! {
     pub struct RolloutPolicy {
         /// Deployment strategy.
         strategy: RolloutStrategy = RolloutStrategy::Rolling, @fixed;
-        /// Rolling and canary: the number of extra replicas during the rollout (maxSurge). If omitted, 25%, rounded up.
+        /// Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). The default surge is
+        /// 25% of the replicas, rounded up.
         max_surge: Option<u32> = None, in 0.0..=1000.0, @fixed;
-        /// Rolling and canary: the number of replicas that may be unavailable (maxUnavailable). If omitted, 25%, rounded down.
+        /// Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in
+        /// Kubernetes). By default, 25% of the replicas, rounded down, may be unavailable.
         max_unavailable: Option<u32> = None, in 0.0..=1000.0, @fixed;
-        /// Canary: the number of replicas that run the new version until the analysis has passed. If omitted, 1.
+        /// Number of canary replicas, which run the new version until its error rate has been checked. Defaults to 1.
         canary: Option<u32> = None, in 1.0..=1000.0, @fixed;
-        /// Automatic rollback based on the new version's error rate. If omitted, a canary uses the defaults, and other strategies
-        /// never roll back.
+        /// Automatic rollback based on the new version's error rate. If `analysis` is omitted, only a canary release rolls back
+        /// automatically, using the default thresholds.
         analysis: Option<RolloutAnalysis> = None, @fixed;
     }
 }
@@ -101,11 +111,12 @@ choices! {
     pub enum RolloutStrategy {
         /// Rolling update: replaces a few replicas at a time.
         Rolling = "rolling",
-        /// Stops all old replicas before it starts new ones.
+        /// Recreate deployment: stops all old replicas before starting any new replica.
         Recreate = "recreate",
-        /// Starts a full new set and switches all traffic at once. The old set stays until the analysis has passed.
+        /// Blue-green deployment: starts a full set of new replicas, then switches all traffic to them at once. The old replicas keep
+        /// running until the new version passes its error rate checks.
         BlueGreen = "blue-green",
-        /// Replaces a few replicas, and the rest only after the analysis has passed.
+        /// Canary release: replaces a few replicas first, and replaces the rest only if the new version passes its error rate checks.
         Canary = "canary",
     }
 }
@@ -114,14 +125,15 @@ declare! {
     /// Checks of a new version's error rate, as its callers see it. They start when the version gets traffic. A failed check starts
     /// the rollback.
     pub struct RolloutAnalysis {
-        /// Interval between checks.
+        /// Interval between checks of the new version's error rate.
         interval: Span = Span::from_millis(10_000), in 0.1..=3600.0, @fixed;
-        /// Number of checks that must pass.
+        /// Number of error rate checks that the new version must pass during a rollout.
         checks: u32 = 1, in 1.0..=1000.0, @fixed;
-        /// Rollback threshold: a check fails if more than this percentage of attempts failed. Timeouts and rejections count as
-        /// failures.
+        /// Rollback threshold: the rollout is rolled back if the new version's error rate exceeds this percentage. The new version's
+        /// error rate includes timeouts and rejected requests.
         max_error_rate: Share = Share(0.05), in 0.0..=1.0, @fixed;
-        /// Minimum number of attempts for a check. With fewer, the check is repeated after the next interval.
+        /// Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the
+        /// new version has received too few requests, the check is postponed by one interval.
         min_requests: u32 = 1, in 1.0..=1_000_000.0, @fixed;
     }
 }
@@ -142,12 +154,14 @@ impl Autoscale {
     pub(super) fn check(&self, has_cpu: bool, path: &Path, issues: &mut Issues) {
         let Self { min, max, .. } = self;
         if min > max {
-            let problem = format!("expected at most {max} (the value of `max`), found {min}");
+            let problem = format!(
+                "expected a minimum replica count of at most {max} (the value of `max`), found {min}"
+            );
             issues.add(&path.child("min"), problem);
         }
         if !has_cpu && self.target.0 > 1.0 {
             let problem = format!(
-                "expected at most 100% of the threads, found {}; a higher target needs `cpu.request`",
+                "expected a target thread utilisation of at most 100%, found {}; a target above 100% needs `cpu.request`",
                 self.target
             );
             issues.add(&path.child("target"), problem);
@@ -176,7 +190,7 @@ impl Shutdown {
         let Self { delay, grace } = self;
         if delay > grace {
             let problem = format!(
-                "expected at most {grace} (the grace period includes the delay), found {delay}"
+                "expected a shutdown delay of at most {grace} (the grace period includes the delay), found {delay}"
             );
             issues.add(&path.child("delay"), problem);
         }
@@ -225,7 +239,7 @@ impl RolloutPolicy {
         if (self.max_surge, self.max_unavailable) == (Some(0), Some(0)) {
             issues.add(
                 &path.child("max_unavailable"),
-                "expected at least 1 when `max_surge` is 0, found 0; the rollout could not replace any replica",
+                "expected `max_unavailable` of at least 1 when `max_surge` is 0, found 0; with both at 0, the rollout cannot replace any replica",
             );
         }
     }

@@ -44,7 +44,7 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
             issues.add(
                 &path,
                 format!(
-                    "expected an operation, request type, topic ({known}) or the `endpoint` of a call, found \"{}\"",
+                    "expected a handler named after an operation, request type or topic ({known}) or after the `endpoint` of a call, found \"{}\"",
                     shorten(operation)
                 ),
             );
@@ -64,7 +64,7 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
                 .any(|step| matches!(step, Step::Repeat(_)))
         {
             let problem = format!(
-                "expected at most {EXECUTIONS} steps per request with loops unrolled, found {executed}; lower `repeat`"
+                "expected at most {EXECUTIONS} steps per request, counting every loop iteration, found {executed}; lower `repeat`"
             );
             issues.add(&path, problem);
         }
@@ -124,7 +124,9 @@ fn check_transactional(
     let events: Vec<_> = events.collect();
     if events.len() > ENCLOSED {
         let found = events.len();
-        let problem = format!("expected at most {ENCLOSED} transactional events, found {found}");
+        let problem = format!(
+            "expected at most {ENCLOSED} transactional `publish` steps in one handler, found {found}"
+        );
         issues.add(path, problem);
     }
     for event in events {
@@ -132,7 +134,7 @@ fn check_transactional(
         if !topics.contains(&operation) {
             let (to, topics) = (shorten(&event.to), listed(topics));
             let problem = format!(
-                "expected a transactional publish to {to} only in the handler of one of its topics ({topics}), found one in another handler"
+                "expected a transactional publish to {to} only in a handler that consumes a topic of that broker ({topics}), found one in another handler"
             );
             issues.add(path, problem);
         }
@@ -239,13 +241,13 @@ fn check_step(
         }
         Step::Branch(arms) => {
             if arms.iter().all(|arm| arm.weight == 0.0) {
-                let problem = "expected at least one arm with a weight above 0, found none";
+                let problem = "expected at least one branch with a weight above 0, found none";
                 issues.add(&path.child("branch"), problem);
             }
         }
         Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_) => {
             if nested().any(|step| matches!(step, Step::Publish(own) if own.transactional)) {
-                let problem = "expected transactional events outside of `repeat`, `parallel` and `async`, found one inside; move it after this step";
+                let problem = "expected no transactional publish inside `repeat`, `parallel` or `async`, found one; move the `publish` step after this step";
                 issues.add(path, problem);
             }
         }
@@ -310,7 +312,10 @@ fn check_locks(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
         Some(traits) if traits.grants_locks => {}
         Some(_) => {
             let name = shorten(name);
-            issues.add(path, format!("expected a node of kind locks, found {name}"));
+            issues.add(
+                path,
+                format!("expected a lock service (a node of kind `locks`), found {name}"),
+            );
         }
     }
 }

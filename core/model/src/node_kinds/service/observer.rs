@@ -42,7 +42,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Higher,
         shown: Shown::First,
         line: None,
-        text: "Replicas that are running and have passed their startup probe when the run ends.",
+        text: "Number of replicas that are running and have passed their startup probe when the run ends.",
         applies: has_probes,
         measure: |facts| Some(facts.get::<Starts>().serving as f64),
         note: no_note,
@@ -54,7 +54,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Higher,
         shown: Shown::First,
         line: None,
-        text: "Number of times that a replica started and passed its startup probe, over the whole run. Replicas that were ready when the run began are not counted.",
+        text: "Number of times that a replica started and passed its startup probe, over the whole run. Replicas that were already running when the run began do not count as startups.",
         applies: has_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
@@ -70,7 +70,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time that a replica took to become ready, including restarts by its startup probe. For a replica that never becomes ready, the time is measured up to the end of the run.",
+        text: "The longest time that a replica took to become ready, including restarts after failed startup probes. A replica that never becomes ready is timed up to the end of the run.",
         applies: has_probes,
         measure: longest_start,
         note: no_note,
@@ -198,7 +198,7 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
     let looping: Vec<_> = looping.collect();
     let is_killable = can_be_killed(facts.plan);
     let says = match looping.len() {
-        0 if is_killable => "No replica was killed twice within 10 minutes, or restarted more than once before it became ready.".to_owned(),
+        0 if is_killable => "No crash loop occurred: no replica was killed twice within 10 minutes or restarted more than once before it became ready.".to_owned(),
         0 => format!(
             "No replica was restarted more than once before it became ready (startups checked: {}).",
             starts.all.len()

@@ -18,42 +18,48 @@ use crate::scenario::{Probe, Step};
 node! {
     /// A service handles requests and may call other nodes. Each request holds a thread until its response is sent.
     pub struct Service {
-        /// Number of replicas at the start of the run. A `set` fault or `autoscale` can change it during the run.
+        /// Number of service replicas at the start of the run. Autoscaling or a `set` fault can change the number of replicas during
+        /// the run.
         replicas: u32 = 1, in 1.0..=1000.0, @fixed;
-        /// Cores and CPU limit of each replica, which its threads share. If omitted, every thread has a core of its own.
+        /// The CPU cores and CPU limit of each replica, shared by all its threads. Without `cpu` settings, every thread has its own
+        /// core.
         cpu: Option<Cpu> = None, @fixed;
-        /// Out-of-memory kill: a replica crashes and restarts when it holds too many requests. Off if omitted.
+        /// Out-of-memory kill: a replica crashes and restarts when its running and queued requests exceed a limit. Off if omitted.
         out_of_memory: Option<OutOfMemory> = None;
-        /// Contention: service time grows with the number of concurrent requests. Off if omitted.
+        /// Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted.
         strain: Option<Strain> = None;
-        /// Warm-up: a newly started replica is slower for a while. Off if omitted.
+        /// Warm-up: a newly started replica processes requests more slowly at first, for example because its caches are cold. Off if
+        /// omitted.
         warm_up: Option<WarmUp> = None;
-        /// Startup time and startup probe of a replica that starts during the run. If omitted, a replica is ready immediately.
+        /// The boot time and startup probe of replicas that start during the run. Without `startup` settings, a new replica is ready
+        /// to serve requests immediately.
         startup: Option<Startup> = None, @fixed;
         /// Readiness probe: callers send no requests to a replica that is not ready. Off if omitted.
         readiness: Option<Probe> = None, @fixed;
-        /// Liveness probe: a replica that fails it is killed and restarted, immediately the first time and then with exponential
-        /// backoff (CrashLoopBackOff). `startup` sets the backoff, which by default doubles from 10 s up to 300 s. Off if omitted.
+        /// Liveness probe: a replica that fails this health check is killed and restarted. The first restart after a failed liveness
+        /// probe is immediate, and later restarts back off exponentially (CrashLoopBackOff). The restart backoff is set under
+        /// `startup`, and by default doubles from 10 s up to 300 s. Off if omitted.
         liveness: Option<Probe> = None, @fixed;
         /// Horizontal autoscaling by CPU or thread utilisation, like the Kubernetes Horizontal Pod Autoscaler (HPA). Off if omitted.
         autoscale: Option<Autoscale> = None, @fixed;
-        /// Graceful shutdown of a replica that scaling or a rollout removes. If omitted, the replica is killed at once.
+        /// Graceful shutdown: a replica finishes its in-flight requests before a scale-down or a rollout removes it. Without graceful
+        /// shutdown, a removed replica is killed immediately.
         shutdown: Option<Shutdown> = None, @fixed;
-        /// Deployment strategy for `rollout` faults. If omitted, a rollout replaces the replicas in place.
+        /// The deployment strategy that the service follows when a `rollout` fault deploys a new version. Without a deployment
+        /// strategy, a rollout stops each replica and restarts it with the new version.
         rollout: Option<RolloutPolicy> = None, @fixed;
-        /// Authentication: the service verifies the credentials of each request before its handler runs, and rejects forged requests
-        /// with HTTP 401. If omitted, the service trusts every caller.
+        /// Authentication: the service verifies each request's credentials and rejects forged requests with HTTP 401. Without
+        /// authentication, the service trusts every caller.
         authenticate: Option<Authenticate> = None, @fixed;
-        /// The steps that handle a request. A request uses the handler named after its request type, or else the handler for its
-        /// operation (`read`, `write`), or else the `any` handler. An
-        /// event uses the handler named after its topic, or else the handler for writes. A call with an `endpoint` uses the handler of that name.
+        /// The service's request handlers, each a named list of steps. A request runs the first handler that exists among these names:
+        /// its request type, its operation (`read` or `write`), and `any`. An event runs the handler named after its topic or, if
+        /// there is none, the handler that a write request would run. A call that sets `endpoint` runs the handler with that name.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
-        /// Heartbeats that each replica sends to a service registry (for callers with `discovery`) or to a broker (to join a consumer
-        /// group). Off if omitted.
+        /// Registers each replica, by periodic heartbeats, with a service registry or with a broker's consumer group. Off if omitted.
         registers: Option<Registers> = None, @fixed;
     }
     shared {
-        /// A request keeps its thread while it waits for a call.
+        /// A request keeps its thread while it waits for a downstream call to return.
         threads: 16;
         connections;
         zones;
@@ -66,17 +72,18 @@ declare! {
     /// connections to be open. A replica that fails too many probes is restarted: immediately the first time, then with
     /// exponential backoff (CrashLoopBackOff).
     pub struct Startup {
-        /// Boot time of a replica. The replica starts to open connections after it has booted.
+        /// Boot time of a replica. A replica opens its pooled connections only after it has booted.
         takes: Distribution = Distribution::Constant(Span::from_millis(2_000));
-        /// Initial delay: the time from the end of the boot to the first probe.
+        /// Initial delay: the time between a replica finishing its boot and its first startup probe.
         delay: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Interval between probes.
+        /// Interval between startup probes.
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Failure threshold: the number of failed probes after which the replica is restarted.
+        /// Failure threshold: the number of failed startup probes after which a replica is restarted.
         failures: u32 = 3, in 1.0..=10_000.0;
-        /// Restart backoff: the delay before the second consecutive restart. The delay doubles with each further restart.
+        /// Restart backoff: the delay before a replica that keeps failing is restarted for the second time. The restart delay doubles
+        /// with each further restart.
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
-        /// Maximum delay before a restart.
+        /// Maximum restart backoff: the longest delay before a failing replica is restarted.
         longest: Span = Span::from_millis(300_000), in 0.0..=86400.0;
     }
 }
@@ -84,7 +91,8 @@ declare! {
 declare! {
     /// Authentication of requests, for example by a signed token.
     pub struct Authenticate {
-        /// Processing time to verify the credentials of one request, genuine or forged. Verification occupies a thread.
+        /// Time that the service takes to verify the credentials of one request. Verifying credentials occupies a thread, even for a
+        /// forged request.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
     }
 }
@@ -92,10 +100,10 @@ declare! {
 declare! {
     /// Contention: service time grows with the number of concurrent requests in a replica.
     pub struct Strain {
-        /// Linear slowdown: each additional concurrent request increases the service time by this fraction.
+        /// Linear slowdown: the fraction by which each additional concurrent request increases a replica's processing time.
         linear: f64 = 0.02, in 0.0..=100.0;
-        /// Quadratic slowdown (coherence cost): the service time increases by this fraction times the square of the number of
-        /// other concurrent requests.
+        /// Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction
+        /// `quadratic` × n².
         quadratic: f64 = 0.0, in 0.0..=100.0;
     }
 }
@@ -103,9 +111,9 @@ declare! {
 declare! {
     /// Warm-up: a newly started replica is slower, for example because of cold caches or JIT compilation.
     pub struct WarmUp {
-        /// Duration of the warm-up.
+        /// Duration of the warm-up, during which a newly started replica is slower than normal.
         lasts: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Slowdown factor: at the start of the warm-up, the service time is multiplied by this value.
+        /// Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up.
         factor: f64 = 3.0, in 1.0..=1000.0;
     }
 }
@@ -113,9 +121,9 @@ declare! {
 declare! {
     /// Each replica sends heartbeats to a service registry or a broker.
     pub struct Registers {
-        /// Name of the registry or broker.
+        /// The service registry or broker to which each replica sends heartbeats.
         at: String, @fixed;
-        /// Heartbeat interval.
+        /// Interval between the heartbeats that each replica sends.
         every: Span = Span::from_millis(3_000), in 0.001..=3600.0;
     }
 }

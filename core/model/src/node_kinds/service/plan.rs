@@ -26,8 +26,9 @@ impl Service {
         }
         if let Some(probe) = self.liveness.as_ref().filter(|probe| probe.successes != 1) {
             let found = probe.successes;
-            let problem =
-                format!("expected 1 for a liveness probe, found {found}; remove `successes`");
+            let problem = format!(
+                "expected a success threshold of 1 for a liveness probe, found {found}; remove `successes`"
+            );
             issues.add(&path.child("liveness").child("successes"), problem);
         }
     }

@@ -73,10 +73,7 @@ fn an_outbox_without_a_topic_is_refused() {
     });
     let refused = runner::run(&Document::from_value(value).unwrap(), 1);
     let says = refused.unwrap_err().to_string();
-    assert!(
-        says.contains("expected a broker that has the topic"),
-        "{says}"
-    );
+    assert!(says.contains("the broker that hosts this topic"), "{says}");
 }
 
 #[test]

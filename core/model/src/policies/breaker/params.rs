@@ -8,26 +8,28 @@ declare! {
     pub struct Breaker {
         /// Enables the circuit breaker. A disabled circuit breaker lets every call through.
         enabled: bool = true;
-        /// Failure threshold: the number of consecutive failures that opens the breaker. Ignored if `rate` is set.
+        /// Failure threshold: the number of consecutive failures that opens the breaker. A circuit breaker with a failure `rate`
+        /// threshold ignores `failures`.
         failures: u32 = 5, in 1.0..=1000.0;
         /// Opens the breaker when the failure rate in a sliding window reaches a threshold, instead
         /// of counting consecutive failures.
         rate: Option<FailureRate> = None;
-        /// Whether the breaker counts each attempt, or each call after its last retry.
+        /// Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call.
         counts: Counted = Counted::Attempts, @fixed;
-        /// Slow call threshold: a call that takes longer counts as a failure, even if it succeeds. Off if omitted.
+        /// Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds.
+        /// Off if omitted.
         slow: Option<Span> = None, in 0.000_01..=3600.0;
         /// How long the breaker stays open before it becomes half-open.
         open: Span = Span::from_millis(30_000), in 0.001..=3600.0;
-        /// Factor by which the open duration grows each time the breaker reopens from half-open.
+        /// Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail.
         growth: f64 = 1.0, in 1.0..=100.0;
-        /// Maximum open duration when `growth` is above 1.
+        /// Maximum time that the circuit breaker stays open when `growth` lengthens its open period.
         longest: Span = Span::from_millis(3_600_000), in 0.001..=86400.0;
-        /// Maximum number of probes in flight while the breaker is half-open.
+        /// Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open.
         probes: u32 = 1, in 1.0..=100.0;
-        /// Number of successful probes that closes the breaker.
+        /// Number of successful trial calls (probes) that close a half-open circuit breaker.
         successes: u32 = 1, in 1.0..=100.0;
-        /// Number of failed probes that reopens the breaker.
+        /// Number of failed trial calls (probes) that reopen a half-open circuit breaker.
         failed_probes: u32 = 1, in 1.0..=100.0;
     }
 }
@@ -37,15 +39,15 @@ declare! {
     pub struct FailureRate {
         /// Failure rate threshold: the percentage of failed calls at which the breaker opens.
         failures: Share = Share(0.5), in 0.001..=1.0;
-        /// Slow call rate threshold: the percentage of slow calls at which the breaker also opens.
-        /// If set, slow successful calls do not count as failures.
+        /// Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. With a slow call rate threshold,
+        /// a slow but successful call does not count towards the failure rate.
         slow: Option<Share> = None, in 0.001..=1.0;
-        /// Minimum number of calls in the window before the breaker evaluates the failure rate and
-        /// the slow call rate.
+        /// Minimum number of calls in the sliding window before the circuit breaker can open.
         minimum: u32 = 20, in 1.0..=100_000.0;
-        /// Duration of the sliding window.
+        /// Length of the sliding time window over which the circuit breaker computes the failure rate.
         window: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Uses a count-based window of this many recent calls, instead of a time-based window.
+        /// Size of a count-based sliding window: the circuit breaker computes the failure rate over this many recent calls instead of
+        /// a time window.
         calls: Option<u32> = None, in 1.0..=100_000.0;
     }
 }
@@ -53,9 +55,10 @@ declare! {
 choices! {
     /// The unit that a circuit breaker admits and counts.
     pub enum Counted {
-        /// The retry policy wraps the breaker: each failed attempt counts, and an open breaker also rejects retries.
+        /// The circuit breaker counts every attempt, including retries, and blocks retries while it is open.
         Attempts = "attempts",
-        /// The breaker wraps the retry policy: a call counts once, after its last attempt, and an open breaker rejects only new calls.
+        /// The circuit breaker counts only the final outcome of each call, after all retries. An open breaker rejects new calls, but
+        /// lets calls in progress keep retrying.
         Calls = "calls",
     }
 }

@@ -95,13 +95,16 @@ pub(crate) fn round_trips(call: &Call) -> u16 {
 /// Reports what contradicts the pool of a call.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(own) = call.reconnect.as_ref().filter(|own| own.cap < own.base) {
-        let problem = format!("expected at least `base` ({}), found {}", own.base, own.cap);
+        let problem = format!(
+            "expected a maximum delay of at least `base` ({}), found {}",
+            own.base, own.cap
+        );
         issues.add(&path.child("reconnect").child("cap"), problem);
     }
     if call.dns.is_some() && call.discovery.is_some() {
         issues.add(
             &path.child("dns"),
-            "expected one source of the callee's instances, found both `dns` and `discovery`; remove one, and use `discovery.refresh` as the TTL",
+            "expected either `dns` or `discovery`, found both; remove one (with `discovery`, `refresh` plays the role of the DNS TTL)",
         );
     }
     let Some(own) = &call.connections else {
@@ -110,7 +113,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     let path = path.child("connections");
     if own.streams > 1 && !own.reuse {
         let problem = format!(
-            "expected 1 stream on a connection that is not reused, found {}; set `reuse` to true",
+            "expected 1 stream on a connection that is not reused, found {}; set `reuse` to true to multiplex requests",
             own.streams
         );
         issues.add(&path.child("streams"), problem);
@@ -118,7 +121,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     for (name, found) in [("initial", own.initial), ("least", own.least)] {
         if found > own.size {
             let problem = format!(
-                "expected at most the pool size ({}), found {found}",
+                "expected a number of connections no larger than the pool size ({}), found {found}",
                 own.size
             );
             issues.add(&path.child(name), problem);

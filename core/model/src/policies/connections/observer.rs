@@ -33,7 +33,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Number of connection attempts in the measurement window. Only attempts that reached a ready replica are counted.",
+        text: "Number of attempts to open a connection to a ready replica in the measurement window.",
         applies: has_pools,
         measure: |facts| {
             let opened = count(facts, ConnectionChange::Opened);
@@ -48,7 +48,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Connection attempts in the measurement window that were refused because the server had reached its connection limit.",
+        text: "Number of connection attempts in the measurement window that were refused because the server had reached its connection limit.",
         applies: has_pools,
         measure: |facts| Some(count(facts, ConnectionChange::Refused)),
         note: no_note,
@@ -60,7 +60,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The highest number of open connections to one replica of a backend, such as a database, over the whole run. A backend is a node without a connection pool of its own.",
+        text: "The highest number of open connections to one replica of a backend, such as a database, over the whole run. Connections to a connection pooler, such as PgBouncer, are reported separately from backend connections.",
         applies: has_pools,
         measure: |facts| peak(facts, false),
         note: no_note,
@@ -72,7 +72,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Neither,
         shown: Shown::Later,
         line: None,
-        text: "The highest number of open connections to one replica of a pooler, over the whole run. A pooler is a node that accepts pooled connections and has a connection pool of its own.",
+        text: "The highest number of open connections to one replica of a connection pooler, such as PgBouncer, over the whole run. Any node that accepts pooled connections and has its own connection pool counts as a pooler.",
         applies: |plan| {
             let callers = pool_owners(plan);
             pooled_routes(plan).any(|(_, to)| callers.contains(&to))

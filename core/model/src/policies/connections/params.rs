@@ -6,33 +6,35 @@ use netsplit_base::time::Span;
 declare! {
     /// A connection pool in each calling replica. Every attempt needs a connection, or a stream on a multiplexed connection.
     pub struct Connections {
-        /// Maximum pool size.
+        /// Maximum number of connections in the pool.
         size: u32 = 10, in 1.0..=10_000.0;
-        /// Number of connections that a replica opens at startup. A replica with a startup probe is
-        /// not ready until these connections are open.
+        /// Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial
+        /// connections are open.
         initial: u32 = 0, in 0.0..=10_000.0;
-        /// Minimum pool size: the number of connections that stay open even when idle. These
-        /// connections are already open when the run begins.
+        /// Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number
+        /// of connections already open.
         least: u32 = 0, in 0.0..=10_000.0;
-        /// Idle timeout: connections above the minimum are closed after being unused for this long.
+        /// Idle timeout: how long a connection may stay unused before the pool closes it, down to the minimum pool size.
         idle: Span = Span::from_millis(600_000), in 0.001..=86400.0;
-        /// Acquisition timeout: the maximum time that an attempt waits for a connection.
+        /// Acquisition timeout: the maximum time that a request waits for a free connection from the pool.
         wait: Span = Span::from_millis(30_000), in 0.000_01..=3600.0;
-        /// Delay before reconnecting after a refused connection.
+        /// How long the pool waits before it reconnects after the server refuses a connection.
         pause: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// TLS version. The TLS handshake adds round trips to each new connection. The callee's `connections.work` sets the CPU
-        /// time of the handshake.
+        /// The TLS version of the pool's connections. The TLS handshake adds round trips to each new connection. To model the CPU cost
+        /// of a TLS handshake, set `connections.work` on the server node.
         tls: Tls = Tls::Off, @fixed;
-        /// Connection reuse (keep-alive). If false, each connection is closed after one attempt.
+        /// Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one
+        /// request.
         reuse: bool = true;
-        /// Maximum connection lifetime: an older connection takes no new attempts, and is closed when its attempts have ended.
+        /// Maximum connection lifetime: the age at which the pool stops using a connection and closes it once its requests finish.
         /// Unlimited if omitted.
         lifetime: Option<Span> = None, in 0.001..=86400.0;
-        /// Multiplexing: the maximum number of concurrent attempts on one connection, as in HTTP/2.
+        /// Multiplexing: the maximum number of concurrent requests on one connection, as in HTTP/2.
         streams: u32 = 1, in 1.0..=1_000_000.0, @fixed;
-        /// Keeps a separate pool of this size for each instance of the callee, and load-balances each attempt. Replicated stores,
-        /// other callees with a leader, consumer groups, consistent hashing, `reconnect`, `backups`, half-open ejection and
-        /// retries on the same or an untried instance always have a pool per instance.
+        /// Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per
+        /// connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance.
+        /// Calls that use consistent hashing, `reconnect`, `backups` or `eject.half_open` always use one pool per instance. Setting
+        /// `retry.host` to `same` or `untried` also gives each instance its own pool.
         per_instance: bool = false, @fixed;
     }
 }
@@ -41,13 +43,13 @@ declare! {
     /// Reconnection with backoff, as in a gRPC channel. The caller keeps a connection to each instance, skips instances whose
     /// connection is broken, and fails fast if all are broken.
     pub struct Reconnect {
-        /// Delay between the first failed connection attempt and the next.
+        /// Initial reconnection backoff: the delay after the first failed connection attempt.
         base: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Maximum delay between connection attempts, before jitter.
+        /// Maximum delay between reconnection attempts, before jitter is added.
         cap: Span = Span::from_millis(120_000), in 0.001..=86400.0;
         /// Backoff multiplier applied to the delay after each failed connection attempt.
         factor: f64 = 1.6, in 1.0..=100.0;
-        /// Jitter: each delay after the first varies by up to this percentage in either direction.
+        /// Jitter: the maximum percentage by which each reconnection delay, except the first, is randomly lengthened or shortened.
         jitter: Share = Share(0.2), in 0.0..=1.0;
         /// Connect timeout: how long a connection attempt waits for a response.
         timeout: Span = Span::from_millis(20_000), in 0.001..=3600.0;
@@ -66,7 +68,7 @@ declare! {
 choices! {
     /// The TLS version of a connection.
     pub enum Tls {
-        /// No TLS: opening a connection takes one round trip, for TCP.
+        /// No TLS: opening a connection takes one round trip, for the TCP handshake.
         Off = "off",
         /// TLS 1.2: opening a connection takes three round trips, one for TCP and two for TLS.
         Tls12 = "tls-1.2",

@@ -34,7 +34,10 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(Limit::Aimd(own) | Limit::Gradient(own)) = &call.limit
         && own.min > own.max
     {
-        let problem = format!("expected at most `max` ({}), found {}", own.max, own.min);
+        let problem = format!(
+            "expected a minimum concurrency limit of at most `max` ({}), found {}",
+            own.max, own.min
+        );
         issues.add(&path.child("limit").child("min"), problem);
     }
 }

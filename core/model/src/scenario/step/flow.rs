@@ -9,9 +9,9 @@ use super::Steps;
 declare! {
     /// Calls a named endpoint of a service. The handler fails if the call fails.
     pub struct EndpointCall {
-        /// The service, or a load balancer in front of it.
+        /// The service to call, or a load balancer in front of that service.
         call: String, @fixed;
-        /// The name of the callee's handler.
+        /// The name of the handler to run in the called service.
         endpoint: String, @fixed;
     }
 }
@@ -19,9 +19,9 @@ declare! {
 declare! {
     /// One arm of a weighted branch.
     pub struct Arm {
-        /// The probability of this arm is its weight divided by the sum of all weights.
+        /// Relative weight of this branch: the handler takes it with a probability of its weight divided by the sum of all weights.
         weight: f64 = 1.0, in 0.0..=1e12;
-        /// The steps to run.
+        /// The steps to run if the handler takes this branch.
         r#do: Steps, @fixed;
     }
 }
@@ -29,11 +29,11 @@ declare! {
 declare! {
     /// Runs steps several times, as an N+1 query does. After a failure, no further iteration starts.
     pub struct Repeat {
-        /// Number of iterations.
+        /// Number of times that the handler runs the steps in `do`.
         repeat: u32, in 0.0..=10_000.0;
-        /// The steps of one iteration.
+        /// The steps to run in each iteration of the loop.
         r#do: Steps, @fixed;
-        /// Maximum number of iterations that run concurrently.
+        /// Maximum number of loop iterations that run concurrently.
         concurrency: u32 = 1, in 1.0..=10_000.0;
     }
 }
@@ -41,7 +41,7 @@ declare! {
 declare! {
     /// Runs several step lists concurrently and waits for all of them. The handler fails if any list fails.
     pub struct ParallelSteps {
-        /// The step lists.
+        /// Lists of steps that the handler runs concurrently, waiting for all of them to finish.
         parallel: StepLists, @fixed;
     }
 }
@@ -49,7 +49,7 @@ declare! {
 declare! {
     /// Starts step lists in the background and ignores their results.
     pub struct AsyncSteps {
-        /// The step lists.
+        /// Lists of steps that the handler starts in the background, without waiting for their results.
         r#async: StepLists, @fixed;
     }
 }
@@ -59,8 +59,9 @@ declare! {
     pub struct CorrelatedWork {
         /// Processing time of this handler step.
         work: Distribution;
-        /// How strongly this step's duration follows the client request's other steps that set `correlation`, in any service
-        /// (Gaussian copula). At 100%, all these steps sample the same percentile of their distributions.
+        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). Steps in any
+        /// service are correlated with each other if they set `correlation`. At a correlation of 100%, a request that is slow in one
+        /// correlated step is at the same latency percentile in all of them.
         correlation: Share, in 0.0..=1.0;
     }
 }
@@ -70,8 +71,9 @@ declare! {
     pub struct CorrelatedWait {
         /// Time for which this step holds the thread without using the CPU.
         wait: Distribution;
-        /// How strongly this step's duration follows the client request's other steps that set `correlation`, in any service
-        /// (Gaussian copula). At 100%, all these steps sample the same percentile of their distributions.
+        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). Steps in any
+        /// service are correlated with each other if they set `correlation`. At a correlation of 100%, a request that is slow in one
+        /// correlated step is at the same latency percentile in all of them.
         correlation: Share, in 0.0..=1.0;
     }
 }

@@ -102,13 +102,13 @@ fn size_and_depth_are_limited() {
         nested(5)
             .parse::<Distribution>()
             .unwrap_err()
-            .contains("nested at most 4 deep")
+            .contains("nested at most 4 levels deep")
     );
     assert!(
         nested(100_000)
             .parse::<Distribution>()
             .unwrap_err()
-            .contains("nested at most 4 deep")
+            .contains("nested at most 4 levels deep")
     );
     let wide = |parts: usize| {
         format!(

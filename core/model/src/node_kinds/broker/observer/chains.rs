@@ -21,7 +21,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "End-to-end latency (p99): the time from a request's first event until all its events, including downstream events, were processed. Requests with unprocessed events are measured up to the end of the run. Requests with a lost or dead-lettered event are excluded.",
+        text: "End-to-end latency (p99): the time from a request's first event until subscribers had processed every event that the request caused. A request whose events are not all processed is timed up to the end of the run. Requests with a lost or dead-lettered event are excluded from event chain latency.",
         applies: has_several,
         measure: |facts| {
             let [p99] = quantiles(&mut chains(facts), [0.99]);
@@ -36,7 +36,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The mean time from a request's first event until all its events, including downstream events, were processed.",
+        text: "The mean time from a request's first event until subscribers had processed every event that the request caused.",
         applies: has_several,
         measure: |facts| mean(&chains(facts)),
         note: no_note,
@@ -48,7 +48,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Duplicate publishes: requests in the measurement window for which a broker stored an event more than once, because a lost or late response caused a retry.",
+        text: "Duplicate publishes: the number of requests in the measurement window whose event a broker stored more than once because the publisher retried.",
         applies: |plan| plan.nodes_with::<Settings>().next().is_some(),
         measure: |facts| Some(published_twice(facts) as f64),
         note: no_note,

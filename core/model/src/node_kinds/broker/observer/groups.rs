@@ -30,7 +30,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Consumer group rebalances in the whole run. A rebalance starts when a consumer's session times out or a consumer rejoins.",
+        text: "Number of consumer group rebalances over the whole run. A rebalance starts when a consumer's session times out or a consumer rejoins.",
         applies: has_groups,
         measure: |facts| Some(f64::from(facts.get::<Owners>().rebalances)),
         note: no_note,
@@ -58,7 +58,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The largest consumer lag of a single partition: events that were published but not yet processed or discarded.",
+        text: "Peak consumer lag on a single partition: the largest number of published events that were waiting to be processed.",
         applies: has_groups,
         measure: |facts| {
             let lags = by_partition(facts);
@@ -271,7 +271,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
                 plan.shape.topic_name(group.topic)
             ),
             definition: format!(
-                "The instance of {} that consumes each partition. A partition is not consumed while it is unassigned or its consumer is down.",
+                "Shows which instance of {} consumes each partition. A partition is not consumed while it is unassigned or its consumer is down.",
                 node.label
             ),
             rows: partitions.map(row).collect(),

@@ -48,7 +48,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
     });
     let lost: Vec<_> = lost.collect();
     let says = format!(
-        "Deliveries due: {}; processed: {handled}; dead-lettered: {dead}; pending: {wait}; lost: {}.",
+        "Expected event deliveries: {} (processed: {handled}; dead-lettered: {dead}; pending: {wait}; lost: {}).",
         all.0.len(),
         lost.len()
     );
@@ -56,7 +56,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
     let evidence = lost.first().map(|(own, at)| {
         let shape = &facts.plan.shape;
         let says = format!(
-            "Event {}, published at {:.3} s, was never processed by {}. The broker discarded it at {:.3} s.",
+            "Event {}, published at {:.3} s, was never processed by {}. The broker discarded the unprocessed event at {:.3} s.",
             name(shape, own),
             own.published.as_secs(),
             subscriber(shape, own),
@@ -111,7 +111,9 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     let crossed: Vec<_> = neighbours.collect();
     let says = match crossed.len() {
         0 => "Every subscriber processed the events of each key in publication order.".to_owned(),
-        count => format!("Events processed before an earlier event with the same key: {count}."),
+        count => format!(
+            "Events processed out of order, ahead of an earlier event with the same key: {count}."
+        ),
     };
     let earliest = crossed.iter().min_by_key(|(.., second)| *second);
     let evidence = earliest.map(|(before, first, after, second)| {

@@ -146,7 +146,7 @@ fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transf
         }
     }
     let says = format!(
-        "Input events: {}; with exactly one output: {right}; with duplicate output: {often}; with missing output: {never}.",
+        "Consumed events: {} (with exactly one output event: {right}; with duplicate output: {often}; with missing output: {never}).",
         right + never + often
     );
     let violation = first.map(|(own, to, found)| evidence(facts, own, to, found));
@@ -165,7 +165,7 @@ fn evidence(facts: &Facts<'_>, own: &Journey, to: RequestKind, found: usize) -> 
         requests: vec![own.request],
         processes: vec![node(route.from).first, node(route.to).first],
         says: format!(
-            "{} finished input event {cause} {} at {at:.3} s. Output events on topic {made}: {found}.",
+            "{} finished input event {cause} {} at {at:.3} s. Output events that it published to topic {made}: {found}.",
             node(route.to).label,
             own.event.number()
         ),

@@ -191,7 +191,7 @@ fn groups_that_cannot_be_are_refused() {
         (
             "calls.users->shop.discovery",
             json!({ "registry": "events" }),
-            "expected the registry that shop registers with",
+            "expected the service registry that shop registers with",
         ),
     ] {
         let mut document = grouped(&json!({}), &json!([]));

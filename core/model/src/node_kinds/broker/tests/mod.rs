@@ -287,7 +287,7 @@ fn topics_that_lead_nowhere_are_refused() {
             json!(["worker", "worker"]),
             "each subscriber once",
         ),
-        ("nodes.events.topics", json!({}), "combined, found 0"),
+        ("nodes.events.topics", json!({}), "in total, found 0"),
         (
             "nodes.events.topics.any",
             json!({ "to": ["worker"] }),
@@ -301,7 +301,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([{ "publish": "jobs", "to": "worker" }]),
-            "expected a broker that has the topic",
+            "the broker that hosts this topic",
         ),
         (
             "nodes.shop.handlers.any",
@@ -311,7 +311,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.worker.handlers.news",
             json!([]),
-            "(read, write, any, jobs) or the `endpoint` of a call, found \"news\"",
+            "(read, write, any, jobs) or after the `endpoint` of a call, found \"news\"",
         ),
         (
             "requests",

@@ -114,7 +114,7 @@ fn too_few_in_sync_take_no_events() {
 #[test]
 fn copies_that_cannot_be_are_refused() {
     for (settings, says) in [
-        (json!({ "minimum": 4 }), "expected at most 3"),
+        (json!({ "minimum": 4 }), "in-sync replicas of at most 3"),
         (json!({ "timeout": "150ms" }), "twice the heartbeat"),
     ] {
         let document = replicated(&settings, &json!([]));

@@ -126,12 +126,12 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([publish]),
-            "only in the handler of one of its topics (order, paid)",
+            "a topic of that broker (order, paid)",
         ),
         (
             "nodes.payment.handlers.order",
             many,
-            "expected at most 4 transactional events, found 5",
+            "expected at most 4 transactional `publish` steps in one handler, found 5",
         ),
     ] {
         let refused = refused(path, value);

@@ -57,7 +57,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time that an event store took after a restart to load its snapshot and replay later events. The event store serves no requests during a replay. The metric has no value if no event store restarted.",
+        text: "Recovery time: the longest time that a restarted event store took to load its snapshot and replay the later events. An event store serves no requests while it replays events. The replay time is not reported if no event store restarted.",
         applies: has_event_stores,
         measure: |facts| {
             let took = replays(facts).map(|(_, took)| took).max();
@@ -72,7 +72,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("to_replay", "all")),
-        text: "The largest number of events that an event store replayed after a restart. The metric has no value if no event store restarted.",
+        text: "The largest number of events that an event store replayed after a restart. The number of replayed events is not reported if no event store restarted.",
         applies: has_event_stores,
         measure: |facts| {
             replays(facts)
@@ -88,7 +88,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("wrong_states", "all")),
-        text: "Entities whose balance at the end of the run differs from the sum of their events.",
+        text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their events.",
         applies: has_event_stores,
         measure: |facts| {
             let wrong = facts
@@ -108,7 +108,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The percentage of successful event store reads in the measurement window that completed while the entity's balance differed from the sum of its events.",
+        text: "The percentage of successful event store reads in the measurement window that saw a wrong balance. A balance is wrong if it differs from the sum of the entity's events.",
         applies: has_event_stores,
         measure: wrong_answers,
         note: no_note,

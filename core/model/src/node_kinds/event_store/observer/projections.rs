@@ -23,7 +23,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: Some(("projections", "maximum")),
-            text: "Projection lag (p99): the time from appending an event until a projection instance applied it. Events that were never applied are measured up to the end of the run.",
+            text: "Projection lag (p99): the time from appending an event until a projection instance applied it. An event that the projection never applied is timed up to the end of the run.",
             applies: has_projections,
             measure: |facts| {
                 let [p99] = quantiles(&mut waits(facts), [0.99]);
@@ -62,7 +62,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "The longest time that a projection took to rebuild from its checkpoint or the first event. A projection rejects reads during a rebuild. The metric has no value if no projection was rebuilt.",
+            text: "The longest time that a projection took to rebuild its state by replaying events. A projection rejects reads during a rebuild. The rebuild time is not reported if no projection was rebuilt.",
             applies: has_projections,
             measure: |facts| {
                 let all = facts.recording.observations.iter();

@@ -84,7 +84,7 @@ impl NodeTable for Balances {
         let row = |entity: &u32| self.row(*entity, known as u32);
         StateTable {
             title: "Entities".to_owned(),
-            help: "The most recently changed entities, each with its latest events, newest first. An event is highlighted if the change in the balance differs from the event's amount.".to_owned(),
+            help: "Each row shows a recently changed entity and its latest events, newest first. A highlighted event was applied incorrectly: the balance did not change by the event's amount.".to_owned(),
             rows: shown.iter().map(row).collect(),
         }
     }

@@ -183,7 +183,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         counts[0] as usize,
         "committed two-key transactions",
         format!(
-            "No read saw a partial transaction (committed transactions: {all}; cross-shard: {across})."
+            "No read saw a partially applied transaction (committed transactions: {all}; cross-shard: {across})."
         ),
         None,
     )

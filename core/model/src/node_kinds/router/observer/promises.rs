@@ -118,7 +118,7 @@ fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
     let nodes = &plan.shape.topology.nodes;
     let [before, now] = shards.map(|shard| nodes[shard].label.as_str());
     let says = format!(
-        "Request {} wrote key {} to {now}, but the key belonged to {before} and had not migrated.",
+        "Request {} wrote key {} to {now}, but the key still belonged to {before} because it had not been migrated.",
         call.request, call.key
     );
     let evidence = Evidence {

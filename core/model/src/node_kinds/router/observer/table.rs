@@ -68,7 +68,7 @@ impl NodeTable for Shards {
         };
         StateTable {
             title: "Shards".to_owned(),
-            help: "The number of keys on each shard, and the number still to migrate in (+) or out (-)."
+            help: "Shows the number of keys on each shard, and how many keys still have to migrate to (+) or from (-) that shard."
                 .to_owned(),
             rows: (0..).zip(self.keys(moment)).map(row).collect(),
         }

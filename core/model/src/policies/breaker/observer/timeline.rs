@@ -35,8 +35,8 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             "Showing {ROWS} of {found} circuit breakers, starting with those that changed state."
         )
     });
-    let spans =
-        (longest >= Some(SPANS)).then(|| format!("Each row shows only its first {SPANS} states."));
+    let spans = (longest >= Some(SPANS))
+        .then(|| format!("Each row shows only the first {SPANS} states of its circuit breaker."));
     let definition = [Some(what.to_owned()), rows, spans];
     vec![StateTimeline {
         id: "breakers".to_owned(),

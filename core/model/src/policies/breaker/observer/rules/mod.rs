@@ -160,7 +160,7 @@ impl<'a> Timetable<'a> {
 fn summary(accounts: &Accounts) -> String {
     let sum = |of: fn(&Account) -> u64| accounts.values().map(of).sum::<u64>();
     format!(
-        "Every state change was valid ({} in total). Calls admitted: {} while closed, {} while half-open, none while open. Calls rejected: {}.",
+        "Every state change of the circuit breaker was valid ({} in total). Calls admitted: {} while closed, {} while half-open, none while open. Calls rejected: {}.",
         sum(|account| account.changes),
         sum(|account| account.passed_closed),
         sum(|account| account.passed_half_open),

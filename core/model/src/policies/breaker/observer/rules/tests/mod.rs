@@ -160,7 +160,7 @@ fn a_whole_round_by_the_rules_holds() {
     assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     assert_eq!(
         verdict.says,
-        "Every state change was valid (5 in total). Calls admitted: 7 while closed, \
+        "Every state change of the circuit breaker was valid (5 in total). Calls admitted: 7 while closed, \
          2 while half-open, none while open. Calls rejected: 2."
     );
 }
