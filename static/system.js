@@ -260,7 +260,7 @@ class SystemImport extends Analysis {
       ...section("Notes", [...notes.map((note) => note.replace("--sampling", "the Sampling field")), ...skipped], true),
       ...section("Services", services),
       ...section("Calls between services", calls(edges)),
-      ...section("Calls to peers without spans", calls(leaf_calls)),
+      ...section("Calls to untraced dependencies", calls(leaf_calls)),
       ...section("Files", files.map(({ name, contents }) => `${name}: ${contents}`)),
     );
     open.focus();

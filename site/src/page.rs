@@ -150,7 +150,7 @@ fn compared(table: &SourceTable) -> String {
     let titles: String = table.columns.iter().map(title).collect();
     let rows: String = table.rows.iter().map(row).collect();
     format!(
-        "<section class=\"compared\"><h2>Source compared with this simulation</h2><table><tr><td></td>{titles}</tr>{rows}</table></section>"
+        "<section class=\"compared\"><h2>Published results compared with this simulation</h2><table><tr><td></td>{titles}</tr>{rows}</table></section>"
     )
 }
 

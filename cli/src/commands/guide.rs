@@ -54,7 +54,7 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
 fn needs() -> String {
     let line = |need: &Need| format!("  --need {:<16} {}\n", need.id, need.title);
     let lines: String = NEEDS.iter().map(line).collect();
-    format!("Start from a need, or answer the questions below.\n{lines}\n")
+    format!("Choose a design goal with --need, or answer the questions below.\n{lines}\n")
 }
 
 fn patterns(need: &Need) -> String {

@@ -101,7 +101,7 @@ fn lines(report: &FitReport) -> Vec<String> {
         section("Services", indented(&report.services));
         section("Calls between services", calls(&report.edges));
     }
-    section("Calls to peers without spans", calls(&report.leaf_calls));
+    section("Calls to untraced dependencies", calls(&report.leaf_calls));
     section("Workloads", workloads(report));
     section(
         "Addresses found in the manifests (possible calls)",

@@ -94,7 +94,7 @@ fn nothing(search: &Search) -> String {
     let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
         0 => String::new(),
         runs => format!(
-            "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked if a run has no data for it, no fault to recover from or no time to recover.\n",
+            "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked without data, and a recovery SLO also needs a fault and enough time after it.\n",
             count(runs),
             count(search.tried())
         ),

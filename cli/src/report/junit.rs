@@ -44,7 +44,7 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     };
     let mut status = TestCaseStatus::skipped();
     status.set_message(format!(
-        "{result}, but reported as skipped because this verdict is not an SLO. {}",
+        "{result}, but this verdict is reported as a skipped test because it is not listed in `objectives`. {}",
         verdict.says
     ));
     TestCase::new(&verdict.id, status)

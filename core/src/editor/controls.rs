@@ -37,7 +37,7 @@ impl Design {
         let state = listed.into_iter().find(|state| state.name == path);
         let state = state.ok_or_else(|| {
             refused(format!(
-                "expected the path of a parameter, found {}",
+                "this scenario has no parameter at {}; expected a path such as nodes.app.replicas",
                 shorten(path)
             ))
         })?;

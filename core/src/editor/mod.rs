@@ -135,7 +135,7 @@ impl Design {
         let kind = self.value["nodes"].get(name).map(|node| &node["kind"]);
         kind.and_then(Value::as_str).ok_or_else(|| {
             refused(format!(
-                "expected the name of a node, found \"{}\"",
+                "expected the name of an existing node in this scenario, found \"{}\"",
                 shorten(name)
             ))
         })
@@ -203,7 +203,7 @@ impl Design {
                 first(&[&|| with(false).tried(), &|| with(true).tried()]).map_err(|_| {
                     let title = &part.title;
                     refused(format!(
-                        "{title} must be placed in front of another node; select that node or a call first"
+                        "{title} needs another node to call; first select that node, or a call to insert it into"
                     ))
                 })
             }
@@ -299,7 +299,7 @@ impl Design {
         if let Some((from, to)) = part.split_once("->") {
             if self.calls_one(from)? {
                 let says = format!(
-                    "{} must call exactly one node; connect it to another node instead",
+                    "{} must call exactly one node, so its call cannot be removed; connect it to another node instead",
                     self.label(from)
                 );
                 return Err(refused(says));
@@ -319,7 +319,7 @@ impl Design {
                 _ if self.calls_one(&caller)? => {
                     let (caller, part) = (self.label(&caller), self.label(part));
                     let says = format!(
-                        "{part} is the only node that {caller} calls; connect it to another node first, or remove {caller}"
+                        "{part} is the only node that {caller} calls, so it cannot be removed; first connect the caller to another node, or remove {caller}"
                     );
                     return Err(refused(says));
                 }

@@ -31,7 +31,7 @@ const QUESTIONS = {
     await attempts.fill("4");
     await afterRun(page, () => attempts.press("Enter"));
     await open(page, "Controls");
-    await press(button(page, "Pin this run as A"));
+    await press(button(page, "Pin this run as baseline A"));
     await afterRun(page, () => press(page.locator('[data-add="calls.lb->app.retry.budget"]')));
     assert.ok(await difference(page, "amplification"), "the tiles compare both");
     await press(button(page, "Check 30 seeds"));
@@ -43,7 +43,7 @@ const QUESTIONS = {
     // A phone shows two tiles, and p99 is the third.
     if (options?.isMobile) await press(button(page, "more metrics"));
     await open(page, "Controls");
-    await press(button(page, "Pin this run as A"));
+    await press(button(page, "Pin this run as baseline A"));
     await press(process(page, 2));
     await press(inspector(page).getByRole("button", { name: "until end", exact: true }));
     await afterRun(page, () => press(inspector(page).getByRole("button", { name: "Slow", exact: true })));

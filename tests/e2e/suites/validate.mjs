@@ -118,7 +118,7 @@ export const tests = {
     await page.waitForURL(({ pathname }) => !pathname.endsWith("/validate/"));
     await settled(page);
     assert.equal(await page.locator("html").getAttribute("data-state"), "ready");
-    await page.locator(".claim").getByText("The expected results over all runs are: attempts at the first layer 4,").waitFor();
+    await page.locator(".claim").getByText("The expected results across those runs are: attempts at the first layer 4,").waitFor();
     assert.equal(await page.locator('[data-metric="amplification"] .v').innerText(), "64.00");
   },
 

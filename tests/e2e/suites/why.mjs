@@ -63,7 +63,7 @@ export const tests = {
 
   "a slow request leads to the moment that decided it": async (world) => {
     const page = await asked(world);
-    await button(page, "When did this become inevitable?").click();
+    await button(page, "When did this outcome become inevitable?").click();
     const card = page.locator(".study");
     assert.match(await card.getByLabel("CLI command", { exact: true }).inputValue(), /--for 'request \d+'$/);
     await card.locator("[data-value]").first().waitFor();

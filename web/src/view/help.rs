@@ -56,7 +56,7 @@ pub fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Playback" }</h3>
             <p>
-                { "Diamonds on the timeline mark cues, the notable moments of a lab. Playback slows down around each cue. To step through a very short event, such as an election, use the slider that appears below the clock." }
+                { "Diamonds on the timeline mark a lab's key moments (cues). Playback slows down around each of these moments. To step through a very short event, such as an election, use the slider that appears below the clock." }
             </p>
             <h3>{ "Learn more" }</h3>
             <p>

@@ -289,7 +289,7 @@ fn interventions(
     };
     html! {
         <div class="break">
-            <h3 id="break">{ "Inject a fault at the cursor" }</h3>
+            <h3 id="break">{ "Inject a fault at the current time" }</h3>
             <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
             <div class="seg small" role="group" aria-label="Fault duration">
                 { for LASTING.iter().enumerate().map(|(index, (said, _))| last(index, said)) }
@@ -337,7 +337,7 @@ fn use_usual(props: &InspectorProps) -> (Shared<Vec<Usual>>, Html) {
         if !is_call && !is_loaded {
             <button type="button" class="tiny" {onclick}>{ "Show product defaults" }</button>
         } else if !is_call && usual.is_empty() {
-            <p class="hint" role="status">{ "There are no product defaults for this node." }</p>
+            <p class="hint" role="status">{ "No default settings of real products are available for this kind of node." }</p>
         }
     };
     (usual, html! { <div>{ offer }</div> })

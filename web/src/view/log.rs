@@ -53,7 +53,7 @@ pub fn Log(props: &LogProps) -> Html {
         if props.lines.is_empty() {
             <p class="nothing" role="status">{ says }</p>
         }
-        <div class="log" tabindex="0" role="region" aria-label="Log around the cursor" ref={place}>
+        <div class="log" tabindex="0" role="region" aria-label="Log around the current time" ref={place}>
             <table>
                 <thead class="unseen">
                     <tr><th scope="col">{ "Time" }</th><th scope="col">{ "Instance" }</th><th scope="col">{ "Event" }</th></tr>

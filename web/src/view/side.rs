@@ -98,7 +98,7 @@ fn compare(state: &Handle) -> Html {
                     <button type="button" onclick={send(|| Action::Swap)}>{ Icon::Swap.draw() }{ "Swap A and B" }</button>
                     <button type="button" onclick={send(|| Action::Unpin)}>{ Icon::Close.draw() }{ "Stop comparing" }</button>
                 } else {
-                    <button type="button" onclick={send(|| Action::Pin)}>{ Icon::Pin.draw() }{ "Pin this run as A" }</button>
+                    <button type="button" onclick={send(|| Action::Pin)}>{ Icon::Pin.draw() }{ "Pin this run as baseline A" }</button>
                 }
                 <button type="button" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Advice)))}>{ "Advice" }</button>
                 <button type="button" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Stress)))}>{ "What breaks it?" }</button>

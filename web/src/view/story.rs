@@ -114,7 +114,7 @@ fn compared(table: &Outline) -> Html {
     };
     html! {
         <section class="compared">
-            <h2>{ "Source compared with this simulation" }</h2>
+            <h2>{ "Published results compared with this simulation" }</h2>
             <table>
                 <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ one }</th> }) }</tr>
                 { for table.rows.iter().map(row) }
@@ -193,7 +193,7 @@ fn cues(props: &StoryProps) -> Html {
     };
     html! {
         <section>
-            <h2>{ if props.changed { "Cues with the default settings" } else { "Cues" } }</h2>
+            <h2>{ if props.changed { "Cues (for the default settings)" } else { "Cues" } }</h2>
             <ul class="cues">{ for cues.iter().enumerate().map(|(index, one)| cue(index, one)) }</ul>
         </section>
     }

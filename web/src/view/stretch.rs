@@ -101,7 +101,7 @@ pub fn tools(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
             { icon_button(Icon::Later, "Pan later", false, send(Looking::Pan(0.5))) }
             { icon_button(Icon::Closer, "Zoom in", false, send(Looking::Zoom(zoom_factor(true), None))) }
             { icon_button(Icon::Further, "Zoom out", false, send(Looking::Zoom(zoom_factor(false), None))) }
-            { icon_button(Icon::Here, "Centre on the cursor", false, send(Looking::Here)) }
+            { icon_button(Icon::Here, "Centre on the current time", false, send(Looking::Here)) }
             { icon_button(Icon::Whole, "Show the whole run", false, send(Looking::Whole)) }
         </>
     }

@@ -107,7 +107,7 @@ fn events(events: &views::EventDelays) -> Html {
     };
     let rows = events.parts.iter().map(row).collect();
     section(
-        "Why events are late",
+        "Breakdown of event delay",
         &events.says,
         ["Stage", "Slowest 1 %", "Typical"],
         rows,
@@ -181,5 +181,5 @@ fn inquest(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
         let topic = Topic::Inevitable(RequestGoal { request, within }.text());
         dispatch.dispatch(Action::Study(Some(topic)));
     };
-    html! { <button type="button" class="link" {onclick}>{ "When did this become inevitable?" }</button> }
+    html! { <button type="button" class="link" {onclick}>{ "When did this outcome become inevitable?" }</button> }
 }

@@ -21,7 +21,7 @@ pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
     let lines: Vec<_> = lines.iter().map(|line| one_line(line)).collect();
     let runs = outcome.runs;
     format!(
-        "{}\n\n{}\n{} in {}, {} of them on fresh seeds. An exhaustive search would take {}.\n",
+        "{}\n\n{}\nEvaluated {} in {}; {} of those runs used fresh seeds. An exhaustive search would take {}.\n",
         lines.join("\n"),
         frontier(outcome),
         counted(outcome.designs.len(), "design"),
@@ -59,7 +59,7 @@ fn conclusion(outcome: &Outcome) -> Vec<String> {
     if confirmation.attempts > 1 {
         let rejected = counted(confirmation.attempts as usize - 1, "earlier candidate");
         lines.push(format!(
-            "  The confidence bound is adjusted for multiple testing, because {rejected} passed screening but failed on fresh seeds."
+            "  The confidence bound is adjusted for multiple testing, because {rejected} passed the search but failed the confirmation runs on fresh seeds."
         ));
     }
     if !confirmation.failed_verdicts.is_empty() {

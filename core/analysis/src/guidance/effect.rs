@@ -202,7 +202,7 @@ impl Effect {
                 .push(format!("\"{name}\" is inconclusive with the change"));
         } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
             self.doubts.push(format!(
-                "\"{name}\" fails with the change on a seed where it did not fail before"
+                "\"{name}\" fails after the change, on a seed where it did not fail before"
             ));
         }
     }
@@ -211,7 +211,7 @@ impl Effect {
         let text = shift.describe(name);
         if shift.is_lost && harm != Harm::None {
             self.doubts
-                .push(format!("{name} cannot be measured with the change"));
+                .push(format!("{name} can no longer be measured after the change"));
         } else if shift.is_improvement() {
             self.benefit += shift.weighted();
             self.better.push(text);

@@ -195,7 +195,7 @@ impl Quantity {
                 let point = curve.points.iter().find(near);
                 point
                     .map(|(_, value)| *value)
-                    .ok_or_else(|| format!("curve {id} has no point at this position"))
+                    .ok_or_else(|| format!("curve {id} has no data point at the requested x value"))
             }
         }
     }

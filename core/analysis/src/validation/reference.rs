@@ -178,7 +178,7 @@ impl Reference {
         let figures = figures.map(|figure| format!("{} {}", figure.name, figure.expected));
         let figures: Vec<_> = figures.collect();
         format!(
-            "This run is one of {} runs that are compared with a reference. The expected results over all runs are: {}.",
+            "This run is one of {} runs that validate the simulator against a published result or a formula. The expected results across those runs are: {}.",
             self.runs,
             figures.join(", ")
         )

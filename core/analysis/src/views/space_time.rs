@@ -238,12 +238,12 @@ impl Viewer {
         let sampled = ((traced as usize) < all).then(|| {
             let [traced, all] = [print(traced as usize), print(all)];
             format!(
-                "The trace is sampled: it covers {traced} of {all} requests. Requests outside the sample are not highlighted as causes or effects."
+                "The trace is sampled: it covers {traced} of {all} requests. When you select an event, only sampled requests are highlighted as its causes or effects."
             )
         });
         let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
         let messages = part("messages", found.0, most.0, rest);
-        let rest = "omitting request starts and completions first.";
+        let rest = "because not all fit. Request starts and completions are hidden first; zoom in to see them.";
         let events = part("events", found.1, most.1, rest);
         messages.into_iter().chain(events).chain(sampled).collect()
     }

@@ -229,7 +229,7 @@ pub(super) fn without_value(line: u32, name: &str) -> Issue {
     at_line(
         line,
         format!(
-            "a successful read must return a value or nil, but this read completed without {name}; if another field holds the value, name it with --read-value"
+            "a successful read must return a value or nil, but this read completed without {name}; if the result is in another field, pass that field's name to --read-value"
         ),
     )
 }

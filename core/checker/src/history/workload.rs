@@ -155,7 +155,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
             Kind::Invoke => {
                 let overlaps = open.insert(event.process.clone(), steps.len()).is_some();
                 if overlaps && event.process == UNNAMED {
-                    let problem = "this operation overlaps another, so it needs a process field";
+                    let problem = "this operation overlaps another, so it needs a process field to match its invocation with its completion";
                     return Err(at_line(event.line, problem));
                 }
                 steps.push(Step::begun(event, turn));

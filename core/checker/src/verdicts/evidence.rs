@@ -85,7 +85,7 @@ fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
 /// Decisions of the reader that a person might not expect.
 pub fn remarks(judged: &JudgedKeys) -> Vec<&'static str> {
     let keys = "values are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally";
-    let order = "events are ordered by index, which contradicts their times or line order";
+    let order = "events are ordered by index, although their timestamps or their order in the file disagree with the index field";
     let order = match judged.history.clock {
         Clock::Index => Some(order),
         Clock::Nanoseconds | Clock::Lines => None,

@@ -218,7 +218,11 @@ fn cluster(policies: &Policies) -> Map {
         .with("type", "STRICT_DNS")
         .with("load_assignment", assignment(policies))
         .because("lb_policy", balance(call), "balance")
-        .because("connect_timeout", time, "bounded by the call's time limit")
+        .because(
+            "connect_timeout",
+            time,
+            "bounded by the call's timeout or deadline",
+        )
         .with("circuit_breakers", thresholds(call))
         .with("health_checks", health_checks(call))
         .with("outlier_detection", outliers(call))

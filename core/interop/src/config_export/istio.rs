@@ -40,7 +40,7 @@ const OWN: &[Difference] = &[
     ),
     (
         |call| call.eject.as_ref().is_some_and(|own| own.always_one),
-        "eject.most: Istio ejects nothing if a single instance is a larger share of the callee than maxEjectionPercent; raise that setting if the callee has fewer replicas than simulated",
+        "eject.most: Istio ejects nothing if ejecting one instance would exceed maxEjectionPercent; raise that percentage if you deploy fewer replicas than you simulated",
     ),
     (
         |call| call.eject.is_some(),

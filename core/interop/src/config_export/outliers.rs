@@ -14,7 +14,7 @@ use super::yaml::{Map, Yaml};
 pub(super) const EJECTION: &[Difference] = &[
     (
         |call| call.eject.as_ref().is_some_and(counts_other_failures),
-        "eject.on: the proxy counts either all 5xx responses or only 502, 503 and 504, and always timeouts and connection failures",
+        "eject.on: outlier detection counts either all 5xx responses or only 502, 503 and 504 as failures; timeouts and connection failures always count",
     ),
     (
         |call| (call.eject.as_ref()).is_some_and(|own| own.window > Span::ZERO),
@@ -52,7 +52,7 @@ pub(super) fn counts_errors(eject: &Eject) -> bool {
 pub(super) fn panic_threshold(eject: &Eject) -> (f64, &'static str) {
     match eject.panic {
         Some(threshold) => (percent(threshold), "eject.panic"),
-        None => (1.0, "ejections are ignored only if no instance is left"),
+        None => (1.0, "panic mode starts only when every instance is ejected"),
     }
 }
 
@@ -70,7 +70,7 @@ pub(super) fn common_lb_config(call: &Call) -> Map {
         (Some(eject), ..) => panic_threshold(eject),
         (None, Some(_), _) => (
             0.0,
-            "breaker: stays in effect even when all instances are ejected",
+            "breaker: disables panic mode, so calls fail fast when all instances are ejected",
         ),
         (None, None, Some(check)) => (percent(check.panic), "health_check.panic"),
         (None, None, None) => return Map::default(),

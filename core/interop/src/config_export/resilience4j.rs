@@ -258,7 +258,7 @@ fn waits(retry: &Retry) -> Map {
         .because(
             "waitDuration",
             first,
-            "retry.base, as the midpoint of the retry.jitter range",
+            "the mean first backoff, from retry.base and retry.jitter",
         )
         .because(
             "enableExponentialBackoff",

@@ -75,7 +75,10 @@ pub(super) fn read(
                 _ => format!("{}:{method}", shorten(channel)),
             };
             if config.uses_pick_first() {
-                notes.add_default(&name, "the load balancer is pick_first; it is not modelled");
+                notes.add_default(
+                    &name,
+                    "the load balancing policy is pick_first, which is not modelled",
+                );
             }
             for section in config.sections.get(&method).into_iter().flatten() {
                 notes.add_user(section, &name, &[]);
@@ -135,7 +138,10 @@ fn select(
     let best = methods.keys().filter_map(|name| rank(name)).min();
     methods.retain(|name, _| best.is_some() && rank(name) == best);
     for name in methods.keys().filter(|_| best > Some(1)) {
-        let problem = format!("has no entry of its own, so {} applies", shorten(name));
+        let problem = format!(
+            "this method has no methodConfig entry of its own, so the entry for {} applies",
+            shorten(name)
+        );
         notes.add(wanted, &problem);
     }
     methods
@@ -281,7 +287,7 @@ fn method_name(mut name: Fields<'_>) -> String {
         (Some(service), method) => format!("/{service}/{}", method.as_deref().unwrap_or("*")),
         (None, None) => ANY_METHOD.to_owned(),
         (None, Some(method)) => {
-            name.note("service", "missing, which gRPC rejects for a named method");
+            name.note("service", "the service name is missing; gRPC rejects an entry that names a method without its service");
             format!("//{method}")
         }
     };
@@ -302,7 +308,7 @@ fn method_policy(entry: &mut Fields<'_>) -> Found {
     match entry.message("hedgingPolicy") {
         Some(_) if is_retried => entry.note(
             "hedgingPolicy",
-            "left out, because gRPC cannot combine it with retryPolicy",
+            "not imported, because gRPC cannot combine hedging with retryPolicy",
         ),
         Some(policy) => read_hedging(policy, &mut call),
         None => {}
@@ -321,13 +327,15 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut Found) {
     match policy.uint("maxAttempts") {
         Some(2) => {}
         Some(attempts @ 3..) => {
-            let problem = format!("found {attempts}, but the simulation sends at most 2 attempts");
+            let problem = format!(
+                "reduced from {attempts}, because a simulated hedged call sends at most 2 attempts"
+            );
             policy.note("maxAttempts", &problem);
         }
         _ => {
             return policy.note(
                 "maxAttempts",
-                "hedging is left out, because it needs at least 2 attempts",
+                "hedging is not imported, because it needs at least 2 attempts",
             );
         }
     }
@@ -352,7 +360,7 @@ fn read_retries(mut policy: Fields<'_>, call: &mut Found) {
     match attempts {
         None => policy.note(
             "maxAttempts",
-            "missing, although gRPC requires it; its limit of 5 is assumed",
+            "this required setting is missing; gRPC's maximum of 5 attempts is assumed",
         ),
         Some(attempts) if attempts > MAX_ATTEMPTS => {
             policy.note(

@@ -41,7 +41,7 @@ impl Import {
         if existing.connections.is_some() {
             if let Some(permits) = policies["bulkhead"].get("permits") {
                 policies["connections"] = json!({ "size": permits });
-                let note = "The call has a connection pool, so the imported concurrency limit sets the pool size (connections.size), and the bulkhead's queue is left out.";
+                let note = "The call has a connection pool, so the imported concurrency limit sets the pool size (connections.size), and the imported queue limit is ignored.";
                 notes.push(note.to_owned());
             }
             remove(&mut policies, "bulkhead");
@@ -58,7 +58,7 @@ impl Import {
         kept.retain(|path| is_configured(existing, &before, path));
         if !kept.is_empty() {
             notes.push(format!(
-                "These settings keep their values from the scenario: {}.",
+                "The import does not set these settings, so they keep their values from the scenario: {}.",
                 kept.join(", ")
             ));
         }

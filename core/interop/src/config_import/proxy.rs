@@ -202,7 +202,11 @@ impl Policy {
     /// Limits concurrent retries to a percentage of the requests in flight.
     pub(super) fn set_retry_budget(&mut self, share: Option<Share>, minimum: Option<u32>) {
         let share = self.or(share, Share(0.2), "the retry budget is 20%");
-        let minimum = self.or(minimum, 3, "the retry budget allows 3 concurrent retries");
+        let minimum = self.or(
+            minimum,
+            3,
+            "the retry budget allows at least 3 concurrent retries",
+        );
         self.call.set("retry.active.share", Some(share));
         self.call.set("retry.active.minimum", Some(minimum));
     }
@@ -223,8 +227,7 @@ impl Policy {
                 .collect();
             self.call.failures("eject.on", &counted);
         } else if lower.is_some() {
-            let problem =
-                "used as eject.failures, which also counts errors other than 502, 503 and 504";
+            let problem = "imported as the outlier detection threshold eject.failures, which also counts errors other than 502, 503 and 504";
             fields.note(gateway_key, problem);
         }
         let failures = lower.or(errors);

@@ -56,12 +56,13 @@ impl Servers {
         let sum = limits.iter().copied().reduce(u32::saturating_add);
         let sum = sum.filter(|sum| *sum > 0)?;
         if limits.contains(&0) {
-            let problem = "the connection limits are left out, because some servers have none";
+            let problem = "the per-server connection limits are not imported, because some servers have no limit";
             notes.add(path, problem);
             return None;
         }
         if limits.len() > 1 {
-            let problem = format!("the servers' connection limits become one limit of {sum}");
+            let problem =
+                format!("the per-server connection limits are added up into one limit of {sum}");
             notes.add(path, &problem);
         }
         Some(sum)
@@ -97,7 +98,7 @@ impl Servers {
         }
         if is_weighted || has_backups {
             let problem = format!(
-                "give the callee {count} replicas, one for each enabled server; backups come last"
+                "give the callee {count} replicas, one for each enabled server; the last replicas stand for any backup servers"
             );
             notes.add(path, &problem);
         }

@@ -131,7 +131,7 @@ impl Extracted {
         }
         let median = self.points.iter().find(|point| point.0 >= 0.5);
         if median.is_some_and(|point| point.1 < span) {
-            let note = "Most latencies in the input are below 1. If the latencies are in seconds, add --unit 1s.";
+            let note = "The input has no unit, and most of its values are below 1. If the latencies are in seconds, add --unit 1s.";
             self.notes.push(note.to_owned());
         }
         format!("unit {span} (assumed; change it with --unit)")

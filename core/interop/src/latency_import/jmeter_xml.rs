@@ -35,7 +35,7 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
         let event = reader.read_event_into(&mut buffer);
         if reader.get_ref().limit() == 0 || depth > MAX_DEPTH {
             let problem = format!(
-                "line {line}: expected at most {MAX_BYTES} bytes in an element and {MAX_DEPTH} levels, found more"
+                "line {line}: the XML element is too large or too deeply nested; the limits are {MAX_BYTES} bytes and {MAX_DEPTH} levels"
             );
             return Err(problem.into());
         }

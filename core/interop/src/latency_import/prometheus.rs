@@ -185,7 +185,7 @@ impl<'a> Scrape<'a> {
         };
         let (labels, _) = labels(rest).ok_or_else(|| {
             let found = shorten(selector);
-            format!("expected a --series such as name{{label=\"value\"}}, found \"{found}\"")
+            format!("--series: expected a Prometheus selector such as name{{label=\"value\"}}, found \"{found}\"")
         })?;
         let name = name.trim().trim_end_matches("_bucket");
         Ok(Self {

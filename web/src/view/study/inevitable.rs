@@ -93,7 +93,7 @@ fn Chances(props: &ChancesProps) -> Html {
                     { scene::draw(&chart::sweep(&chances, width, HEIGHT), Vec::new()) }
                 }
             </div>
-            <p class="hint">{ "Select a point on the chart to open the log at that point's time." }</p>
+            <p class="hint">{ "Select a point on the chart to open the event log at that simulated time." }</p>
         </>
     }
 }

@@ -39,7 +39,7 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
     let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
     let place = use_in_sight(study.number, first.is_some());
     let Some(pairs) = pairs else {
-        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters, each with a slider." }</p> };
+        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
     };
     let metric = first.and_then(|first| metric(first, chosen.as_deref()));
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());

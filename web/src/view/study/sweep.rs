@@ -44,7 +44,7 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
     let place = use_in_sight(study.number, first.is_some());
     let Some(swept) = &*swept else {
-        return html! { <p class="hint" ref={place}>{ "This scenario has no slider to sweep. Select a node or call in the diagram to edit its parameters." }</p> };
+        return html! { <p class="hint" ref={place}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
     let metric = first.and_then(|first| metric(first, chosen.as_deref()));
     html! {

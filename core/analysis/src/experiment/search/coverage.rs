@@ -118,7 +118,7 @@ impl Coverage {
             Some("not tried, because no node has a second replica"),
         );
         add(
-            "Checks that apply only to runs with time to recover after the last fault",
+            "Checks evaluated only if the last fault ends early enough for the system to recover",
             &self.after_recovery,
             None,
         );

@@ -109,7 +109,7 @@ pub(super) fn eject_all(system: &System<'_>) -> Vec<Finding> {
                 "outlier detection can eject every instance of {}: a brief failure of all instances becomes an outage that lasts until the ejections end",
                 callee.name
             ),
-            remedy: "Set a panic threshold: ignore ejections while fewer than half of the instances remain".to_owned(),
+            remedy: "Set a panic threshold: if outlier detection ejects more than half of the instances, route to all of them".to_owned(),
             fix: vec![(call.path("eject.panic"), json!("50%"))],
             milder: Vec::new(),
             trouble: trouble("crash", &callee.name),

@@ -185,7 +185,7 @@ fn baseline(
     let (mut sample, mut notes) = (measure(&calm)?, Vec::new());
     if removed > 0 {
         notes.push(format!(
-            "The stress test ignores the {} defined in the scenario.",
+            "The stress test injects its own faults, so it ignores the {} defined in the scenario.",
             counted(removed, "fault")
         ));
     }

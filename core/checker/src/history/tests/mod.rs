@@ -304,7 +304,7 @@ fn a_read_that_is_ok_says_what_it_returned() {
 {"process":0,"type":"ok","f":"read","result":3}"#;
     assert_eq!(
         problem(text),
-        "line 2: a successful read must return a value or nil, but this read completed without value; if another field holds the value, name it with --read-value"
+        "line 2: a successful read must return a value or nil, but this read completed without value; if the result is in another field, pass that field's name to --read-value"
     );
     let named = |name: &str| ReadOptions {
         read_value: Some(name.to_owned()),

@@ -157,7 +157,7 @@ impl Names<'_> {
         let omitted = match cycle.length - cycle.edges.len() {
             0 => String::new(),
             _ => format!(
-                " The dependency cycle returns to line {} and has {} edges in total.",
+                " The remaining dependencies lead back to the transaction on line {}; the cycle has {} edges in total.",
                 self.steps[cycle.edges[0].from as usize].line, cycle.length
             ),
         };

@@ -160,7 +160,9 @@ impl<'a> Lists<'a> {
         if let Some((own, other)) = pairs.find(|(own, other)| own != other) {
             let [own, other] = [own, other].map(|id| self.analysis.write(*id).value);
             let line = self.analysis.step(longest.reader).line;
-            let text = format!("with {own} at the position where line {line} read {other}");
+            let text = format!(
+                "with {own} at the list position where the transaction on line {line} read {other}"
+            );
             return Err(read.anomaly_with(Kind::IncompatibleOrder, longest.reader, &text));
         }
         if appends.len() > longest.appends.len() {

@@ -242,7 +242,7 @@ fn unfit(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!(
-            "expected {allowed}, found a different value for operation {}",
+            "expected {allowed}, found something else as the value of this {} operation",
             step.function
         ),
     }

@@ -51,7 +51,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             ));
         }
         late => format!(
-            "No element is lost, but {late} of {known} elements were added too late for the final read to check them."
+            "No element is lost, but {late} of {known} elements could not be checked, because their adds were not acknowledged before the final read started."
         ),
     };
     let badly = format!(

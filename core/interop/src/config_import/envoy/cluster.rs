@@ -104,7 +104,7 @@ pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
             if slot.is_some() {
                 limits.note(
                     "priority",
-                    "repeated; Envoy uses the first thresholds of a priority",
+                    "this priority is repeated; Envoy uses only the first thresholds entry for each priority",
                 );
                 continue;
             }
@@ -188,7 +188,7 @@ fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: 
         if !ejects && !checks && threshold.is_some_and(|share| share.0 > 0.0 || !is_breaker) {
             config.note(
                 PANIC,
-                "not modelled without outlier detection or health checks",
+                "the panic threshold is not modelled without outlier detection or health checks",
             );
         }
         config.finish(
@@ -310,7 +310,9 @@ fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
         read_failure_percentage(&mut outliers, policy);
     }
     match outliers.uint("enforcing_success_rate") {
-        None => (policy.defaults).push("success rate ejection is on; it is not modelled"),
+        None => (policy.defaults).push(
+            "Envoy enables success rate outlier detection by default, but it is not modelled",
+        ),
         Some(0) => {}
         Some(_) => outliers.note("enforcing_success_rate", NOT_MODELLED),
     }

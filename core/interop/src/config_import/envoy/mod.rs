@@ -242,7 +242,7 @@ impl Config {
                 }
                 _ => notes.add(
                     &limit.path,
-                    "left out, because its routes are not in the file",
+                    "this rate limit is not imported, because the routes that it applies to are not in the file",
                 ),
             }
         }

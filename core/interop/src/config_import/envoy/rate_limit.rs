@@ -58,7 +58,7 @@ pub(super) fn read(mut config: Fields<'_>) -> RateLimit {
     for key in ["filter_enabled", "filter_enforced"] {
         let share = config.take(key).and_then(fraction).unwrap_or(0.0);
         if share < 1.0 && !is_fragment && policy.take().is_some() {
-            let problem = "the rate limit is not imported, because this value is below 100%; the default is 0%";
+            let problem = "the rate limit is not imported, because it applies to less than 100% of requests (Envoy's default is 0%)";
             config.note(key, problem);
         }
     }

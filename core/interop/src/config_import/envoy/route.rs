@@ -152,7 +152,7 @@ fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec
             targets.push((name, read_override(&mut cluster)));
         }
         if targets.len() > 1 {
-            let problem = "the traffic split is not modelled; each cluster gets its own policy";
+            let problem = "the traffic split is not modelled; each cluster is imported as a separate call policy";
             action.note("weighted_clusters", problem);
         }
     }
@@ -262,7 +262,10 @@ fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retries: u32) {
     let list = fields.string("retry_on").unwrap_or_default();
     let conditions = split(&list);
     if conditions.is_empty() && retries > 0 {
-        fields.note("retry_on", "missing, so Envoy does not retry");
+        fields.note(
+            "retry_on",
+            "no retry condition is set, so Envoy does not retry",
+        );
     }
     let mut statuses = Vec::new();
     for code in fields.values(CODES) {

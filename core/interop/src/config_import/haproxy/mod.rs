@@ -143,7 +143,7 @@ impl File {
         } else if !section.servers.is_empty() || section.is_configured && kind.is_empty() {
             self.backends.push(section);
         } else if kind == "backend" {
-            let problem = "left out, because it has no servers";
+            let problem = "this backend is not imported, because it has no servers";
             report.notes.add(&section.path, problem);
         }
     }
@@ -238,7 +238,7 @@ impl Section {
                 }
             }
             "default_backend" | "use_backend" => self.targets.push(shorten(directive.arg(0))),
-            ".if" => at.note("the condition is not evaluated; the first branch is used"),
+            ".if" => at.note("the condition is not evaluated; only the first branch of this .if block is imported"),
             _ if self.proxy.apply(at) => self.is_configured = true,
             _ => at.skip(UNRELATED, NOT_MODELLED),
         }

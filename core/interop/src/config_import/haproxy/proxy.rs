@@ -61,7 +61,7 @@ impl Proxy {
             "timeout check" => self.timeouts.check = time(),
             "timeout connect" | "contimeout" => {
                 self.timeouts.connect = time();
-                at.note("limits only the retry delay and the queue; timeout server covers the whole attempt");
+                at.note("used only to limit the retry delay and the queue wait; the attempt timeout, which includes connecting, comes from `timeout server`");
             }
             "retries" => self.retries = at.count(value).or(self.retries),
             "retry-on" => self.retry_on = Some(retry_on(at)),
@@ -104,7 +104,7 @@ impl Proxy {
     ) -> Policy {
         let mut policy = Policy::default();
         let servers = Servers::new(all.iter().map(|one| one.server));
-        let description = "balance is roundrobin, as before HAProxy 3.3";
+        let description = "balance is roundrobin, the default before HAProxy 3.3";
         let balance = policy.or(self.balance, "round-robin", description);
         servers.set_balance(balance, &mut policy, section, notes);
         self.set_balance_factor(&mut policy, section, notes);
@@ -129,7 +129,7 @@ impl Proxy {
         if all.iter().any(|one| one.max_queue > 0) {
             let lengths = all.iter().map(|one| one.max_queue);
             queue = lengths.fold(0, u32::saturating_add).min(MAX_QUEUE);
-            notes.add(section, "maxqueue is imported as the length of one queue, which rejects requests when it is full");
+            notes.add(section, "the servers' maxqueue limits are added up into one shared queue, which rejects requests when it is full");
         }
         if permits < UNLIMITED {
             policy.call.set("bulkhead.permits", Some(permits));
@@ -179,7 +179,7 @@ impl Proxy {
             _ => "other",
         };
         if host == "any" && is_hashed {
-            notes.add(section, "with hashing, retries change the server only once it is down; the redispatch interval is not modelled");
+            notes.add(section, "the redispatch interval is not modelled; with hash-based load balancing, a retry goes to another server only if the original server is down");
         }
         let call = &mut policy.call;
         call.set("retry.attempts", Some(retries.saturating_add(1)));
@@ -210,7 +210,7 @@ impl Proxy {
             return policy.call.set("health_check", off);
         };
         if all.iter().any(|one| one.check != check) {
-            let problem = "the servers' health checks differ; the first one is used for all";
+            let problem = "the servers' health checks differ; the first server's health check is used for all servers";
             notes.add(section, problem);
         }
         let interval = policy.or(check.interval, Span::from_millis(2000), "inter is 2s");

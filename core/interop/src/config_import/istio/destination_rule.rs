@@ -46,7 +46,7 @@ impl Rule {
             notes.merge_section(&later.path, &self.section);
             notes.add(
                 &later.path,
-                &format!("left out, because the earlier rule \"{name}\" has the same host"),
+                &format!("this traffic policy is not imported, because the earlier rule \"{name}\" has the same host"),
             );
         }
         for (name, policy) in later.subsets {
@@ -147,7 +147,7 @@ fn traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
             Some(port) => drop(ports.insert(port, sections(settings))),
             None => settings.note(
                 "port",
-                "these port-level settings are left out, because they have no port number",
+                "these port-level settings are not imported, because they have no port number",
             ),
         }
     }

@@ -130,7 +130,11 @@ fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: 
 
 fn default_retries(route: &Fields<'_>) -> Retries {
     let mut policy = Policy::default();
-    let count = policy.or(None, 2, "a route without a retry policy has 2 retries");
+    let count = policy.or(
+        None,
+        2,
+        "in Istio, a route without a retry policy has 2 retries",
+    );
     set_conditions(&mut policy, route, None);
     policy.set_backoff(None, None);
     Retries {

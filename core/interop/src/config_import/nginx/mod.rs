@@ -125,7 +125,7 @@ impl File {
                     let own =
                         upstream::read(&directive.block, &format!("upstream[{name}]"), report);
                     if self.upstreams.insert((is_stream, name), own).is_some() {
-                        at.note("repeats a name, which nginx rejects; the last upstream is used");
+                        at.note("this upstream name is repeated, which nginx rejects; the last definition is used");
                     }
                 }
                 _ => {}
@@ -156,7 +156,7 @@ impl File {
             } else if name == "include" && !directive.arg(0).ends_with("mime.types") {
                 let file = shorten(directive.arg(0));
                 at.note(&format!(
-                    "{file} is not read; import the output of `nginx -T`"
+                    "the included file {file} is not read; to include it, import the output of `nginx -T`"
                 ));
             } else if !is_among(name, NESTED)
                 && !is_among(name, "upstream include limit_req_zone limit_conn_zone")

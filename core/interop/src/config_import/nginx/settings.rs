@@ -87,7 +87,7 @@ impl Settings {
     fn add_request_limit(&mut self, at: Located<'_>, zones: &Zones) {
         let is_second = std::mem::replace(&mut self.has_own_limit[0], true);
         if is_second {
-            at.note("a call has one rate limit; the one with the lowest rate is used");
+            at.note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used");
         }
         let earlier = self.request_limit.take().filter(|_| is_second);
         let all = earlier.into_iter().chain(limits::read_requests(at, zones));
@@ -187,7 +187,7 @@ impl Module {
                 self.retry_timeout = at.time(value).unwrap_or(self.retry_timeout);
             }
             "connect_timeout" | "send_timeout" => {
-                at.note("not modelled; the read timeout covers the whole attempt");
+                at.note("not modelled; the simulation applies the read timeout to the whole attempt, including connecting and sending");
             }
             _ => return false,
         }

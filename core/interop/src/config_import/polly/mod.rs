@@ -99,7 +99,10 @@ pub(super) fn read(
         .lines()
         .any(|line| line.trim_start().starts_with("#if"))
     {
-        notes.add("#if", "not evaluated; the code of all branches is read");
+        notes.add(
+            "#if",
+            "preprocessor conditions are not evaluated, so the code in every branch is imported",
+        );
     }
     let mut mentions = BTreeMap::new();
     tokens::visit_names(&tokens, &mut |name| *mentions.entry(name).or_insert(0) += 1);

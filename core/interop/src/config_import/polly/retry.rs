@@ -24,10 +24,10 @@ pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut Found) {
     let handled = options.handled();
     let problem = match (handled.is_complete, handled.failures.is_empty()) {
         (true, false) => None,
-        (true, true) => Some("handles no failure that the simulation produces"),
-        (false, false) => {
-            Some("cannot be evaluated for every failure; retry.on lists only the certain ones")
-        }
+        (true, true) => Some("this predicate matches no failure that the simulation produces"),
+        (false, false) => Some(
+            "this predicate cannot be evaluated for every failure; retry.on lists only the failures that it is known to match",
+        ),
         (false, true) => Some("cannot be evaluated, so retry.on is not set"),
     };
     if let Some(problem) = problem {

@@ -48,7 +48,8 @@ pub(super) fn policies<'a>(
         if !matches!(kind, Kind::Timeout | Kind::RateLimiter) && kinds[..index].contains(&kind) {
             problems.push((
                 path,
-                "a second strategy of this kind is not imported".to_owned(),
+                "not imported; only the first strategy of this kind in a pipeline is used"
+                    .to_owned(),
             ));
             continue;
         }
@@ -115,12 +116,12 @@ fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut Foun
 /// The simulation has a fixed order of policies.
 fn misplaced(kind: Kind, inner: &[Kind]) -> Option<&'static str> {
     match kind {
-        Kind::CircuitBreaker if inner.contains(&Kind::Retry) => {
-            Some("encloses the retries, but the simulated breaker counts each attempt")
-        }
-        Kind::Retry if inner.contains(&Kind::Fallback) => {
-            Some("encloses the fallback, but the simulated fallback follows the last attempt")
-        }
+        Kind::CircuitBreaker if inner.contains(&Kind::Retry) => Some(
+            "this circuit breaker wraps the retry strategy and counts whole calls, but the simulated breaker counts each attempt",
+        ),
+        Kind::Retry if inner.contains(&Kind::Fallback) => Some(
+            "this retry strategy wraps the fallback, but the simulation uses the fallback only after the last attempt fails",
+        ),
         _ => None,
     }
 }
@@ -156,7 +157,7 @@ fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
     };
     options.note(
         "ShouldHandle",
-        &format!("{problem}; the simulated {policy} does not filter failures"),
+        &format!("{problem}; the simulated {policy} ignores this predicate and handles every kind of failure"),
     );
 }
 
@@ -233,7 +234,7 @@ fn limiter(options: &mut Options<'_, '_>, call: &mut Found) {
         options.fields.clear();
         return options.note(
             "PermitLimit",
-            "a second limiter of this kind is not imported",
+            "not imported; only the first limiter of this kind in a pipeline is used",
         );
     }
     let queue = options.count("QueueLimit", Some(0));

@@ -39,7 +39,7 @@ fn listed(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static str>> {
         let unknown = shorten(&unknown.join(", "));
         settings.note(
             key,
-            &format!("cannot tell which failures throw {unknown}; check retry.on"),
+            &format!("cannot tell which simulated failures correspond to the exception {unknown}; check the imported retry.on list"),
         );
     }
     Some(known)

@@ -104,7 +104,7 @@ pub(super) fn read(
                 let path = format!("resilience4j.{}.configs.{name}", module.name);
                 notes.add(
                     &path,
-                    "no instance inherits this config; choose it with --route",
+                    "no instance inherits this config, so it is not imported; to import it, pass its name to --route",
                 );
             }
         }

@@ -91,13 +91,13 @@ fn breaker(settings: &Settings<'_>, call: &mut Found) {
     ];
     settings.reject(
         &filters,
-        "not imported; the simulated breaker does not filter failures",
+        "not imported; the simulated breaker cannot filter failures by exception or predicate",
     );
     let half_open = "maxWaitDurationInHalfOpenState";
     if settings.duration(half_open) > Some(Span::ZERO) {
         settings.note(
             half_open,
-            "not imported; the simulated breaker waits for its probes",
+            "not imported; the simulated breaker stays half-open until its probe calls complete",
         );
     }
 }
@@ -267,7 +267,7 @@ fn thread_pool(settings: &Settings<'_>, call: &mut Found) {
     {
         settings.note(
             "coreThreadPoolSize",
-            "not imported; all maxThreadPoolSize threads are used before calls queue",
+            "not imported; the simulation uses all maxThreadPoolSize threads before it queues calls",
         );
     }
     call.set("bulkhead.permits", Some(threads));

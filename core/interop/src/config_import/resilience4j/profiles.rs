@@ -66,7 +66,7 @@ pub(super) fn active<'a>(
     }
     for (expression, _) in skipped.iter().filter(|_| chosen.is_none()) {
         let problem = format!(
-            "{} is not active; choose it with --profile",
+            "the Spring profile {} is not active, so its settings are skipped; choose it with --profile",
             shorten(expression)
         );
         notes.add(CONDITION, &problem);

@@ -166,7 +166,8 @@ fn selector<'a>(
 fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refusal> {
     let column = choose_column(&layout.columns, request).map_err(|mut refusal| {
         if layout.header_line == 0 && layout.delimiter == b',' && layout.columns.len() == 2 {
-            refusal.problem += " (if the commas are decimal commas, add that header)";
+            refusal.problem +=
+                " (if the file is a single column with decimal commas, add a header line above it)";
         }
         refusal
     })?;

@@ -137,7 +137,7 @@ fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     html! {
         <div class="over" role="group" aria-label={format!("Varied parameter {}", index + 1)}>
             <label>{ "Parameter" }
-                <input type="text" list="variables" required=true spellcheck="false" autocapitalize="off" placeholder="Choose or type a path"
+                <input type="text" list="variables" required=true spellcheck="false" autocapitalize="off" placeholder="Choose or type a parameter"
                     value={name} oninput={set_name} />
             </label>
             <label>{ "Values" }

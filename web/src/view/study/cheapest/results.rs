@@ -128,7 +128,7 @@ fn caveats(outcome: &Outcome) -> Html {
     html! {
         <>
             if outcome.has_equal_costs() {
-                <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To compare costs, also vary a replica count; otherwise, minimize another metric." }</p>
+                <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To rank the designs, also vary a replica count, or minimize a metric other than cost." }</p>
             }
             { notes("Verdicts that failed in some runs of this design (add them as SLOs to require them)", verdicts) }
             { listed("Inconclusive designs that might be the cheapest", inconclusive) }
@@ -223,11 +223,11 @@ fn table(outcome: &Outcome, dispatch: &Dispatch) -> Html {
     ];
     html! {
         <>
-            <table class="compared frontier" aria-label="Designs on the frontier">
+            <table class="compared frontier" aria-label="Designs on the Pareto frontier">
                 <thead><tr>{ for headings.into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
                 <tbody>{ for outcome.frontier_with_winner().into_iter().map(row) }</tbody>
             </table>
-            <p class="hint">{ "An unconfirmed design passed every run so far, but was not tested on all seeds because it cannot beat the winning design." }</p>
+            <p class="hint">{ "A design marked unconfirmed passed all of its runs, but the optimizer stopped testing it because it cannot beat the winning design." }</p>
         </>
     }
 }

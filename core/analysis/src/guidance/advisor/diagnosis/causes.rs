@@ -44,8 +44,10 @@ pub(super) fn causes(
         causes = load(system, check, run);
     }
     if causes.is_empty() {
-        causes
-            .push("not identified; no fault, failed call or saturated node explains it".to_owned());
+        causes.push(
+            "not identified; no fault, failed call or saturated node explains the failure"
+                .to_owned(),
+        );
     }
     causes
 }

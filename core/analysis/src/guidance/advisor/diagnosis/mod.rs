@@ -103,7 +103,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             }
         } else {
             failure.no_cure = Some(
-                "Lint searches for fixes only for SLOs; add this verdict to `objectives` to get a fix".to_owned(),
+                "No fix was searched for, because this verdict is not an SLO; add it to `objectives` to enable the search".to_owned(),
             );
         }
         failures.push(failure);

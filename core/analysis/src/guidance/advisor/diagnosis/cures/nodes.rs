@@ -255,7 +255,8 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
         .filter(|(_, fault)| is_on_process(fault));
     fix.extend(on_process.map(|(place, _)| (format!("faults.{place}.target"), json!(survivor))));
     if fix.len() > fields.len() {
-        remedy = format!("{remedy} (the fault still hits one instance, {survivor})");
+        remedy =
+            format!("{remedy} (the scenario's fault then targets only the instance {survivor})");
     }
     Some(Cure::new("nines", remedy, fix))
 }
