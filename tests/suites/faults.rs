@@ -85,3 +85,47 @@ fn a_clock_that_is_right_is_not_shaded() {
     apply(&mut document, "clock", "100ms").expect("it may be wrong");
     assert!(is_active(&document));
 }
+
+/// The label and the time range of each fault in a service with these fields.
+fn spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
+    app["kind"] = json!("service");
+    let document = labs::document(json!({
+        "v": 1,
+        "duration": "30s",
+        "nodes": { "users": { "kind": "client" }, "app": app },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
+        "faults": faults,
+    }));
+    let spans = labs::run(&document, 1).summary.faults.into_iter();
+    spans.map(|own| (own.label, own.from, own.to)).collect()
+}
+
+#[test]
+fn a_set_ends_when_another_replaces_its_value() {
+    let set = |at, rate| json!({ "fault": "set", "at": at, "path": "workload.users.rate", "value": rate });
+    let faults = json!([
+        set("2s", "20/s"),
+        set("4s", "30/s"),
+        set("6s", "10.0/s"),
+        set("8s", "20/s")
+    ]);
+    let spans = spans(json!({}), &faults).into_iter();
+    let ranges: Vec<_> = spans.map(|(_, from, to)| (from, to)).collect();
+    assert_eq!(ranges, [(2.0, 4.0), (4.0, 6.0), (6.0, 6.0), (8.0, 30.0)]);
+}
+
+#[test]
+fn a_rollout_has_the_name_of_its_strategy_and_ends_when_it_is_complete() {
+    let faults = json!([{ "fault": "rollout", "at": "2s", "target": "app", "boot": "1s" }]);
+    for (strategy, name) in [
+        ("rolling", "rolling update"),
+        ("recreate", "recreate deployment"),
+        ("blue-green", "blue-green deployment"),
+        ("canary", "canary release"),
+    ] {
+        let app = json!({ "replicas": 2, "rollout": { "strategy": strategy } });
+        let (label, _, to) = spans(app, &faults).remove(0);
+        assert_eq!(label, format!("{name} of app"));
+        assert!((3.0..20.0).contains(&to), "{strategy}: {to}");
+    }
+}

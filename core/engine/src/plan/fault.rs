@@ -19,6 +19,9 @@ pub struct PlannedFault {
     pub from: Instant,
     /// End time; [`Instant::NEVER`] if it lasts.
     pub to: Instant,
+    /// For a `set`: the time at which a later `set` replaces its value, or `from` if it only restores the initial value. Otherwise
+    /// [`Instant::NEVER`].
+    pub replaced: Instant,
     /// Its effect; `None` for a `set`, which changes settings instead.
     pub effect: Option<Effect>,
     /// Processes that it hits.

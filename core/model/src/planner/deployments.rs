@@ -2,11 +2,11 @@
 
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release};
-use netsplit_machines::traffic::{RolloutSettings, Strategy};
+use netsplit_machines::traffic::RolloutSettings;
 
 use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, Site};
-use crate::node_kinds::service::params::{Autoscale, RolloutPolicy, Service};
+use crate::node_kinds::service::params::{Autoscale, RolloutPolicy, RolloutStrategy, Service};
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
@@ -16,6 +16,17 @@ fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
     match &scenario.nodes.get(name)?.kind {
         Kind::Service(service) => Some(service),
         _ => None,
+    }
+}
+
+/// The name of the strategy by which a `rollout` fault replaces its target.
+pub(super) fn strategy_name(scenario: &Scenario, target: &str) -> &'static str {
+    let policy = service(scenario, target).and_then(|own| own.rollout.as_ref());
+    match policy.map(|own| own.strategy) {
+        None | Some(RolloutStrategy::Rolling) => "rolling update",
+        Some(RolloutStrategy::Recreate) => "recreate deployment",
+        Some(RolloutStrategy::BlueGreen) => "blue-green deployment",
+        Some(RolloutStrategy::Canary) => "canary release",
     }
 }
 
@@ -139,8 +150,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
 
 /// Without a strategy of its own, a service gets a rolling update without surge that keeps `serve` replicas available.
 fn release(fault: u32, rollout: &Rollout, service: &Service) -> Release {
-    let mut in_place = RolloutSettings::new(Strategy::Rolling);
-    (in_place.max_surge, in_place.min_available) = (Some(0), Some(rollout.serve));
+    let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();
     let settings = settings.map_or(in_place, RolloutPolicy::settings);
     let mut release = Release::new(fault, settings, rollout.boot);

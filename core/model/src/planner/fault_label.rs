@@ -4,10 +4,11 @@ use netsplit_base::params::Field;
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
-use crate::scenario::{Fault, FaultKind, Scope};
+use super::deployments::strategy_name;
+use crate::scenario::{Fault, FaultKind, Scenario, Scope};
 
 /// A fault in a few words.
-pub(super) fn label(fault: &Fault, shape: &Shape) -> String {
+pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String {
     let spoken = |target: &str| spoken(target, shape);
     let all = |targets: &[String]| {
         let spoken = targets.iter().map(|target| spoken(target));
@@ -19,7 +20,10 @@ pub(super) fn label(fault: &Fault, shape: &Shape) -> String {
             Scope::Host => format!("host of {} down", spoken(&fault.target)),
         },
         FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
-        FaultKind::Rollout(fault) => format!("rolling update of {}", spoken(&fault.target)),
+        FaultKind::Rollout(fault) => {
+            let strategy = strategy_name(scenario, &fault.target);
+            format!("{strategy} of {}", spoken(&fault.target))
+        }
         FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
         FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
         FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),

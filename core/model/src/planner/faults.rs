@@ -14,7 +14,7 @@ use netsplit_engine::plan::{
 
 use super::fault_label::label;
 use super::target::{self, Found};
-use super::{chaos, deployments};
+use super::{chaos, deployments, set_ranges};
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
 
@@ -72,13 +72,11 @@ pub(super) fn resolve(
             notices: &mut resolved.notices,
             leaders: Vec::new(),
         };
-        let hit = finder.resolve(&fault.kind);
+        let (hit, label) = (finder.resolve(&fault.kind), label(fault, scenario, shape));
         if !fault.is_enabled() {
             resolved.notices.truncate(known_notices);
             check_disabled(scenario, fault, &path, &mut issues);
-            resolved
-                .faults
-                .push(disabled(*index, path, label(fault, shape)));
+            resolved.faults.push(disabled(*index, path, label));
             continue;
         }
         hits += hit.most(shape);
@@ -95,9 +93,10 @@ pub(super) fn resolve(
         resolved.faults.push(PlannedFault {
             origin: *index as u32,
             path,
-            label: label(fault, shape),
+            label,
             from,
             to,
+            replaced: Instant::NEVER,
             effect: hit.effect,
             processes: hit.processes,
             links: hit.links,
@@ -105,6 +104,7 @@ pub(super) fn resolve(
             turns: turns(&fault.kind, &resolved.faults),
         });
     }
+    set_ranges::end_replaced(scenario, &mut resolved.faults);
     add_sets(
         scenario,
         shape,
@@ -148,6 +148,7 @@ fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
         label,
         from: Instant::NEVER,
         to: Instant::NEVER,
+        replaced: Instant::NEVER,
         effect: None,
         processes: Vec::new(),
         links: Vec::new(),

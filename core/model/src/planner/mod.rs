@@ -21,6 +21,7 @@ mod links;
 mod message_times;
 mod nodes;
 mod policies;
+mod set_ranges;
 mod settings;
 pub(crate) mod story;
 mod target;

@@ -1,10 +1,14 @@
 //! Judges recordings: metrics, charts, verdicts, objectives.
 
+use std::collections::BTreeMap;
+
 use netsplit_base::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
+use netsplit_base::time::Instant;
 use netsplit_engine::ENGINE;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Budget, ClientRequest, Recording};
+use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use crate::evaluation::{self, requests::Latencies};
 
@@ -73,7 +77,32 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     sampled.into_iter().chain(before).chain(later).collect()
 }
 
+/// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.
+fn rollout_ends(plan: &Plan, recording: &Recording) -> BTreeMap<u32, Instant> {
+    let (mut running, mut ends) = (BTreeMap::new(), BTreeMap::new());
+    if plan.deployments.iter().all(|own| own.releases.is_empty()) {
+        return ends;
+    }
+    for seen in &recording.observations {
+        let ended = match seen.what {
+            Observed::Deployment(DeploymentChange::Released { version }) => {
+                let node = plan.shape.processes[seen.process as usize].node;
+                let deployment = plan.deployments.iter().find(|own| own.node == node);
+                let release = deployment.map(|own| &own.releases[version as usize - 1]);
+                release.and_then(|own| running.insert(seen.process, own.fault))
+            }
+            Observed::Deployment(DeploymentChange::Completed { .. }) => {
+                running.remove(&seen.process)
+            }
+            _ => None,
+        };
+        ends.extend(ended.map(|fault| (fault, seen.at)));
+    }
+    ends
+}
+
 fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
+    let rollouts = rollout_ends(plan, recording);
     let end = plan.duration.as_secs();
     let span = |(index, fault): (usize, &netsplit_engine::plan::PlannedFault)| {
         let mut resolved_targets = recording.resolved_targets.iter();
@@ -81,6 +110,10 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
             resolved_targets.find(|resolved_targets| resolved_targets.fault as usize == index);
         let is_active = recording.does_something(plan, index as u32);
         let from = fault.from.as_secs().min(end);
+        let rolled_out = rollouts
+            .get(&(index as u32))
+            .copied()
+            .unwrap_or(Instant::NEVER);
         FaultSpan {
             origin: fault.origin,
             label: resolved_targets.map_or_else(
@@ -90,7 +123,12 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
             from,
             // A fault that changes nothing is active for no time at all.
             to: if is_active {
-                fault.to.as_secs().min(end)
+                fault
+                    .to
+                    .min(fault.replaced)
+                    .min(rolled_out)
+                    .as_secs()
+                    .min(end)
             } else {
                 from
             },

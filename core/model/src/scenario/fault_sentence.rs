@@ -49,7 +49,7 @@ impl FaultKind {
                 (_, Scope::Host) => format!("the host of {} is down and unreachable", crash.target),
             },
             Self::Restart(restart) => format!("{} restarts", restart.target),
-            Self::Rollout(rollout) => format!("a rolling update of {} starts", rollout.target),
+            Self::Rollout(rollout) => format!("a rollout of {} starts", rollout.target),
             Self::Flush(flush) => format!("the cache {} is flushed", flush.target),
             Self::Outages(outages) => format!("{} fails and recovers at random", outages.target),
             Self::Chaos(chaos) => format!("random faults hit {}", chaos.targets.join(", ")),

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use netsplit_base::luck::{self};
 use netsplit_base::sort;
 use netsplit_base::time::Span;
+use netsplit_machines::traffic::RolloutSettings;
 
 use crate::kernel::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
 use crate::plan::{Outages, Plan, Release, ResolvedTarget, Rollout};
@@ -247,7 +248,8 @@ impl Faults {
         };
         // A process that does not serve can be replaced at any time.
         let serves = self.conditions.processes[next as usize].is_running() && !is_starting(next);
-        if serves && rollout.serving <= rollout.settings.serve {
+        let limits = RolloutSettings::in_place(rollout.settings.serve);
+        if serves && limits.spare(rollout.target.len() as u32, rollout.serving) == 0 {
             return None;
         }
         rollout.old.pop_front();

@@ -59,6 +59,15 @@ impl RolloutSettings {
         }
     }
 
+    /// A rolling update without surge that keeps at least this many replicas available.
+    pub fn in_place(min_available: u32) -> Self {
+        Self {
+            max_surge: Some(0),
+            min_available: Some(min_available),
+            ..Self::new(Strategy::Rolling)
+        }
+    }
+
     /// The number of replicas that may exist beyond `desired` during a rollout.
     pub fn surge(&self, desired: u32) -> u32 {
         match self.strategy {
@@ -70,13 +79,15 @@ impl RolloutSettings {
         }
     }
 
-    /// The number of replicas that a rolling update keeps available.
-    fn floor(&self, desired: u32) -> u32 {
+    /// The number of `available` replicas that a rolling update may stop now.
+    pub fn spare(&self, desired: u32, available: u32) -> u32 {
         let unavailable = self.max_unavailable.unwrap_or(desired / 4);
         // Without surge, at least one replica must make room.
         let unavailable = unavailable.max(u32::from(self.surge(desired) == 0));
-        self.min_available
-            .unwrap_or(desired.saturating_sub(unavailable))
+        let floor = self
+            .min_available
+            .unwrap_or(desired.saturating_sub(unavailable));
+        available.saturating_sub(floor)
     }
 }
 
@@ -313,8 +324,7 @@ impl Progress {
             Strategy::BlueGreen => (missing, i64::from(desired) - old),
             Strategy::Rolling | Strategy::Canary(_) => {
                 let added = missing.min(room);
-                let floor = i64::from(self.settings.floor(desired));
-                let spare = (old + i64::from(census.new_ready) - floor).max(0);
+                let spare = i64::from(self.settings.spare(desired, census.old + census.new_ready));
                 let wanted = i64::from(desired - goal) - old;
                 (added, wanted.clamp(-spare, room - added.max(0)))
             }
