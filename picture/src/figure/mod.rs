@@ -4,6 +4,7 @@ mod canvas;
 mod consensus;
 mod labels;
 mod log;
+mod log_grid;
 mod queue;
 mod replicas;
 mod ring;

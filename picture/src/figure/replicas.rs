@@ -1,10 +1,11 @@
 //! Draws the replicas figure: replicas as columns above their quorums or conflicts, or as rows beside their logs.
 
-use netsplit_core::figures::replicas::{Lane, Log, Replica, Replicas};
+use netsplit_core::figures::replicas::{Lane, Replica, Replicas};
 use netsplit_core::panel::Tone;
 
 use super::Canvas;
 use super::canvas::{Color, Paint, Text};
+use super::log_grid::LogGrid;
 use crate::geometry::{Point, Rect};
 use crate::number::print;
 
@@ -297,25 +298,14 @@ fn rows(canvas: &mut Canvas, area: Rect, state: &Replicas) {
         ]
         .map(|(x, y)| Point::new(x, y))
     });
-    let head = state
-        .logs
-        .iter()
-        .map(|log| log.matched + log.missing)
-        .max()
-        .unwrap_or(0);
+    let strip_x = left + width + 8.0;
+    let grid = LogGrid::new(&state.logs, strip_x, area.right() - strip_x);
     for (index, (replica, log)) in (0..).zip(state.replicas.iter().zip(&state.logs)) {
         let height = (pitch * 0.86).min(60.0);
         let rect = Rect::new(left, y(index) - height / 2.0, width, height);
         row_card(canvas, rect, replica, index);
         let at = rect.center();
-        let height = height.min(32.0);
-        let strip = Rect::new(
-            rect.right() + 8.0,
-            at.y - height / 2.0,
-            area.right() - rect.right() - 8.0,
-            height,
-        );
-        entries(canvas, strip, log, head);
+        grid.draw(canvas, at.y, height.min(32.0), log);
         if state.partitions.contains(&(index, index + 1)) {
             let ends = [left, area.right()].map(|x| Point::new(x, at.y + pitch / 2.0));
             canvas.line(Paint::Dashed(Color::Bad), ends[0], ends[1]);
@@ -367,43 +357,5 @@ fn row_card(canvas: &mut Canvas, rect: Rect, replica: &Replica, index: u32) {
             &format!("{name}: {role}"),
         );
         canvas.text(colored, at.shifted(0.0, 7.0), width - 4.0, &replica.state);
-    }
-}
-
-/// The end of a log, aligned so that the leader's last entry is at the right edge. A long gap is shortened.
-fn entries(canvas: &mut Canvas, strip: Rect, log: &Log, head: u32) {
-    let is_wide = strip.width > 300.0;
-    let slots = (strip.width / if is_wide { 36.0 } else { 13.0 }) as u32;
-    let step = strip.width / f64::from(slots);
-    let slot = |place: u32, count: u32| {
-        Rect::new(
-            strip.x + f64::from(place) * step,
-            strip.y,
-            f64::from(count) * step - 2.0,
-            strip.height,
-        )
-    };
-    let gap = head.saturating_sub(log.length).min(slots / 2);
-    let end = head
-        .max(log.length)
-        .min(slots)
-        .saturating_sub(gap)
-        .min(log.length);
-    for place in 0..end {
-        let index = log.length - (end - 1 - place);
-        let (color, text) = match (index > log.matched, is_wide) {
-            (true, _) => (Color::Bad, "×".to_owned()),
-            (false, true) => (Color::Accent, (index % 10_000).to_string()),
-            (false, false) => (Color::Accent, String::new()),
-        };
-        canvas.cell(color, slot(place, 1), Text::SMALL, &text);
-    }
-    if gap > 0 {
-        let rect = slot(end, gap);
-        canvas.rect(Paint::Dashed(Color::Busy), rect, 4.0);
-        let label = format!("{} missing", log.missing);
-        if Text::SMALL.width(&label) < rect.width {
-            canvas.text(Text::SMALL.centered(), rect.center(), rect.width, &label);
-        }
     }
 }
