@@ -3,11 +3,17 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use netsplit_base::luck::{DrawKey, Purpose};
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::luck::{DrawKey, Purpose, Sampler};
+use netsplit_base::time::Instant;
 
 use crate::driver::{Runtime, TimerKey, Way};
+use crate::packet::Packet;
 use crate::vocabulary::{MessageKind, Outcome};
+
+/// The key of the random draws for one attempt of a command.
+fn draw_key(packet: &Packet) -> DrawKey {
+    DrawKey::leg(packet.fortune, packet.attempt, 0)
+}
 
 /// The orchestrator or coordinator process that sent a command.
 #[derive(Clone, Copy, Debug)]
@@ -19,6 +25,12 @@ pub struct Sender {
 }
 
 impl Sender {
+    /// The sender of a command that has arrived; `None` if an injected error drops the command, which the sender will repeat.
+    pub fn of(process: u32, packet: &Packet, run: &dyn Runtime) -> Option<Self> {
+        let route = run.route_of(packet);
+        (!run.errs(draw_key(packet))).then_some(Self { route, process })
+    }
+
     /// The address by which a state machine knows it.
     pub fn address(self) -> u32 {
         self.process << u16::BITS | u32::from(self.route)
@@ -109,7 +121,8 @@ impl<C> Default for InService<C> {
 
 impl<C> InService<C> {
     /// Starts the work on a command. Timer 0 expires when it is done, with the command's number as its setting.
-    pub fn start(&mut self, command: C, work: Span, run: &mut dyn Runtime) {
+    pub fn start(&mut self, command: C, packet: &Packet, work: &Sampler, run: &mut dyn Runtime) {
+        let work = run.work(draw_key(packet), work);
         self.count += 1;
         let setting = self.count;
         self.commands.insert(setting, (run.now(), command));

@@ -1,6 +1,5 @@
 //! The process of a participant: orders in, work, disk, reports out.
 
-use netsplit_base::luck::DrawKey;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::saga::{
@@ -9,7 +8,7 @@ use netsplit_machines::transactions::saga::{
 
 use super::commands::{InService, Sender, accepts};
 use super::settings::ParticipantSettings;
-use super::waiting::{Waiting, part};
+use super::waiting::{Waiting, next_output, part};
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
@@ -90,11 +89,7 @@ fn perform(output: &ParticipantOutput, run: &mut dyn Runtime) {
 impl Driver for ParticipantDriver {
     /// Its accounts are as they were opened, and then as the log says.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        let balance = i64::from(self.settings.balance);
-        let opened: Vec<_> = (0..self.settings.accounts)
-            .map(|account| (account, balance))
-            .collect();
-        self.machine = Participant::recover(&opened, self.disk.durable());
+        self.machine = Participant::recover(&self.settings.opened(), self.disk.durable());
         self.total = self.machine.total();
         self.report(run);
     }
@@ -106,18 +101,12 @@ impl Driver for ParticipantDriver {
 
     /// An order: it works on it.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        let Some(order) = run.letters().open::<Order<Command>>(letter) else {
-            return;
-        };
-        let key = DrawKey::leg(packet.fortune, packet.attempt, 0);
-        // An order that meets an error is not carried out, and the orchestrator will repeat it.
-        if run.errs(key) {
-            return;
+        if let Some(order) = run.letters().open::<Order<Command>>(letter)
+            && let Some(from) = Sender::of(process, packet, run)
+        {
+            self.working
+                .start((from, order), packet, &self.settings.work, run);
         }
-        let work = run.work(key, &self.settings.work);
-        let route = run.route_of(packet);
-        self.working
-            .start((Sender { route, process }, order), work, run);
     }
 
     /// The work on an order is done: the machine acts on it. One that was lost in a crash is not there any more.
@@ -130,11 +119,8 @@ impl Driver for ParticipantDriver {
     /// The effects that waited for the disk take place.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
-        while let Some(ready) = self.disk.next_ready() {
-            match ready {
-                Waiting::Fact(fact) => run.observe(fact),
-                Waiting::Output(output) => perform(&output, run),
-            }
+        while let Some(output) = next_output(&mut self.disk, run) {
+            perform(&output, run);
         }
         begin_sync(&mut self.disk, run);
     }

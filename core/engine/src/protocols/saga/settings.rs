@@ -137,6 +137,17 @@ impl MachineSettings for OrchestratorSettings {
     }
 }
 
+impl ParticipantSettings {
+    /// Each account with its opening balance.
+    #[doc(hidden)]
+    pub fn opened(&self) -> Vec<(u32, i64)> {
+        let accounts = 0..self.accounts;
+        accounts
+            .map(|account| (account, self.balance.into()))
+            .collect()
+    }
+}
+
 impl MachineSettings for ParticipantSettings {
     fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
         Box::new(ParticipantDriver::new(self.clone()))

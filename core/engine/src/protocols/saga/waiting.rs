@@ -2,6 +2,7 @@
 
 use netsplit_base::machine::Output;
 
+use crate::driver::Runtime;
 use crate::kernel::Disk;
 use crate::vocabulary::Observed;
 
@@ -15,6 +16,16 @@ pub enum Waiting<O> {
 
 /// A disk, and what waits for it.
 type DiskOf<M, P, T, R, V> = Disk<P, Waiting<Output<M, P, T, R, V>>>;
+
+/// The next output whose records are durable. The facts before it are observed.
+pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) -> Option<O> {
+    loop {
+        match disk.next_ready()? {
+            Waiting::Fact(fact) => run.observe(fact),
+            Waiting::Output(output) => return Some(output),
+        }
+    }
+}
 
 /// Puts what a machine persists on its disk, and keeps there what must wait for it. Returns the rest, to be
 /// done at once. `fact` says what is to be observed once a record is durable.

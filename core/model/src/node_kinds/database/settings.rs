@@ -1,7 +1,6 @@
 //! The live values of a database.
 
 use std::any::Any;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use netsplit_base::luck::Sampler;
@@ -13,12 +12,12 @@ use netsplit_engine::payload::Payload;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::RequestKind;
 use netsplit_machines::transactions::database::{Expression, Formula, Isolation, Statement};
-use netsplit_machines::transactions::two_phase::Patience;
 
 use super::driver::DatabaseDriver;
 use super::params::{self, Database};
 use crate::node_kinds::contract::Resolver;
-use crate::scenario::{Kind, Replication};
+use crate::node_kinds::two_phase::branch::Coordinators;
+use crate::scenario::Replication;
 use crate::stores;
 use crate::stores::{Durability, Idempotency};
 
@@ -51,7 +50,7 @@ pub(super) struct Settings {
     /// True if observers compare its rows with published events.
     pub(super) observes_rows: bool,
     /// The orchestrators that call it, by route.
-    pub(super) coordinators: BTreeMap<u16, CoordinatorSettings>,
+    pub(super) coordinators: Coordinators,
 }
 
 /// When a log record is acknowledged.
@@ -80,13 +79,6 @@ pub(super) struct OutboxSettings {
     pub(super) checkpoint: Option<u32>,
 }
 
-/// A coordinator of two-phase commits. The database asks it for decisions with the coordinator's own timeouts.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct CoordinatorSettings {
-    pub(super) processes: u32,
-    pub(super) timeouts: Patience,
-}
-
 /// The nodes whose rows observers compare with published events.
 pub(in crate::node_kinds) fn nodes_with_rows(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     let nodes = plan.nodes_with::<Settings>();
@@ -113,26 +105,6 @@ fn storage(node: &Database, store: Option<Arc<dyn MachineSettings>>) -> Storage 
         (None, Replication::Single(own)) if own.durability == Durability::Memory => Storage::Memory,
         (None, _) => Storage::Disk,
     }
-}
-
-fn coordinators(resolver: &Resolver<'_>) -> BTreeMap<u16, CoordinatorSettings> {
-    let shape = resolver.shape;
-    let nodes = resolver.scenario.nodes.iter();
-    let found = nodes.filter_map(|(name, node)| {
-        let (Kind::Orchestrator(own), Some(caller)) = (&node.kind, shape.node(name)) else {
-            return None;
-        };
-        let settings = CoordinatorSettings {
-            processes: shape.replicas(caller),
-            timeouts: Patience {
-                timeout: own.timeout,
-                longest: own.longest,
-                attempts: own.attempts,
-            },
-        };
-        Some((shape.route(caller, resolver.name)?, settings))
-    });
-    found.collect()
 }
 
 /// A statement, and the time that it takes.
@@ -185,7 +157,7 @@ impl Settings {
                 checkpoint: outbox.capture.as_ref().map(|own| own.checkpoint),
             }),
             observes_rows,
-            coordinators: coordinators(resolver),
+            coordinators: Coordinators::new(resolver),
             isolation: match node.isolation {
                 params::Isolation::ReadCommitted => Isolation::ReadCommitted,
                 params::Isolation::Snapshot => Isolation::Snapshot,

@@ -45,7 +45,7 @@ pub(in crate::node_kinds) fn order_plan(
     })
 }
 
-pub(super) fn participant(node: &Participant) -> ParticipantSettings {
+pub(in crate::node_kinds) fn participant(node: &Participant) -> ParticipantSettings {
     ParticipantSettings {
         accounts: node.accounts,
         balance: node.balance,

@@ -16,7 +16,7 @@
 //! These are the nodes of [`crate::node_kinds::saga`] with another protocol. Steps, accounts and ids are the same, so a lab can switch
 //! the protocol and change nothing else.
 
-mod answer;
+pub(super) mod branch;
 mod coordinator;
 mod observer;
 mod participant;
@@ -25,7 +25,6 @@ mod stored;
 #[cfg(test)]
 mod tests;
 
-pub(super) use answer::send_answer;
 pub(super) use observer::TRANSACTIONS;
 pub(crate) use settings::CoordinatorSettings;
 pub(super) use settings::ParticipantSettings;

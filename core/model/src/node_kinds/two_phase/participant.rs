@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::luck::DrawKey;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey};
@@ -12,17 +11,17 @@ use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::protocols::saga::alarms::Alarms;
 use netsplit_engine::protocols::saga::commands::{InService, Sender, accepts};
-use netsplit_engine::protocols::saga::waiting::{Waiting, part};
+use netsplit_engine::protocols::saga::waiting::{Waiting, next_output, part};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, ReportName, Verb, written_by};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{
-    Answer, BranchRecord, Decision, Key, Order, Participant, ParticipantInput, ParticipantMessage,
+    BranchRecord, Decision, Key, Order, Participant, ParticipantInput, ParticipantMessage,
     ParticipantOutput, PeerMessage, PeerWord,
 };
 
-use super::answer::send_answer;
+use super::branch::reached;
 use super::settings::ParticipantSettings;
-use super::stored::{AGAIN, Completed, StoredLog, fact};
+use super::stored::{AGAIN, Completed, StoredLog};
 
 /// The timers of parts in doubt. Timer 0 ends a piece of work.
 const DOUBT: u32 = 1;
@@ -59,10 +58,7 @@ impl ParticipantDriver {
 
     /// Its accounts are as they were opened, and then as the log says; what it has promised is locked again.
     fn replay(&mut self, run: &mut dyn Runtime) {
-        let balance = i64::from(self.settings.balance);
-        let opened: Vec<_> = (0..self.settings.accounts)
-            .map(|account| (account, balance))
-            .collect();
+        let opened = self.settings.base.opened();
         let mut doing = Vec::new();
         let log = self.disk.durable();
         let returned = self.stored.as_mut().map(|own| own.returned(log, run));
@@ -111,7 +107,7 @@ impl ParticipantDriver {
 
     fn take(&mut self, from: Sender, order: Order<Command>, able: bool, run: &mut dyn Runtime) {
         let key = order.key();
-        let willing = able && accepts(key.transaction, key.part, self.settings.refuse, run);
+        let willing = able && accepts(key.transaction, key.part, self.settings.base.refuse, run);
         let from = from.address();
         let input = ParticipantInput::Received {
             from,
@@ -139,7 +135,8 @@ impl ParticipantDriver {
     }
 
     fn perform(&mut self, doing: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
-        for output in part(&mut self.disk, doing, |record| Some(fact(record))) {
+        let fact = |record: &BranchRecord| Some(reached(record.branch.key, record.turn));
+        for output in part(&mut self.disk, doing, fact) {
             self.perform_one(&output, run);
         }
         self.sync(run);
@@ -152,7 +149,11 @@ impl ParticipantDriver {
     fn perform_one(&mut self, output: &ParticipantOutput, run: &mut dyn Runtime) {
         match *output {
             Output::Send { to, message } => match message {
-                ParticipantMessage::Answer(answer) => self.answer(Sender::at(to), answer, run),
+                ParticipantMessage::Answer(answer) => {
+                    self.settings
+                        .coordinators
+                        .answer(Sender::at(to), answer, run);
+                }
                 ParticipantMessage::Peer(message) => self.tell_peer(message, run),
             },
             Output::SetTimer { timer, min, max } => {
@@ -162,12 +163,6 @@ impl ParticipantDriver {
             Output::CancelTimer(key) => self.doubts.cancel(key),
             Output::Persist(_) | Output::Reply { .. } => {}
         }
-    }
-
-    fn answer(&self, to: Sender, message: Answer, run: &mut dyn Runtime) {
-        let mut callers = self.settings.callers.iter();
-        let caller = callers.find(|(route, _)| *route == to.route);
-        send_answer(to, caller.map(|(_, replicas)| *replicas), message, run);
     }
 
     fn tell_peer(&mut self, message: PeerMessage, run: &mut dyn Runtime) {
@@ -216,22 +211,16 @@ impl Driver for ParticipantDriver {
         let Some(order) = run.letters().open::<Order<Command>>(letter) else {
             return;
         };
-        let from = Sender {
-            route: run.route_of(packet),
-            process,
-        };
-        let key = DrawKey::leg(packet.fortune, packet.attempt, 0);
-        // An order that meets an error is not carried out, and the coordinator will repeat it.
-        if run.errs(key) {
+        let Some(from) = Sender::of(process, packet, run) else {
             return;
-        }
+        };
         match order {
             Order::Commit(_) | Order::Abort(_) | Order::PreCommit(_) | Order::Inquire(_) => {
                 self.take(from, order, true, run);
             }
             Order::Prepare { .. } => {
-                let work = run.work(key, &self.settings.work);
-                self.working.start((from, order), work, run);
+                let work = &self.settings.base.work;
+                self.working.start((from, order), packet, work, run);
             }
         }
     }
@@ -265,11 +254,8 @@ impl Driver for ParticipantDriver {
     /// The effects that waited for the disk take place.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
-        while let Some(ready) = self.disk.next_ready() {
-            match ready {
-                Waiting::Fact(fact) => run.observe(fact),
-                Waiting::Output(output) => self.perform_one(&output, run),
-            }
+        while let Some(output) = next_output(&mut self.disk, run) {
+            self.perform_one(&output, run);
         }
         self.sync(run);
         self.hear_itself(run);

@@ -4,19 +4,20 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use netsplit_base::luck::{Sampler, mixed};
+use netsplit_base::luck::mixed;
 use netsplit_engine::driver::{Driver, MachineSettings, Way};
 use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{Patience, Phases};
 
+use super::branch::Coordinators;
 use super::coordinator::CoordinatorDriver;
 use super::participant::ParticipantDriver;
 use crate::node_kinds::contract::Resolver;
-use crate::node_kinds::saga::OrderPlan;
 use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
-use crate::node_kinds::saga::settings::order_plan;
+use crate::node_kinds::saga::settings::{order_plan, participant};
+use crate::node_kinds::saga::{self, OrderPlan};
 
 /// The live values of a coordinator.
 #[derive(Clone, Debug)]
@@ -42,26 +43,19 @@ pub(crate) struct CoordinatorSettings {
 #[derive(Clone, Debug)]
 pub(in crate::node_kinds) struct ParticipantSettings {
     pub(super) patience: Patience,
-    /// Number of accounts.
-    pub(super) accounts: u32,
-    /// Balance of each at the start.
-    pub(super) balance: u32,
-    /// Share of the transactions that it refuses.
-    pub(super) refuse: f64,
-    /// Work before a promise.
-    pub(super) work: Sampler,
+    /// Accounts, refusals and service time, as in a saga.
+    pub(super) base: saga::ParticipantSettings,
     /// The route to the service that it calls before a promise.
     pub(super) service: Option<u16>,
     /// The route to the store that has its log.
     pub(super) store: Option<u16>,
-    /// Number of processes at the other end of each route that leads here.
-    pub(super) callers: Vec<(u16, u32)>,
+    pub(super) coordinators: Coordinators,
     /// For each coordinator whose transactions participants may settle among themselves, by its node: the way to who has each part. `None` is
     /// the participant itself.
     pub(super) peers: BTreeMap<u16, Vec<Option<Way>>>,
 }
 
-fn patience(node: &Orchestrator) -> Patience {
+pub(super) fn patience(node: &Orchestrator) -> Patience {
     Patience {
         timeout: node.timeout,
         longest: node.longest,
@@ -155,21 +149,14 @@ impl ParticipantSettings {
             let ways = participants.map(|other| way(shape, resolver.node, other));
             Some((shape.node(name)?, ways.collect()))
         });
-        let routes = (0..).zip(&shape.routes);
-        let routes = routes.filter(|(_, route)| route.to == resolver.node);
         let route = |name: &str| shape.route(resolver.node, name);
         Self {
             service: node.call.as_deref().and_then(route),
             store: node.store.as_deref().and_then(route),
-            callers: routes
-                .map(|(index, route)| (index, shape.replicas(route.from)))
-                .collect(),
+            coordinators: Coordinators::new(resolver),
             peers: peers.collect(),
             patience: patience(coordinator),
-            accounts: node.accounts,
-            balance: node.balance,
-            refuse: node.refuse.0,
-            work: node.work.sampler(),
+            base: participant(node),
         }
     }
 }

@@ -16,8 +16,10 @@ use netsplit_base::time::Span;
 use netsplit_engine::driver::{Errand, Runtime, TimerKey};
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::payload::Payload;
-use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, Verb, written_by};
-use netsplit_machines::transactions::two_phase::{BranchRecord, Key};
+use netsplit_engine::vocabulary::{Outcome, Verb, written_by};
+use netsplit_machines::transactions::two_phase::BranchRecord;
+
+use super::branch::{lost, reached};
 
 /// The timer after which a call that has failed is made again.
 pub(super) const AGAIN: u32 = 2;
@@ -151,13 +153,13 @@ impl StoredLog {
                 if !segment.is_lost {
                     kept.push(*record);
                 } else if damaged.insert(record.branch.key) {
-                    run.observe(loss(record.branch.key));
+                    run.observe(lost(record.branch.key));
                 }
             }
         }
         self.segments.retain(|segment| !segment.is_lost);
         for record in kept.iter().filter(|one| damaged.contains(&one.branch.key)) {
-            run.observe(fact(record));
+            run.observe(reached(record.branch.key, record.turn));
         }
         kept
     }
@@ -165,28 +167,5 @@ impl StoredLog {
     /// The process is gone, and its calls with it.
     pub(super) fn crash(&mut self) {
         self.calls.clear();
-    }
-}
-
-fn loss(key: Key) -> Observed {
-    Observed::Commitment {
-        transaction: key.transaction,
-        change: CommitmentChange::Lost {
-            life: key.life as u16,
-            part: key.part as u16,
-        },
-    }
-}
-
-/// The fact that a record makes known once it is durable.
-pub(super) fn fact(record: &BranchRecord) -> Observed {
-    let key = record.branch.key;
-    Observed::Commitment {
-        transaction: key.transaction,
-        change: CommitmentChange::Part {
-            life: key.life as u16,
-            part: key.part as u16,
-            turn: record.turn,
-        },
     }
 }

@@ -82,7 +82,9 @@ impl DatabaseDriver {
         match completion {
             Completion::Observe(observed) => run.observe(observed),
             Completion::Reply(query, outcome, value) => self.reply(query, outcome, value, run),
-            Completion::Answer(coordinator, answer) => self.answer(coordinator, answer, run),
+            Completion::Answer(coordinator, answer) => {
+                self.settings.coordinators.answer(coordinator, answer, run);
+            }
             Completion::Stored(lsn, request) => self.stored(lsn, request, run),
         }
     }

@@ -107,7 +107,7 @@ impl DatabaseDriver {
             idempotency: settings.idempotency.clone().map(Keys::new),
             relay: Relay::default(),
             since_checkpoint: 0,
-            branches: Branches::default(),
+            branches: Branches::new(),
             begun: 0,
             writes: 0,
             settings,
@@ -284,7 +284,7 @@ impl Driver for DatabaseDriver {
             (None, timers::STATEMENT) => self.execute(key.setting, run),
             (None, timers::DEADLOCK) => self.check_deadlock(key.setting, run),
             (None, timers::PLAIN) => self.plain_worked(key.setting, run),
-            (None, timers::INQUIRY) => self.inquire(key.setting, run),
+            (None, timers::INQUIRY) => self.inquiry_due(key, run),
             (None, _) => self.poll_outbox(key, run),
         }
         self.settle(run);

@@ -13,13 +13,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use netsplit_base::luck::DrawKey;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Runtime, TimerKey};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
+use netsplit_engine::protocols::saga::alarms::Alarms;
 use netsplit_engine::protocols::saga::commands::Sender;
-use netsplit_engine::vocabulary::{CommitmentChange, Observed, Verb};
+use netsplit_engine::vocabulary::Verb;
 use netsplit_machines::transactions::database::{Abort, Commit};
 use netsplit_machines::transactions::two_phase::{Answer, Key, Order, Turn};
 
@@ -27,16 +27,15 @@ use super::commit::Completion;
 use super::transactions::{Owner, observations};
 use super::wal::{Committed, Lsn, Prepared, Record};
 use super::{DatabaseDriver, timers};
-use crate::node_kinds::two_phase::send_answer;
+use crate::node_kinds::two_phase::branch::reached;
 
 /// The primary's parts of distributed transactions.
-#[derive(Default)]
 pub(super) struct Branches {
     /// Those that execute their statements.
     executing: BTreeMap<Key, Executing>,
     in_doubt: BTreeMap<Key, InDoubt>,
-    /// The branches in doubt by transaction number, which identifies their timers.
-    timers: BTreeMap<u32, Key>,
+    /// The inquiry timers of the branches in doubt.
+    timers: Alarms<Key>,
     committed: BTreeSet<Key>,
 }
 
@@ -57,6 +56,15 @@ struct InDoubt {
 }
 
 impl Branches {
+    pub(super) fn new() -> Self {
+        Self {
+            executing: BTreeMap::new(),
+            in_doubt: BTreeMap::new(),
+            timers: Alarms::new(timers::INQUIRY),
+            committed: BTreeSet::new(),
+        }
+    }
+
     pub(super) fn arrivals(&self) -> Vec<Instant> {
         self.executing.values().map(|own| own.arrived).collect()
     }
@@ -67,15 +75,17 @@ impl Branches {
 
     /// The process has crashed or was demoted.
     pub(super) fn clear(&mut self, run: &mut dyn Runtime) {
-        for executing in std::mem::take(self).executing.into_values() {
+        for executing in std::mem::take(&mut self.executing).into_values() {
             executing.end(run);
         }
+        self.in_doubt.clear();
+        self.timers.clear();
+        self.committed.clear();
     }
 
     fn decide(&mut self, branch: Key) -> Option<InDoubt> {
-        let in_doubt = self.in_doubt.remove(&branch)?;
-        self.timers.remove(&in_doubt.transaction);
-        Some(in_doubt)
+        self.timers.cancel(branch);
+        self.in_doubt.remove(&branch)
     }
 }
 
@@ -83,23 +93,6 @@ impl Executing {
     fn end(&self, run: &mut dyn Runtime) {
         run.left(self.arrived);
         run.note_load();
-    }
-}
-
-fn observed(branch: Key, turn: Turn) -> Observed {
-    let (life, part) = (branch.life as u16, branch.part as u16);
-    Observed::Commitment {
-        transaction: branch.transaction,
-        change: CommitmentChange::Part { life, part, turn },
-    }
-}
-
-/// The observation that a failover has lost a record of a branch.
-pub(super) fn lost(branch: Key) -> Observed {
-    let (life, part) = (branch.life as u16, branch.part as u16);
-    Observed::Commitment {
-        transaction: branch.transaction,
-        change: CommitmentChange::Lost { life, part },
     }
 }
 
@@ -112,11 +105,10 @@ impl DatabaseDriver {
         order: Order<PreparedTransaction>,
         run: &mut dyn Runtime,
     ) {
-        if !self.log.is_primary() || run.errs(DrawKey::leg(packet.fortune, packet.attempt, 0)) {
+        let sender = Sender::of(process, packet, run);
+        let Some(coordinator) = sender.filter(|_| self.log.is_primary()) else {
             return;
-        }
-        let route = run.route_of(packet);
-        let coordinator = Sender { route, process };
+        };
         match order {
             Order::Prepare { key, command, .. } => {
                 self.prepare(key, coordinator, packet, command, run);
@@ -188,7 +180,7 @@ impl DatabaseDriver {
                 self.await_decision(transaction, &prepared, run);
                 let record = Rc::new(Record::Prepared(prepared));
                 self.log
-                    .append(record, vec![observed(branch, Turn::Prepared)], run);
+                    .append(record, vec![reached(branch, Turn::Prepared)], run);
                 Answer::Yes(branch)
             }
             Err(why) => {
@@ -211,33 +203,34 @@ impl DatabaseDriver {
             waits: 0,
         };
         self.branches.in_doubt.insert(prepared.branch, in_doubt);
-        self.branches.timers.insert(transaction, prepared.branch);
         self.set_inquiry_timer(prepared.branch, run);
     }
 
     fn set_inquiry_timer(&mut self, branch: Key, run: &mut dyn Runtime) {
         if let Some(own) = self.branches.in_doubt.get_mut(&branch)
-            && let Some(settings) = self.settings.coordinators.get(&own.coordinator.route)
+            && let Some(timeouts) = self.settings.coordinators.timeouts(own.coordinator)
         {
             own.waits += 1;
-            let (min, max) = settings.timeouts.wait(own.waits);
-            let key = TimerKey {
-                timer: timers::INQUIRY,
-                setting: own.transaction,
-            };
-            run.set_timer(key, min, max);
+            let (min, max) = timeouts.wait(own.waits);
+            run.set_timer(self.branches.timers.set(branch), min, max);
         }
     }
 
-    /// A transaction is still in doubt.
-    pub(super) fn inquire(&mut self, transaction: u32, run: &mut dyn Runtime) {
-        let Some(&branch) = self.branches.timers.get(&transaction) else {
-            return;
-        };
-        if let Some(own) = self.branches.in_doubt.get(&branch) {
-            self.answer(own.coordinator, Answer::Ask(branch), run);
+    /// An inquiry timer has expired.
+    pub(super) fn inquiry_due(&mut self, timer: TimerKey, run: &mut dyn Runtime) {
+        if let Some(branch) = self.branches.timers.ran_out(timer) {
+            self.inquire(branch, run);
+            self.set_inquiry_timer(branch, run);
         }
-        self.set_inquiry_timer(branch, run);
+    }
+
+    /// Asks the coordinator for the decision on a branch in doubt.
+    fn inquire(&self, branch: Key, run: &mut dyn Runtime) {
+        if let Some(own) = self.branches.in_doubt.get(&branch) {
+            self.settings
+                .coordinators
+                .answer(own.coordinator, Answer::Ask(branch), run);
+        }
     }
 
     /// A branch that a failover has lost gets no answer: it cannot commit.
@@ -266,7 +259,7 @@ impl DatabaseDriver {
             branch: Some(branch),
         };
         let mut all = self.commit_observations(&own.request, &Ok(commit));
-        all.push(observed(branch, Turn::Committed));
+        all.push(reached(branch, Turn::Committed));
         self.commit(committed, all, done, run);
     }
 
@@ -279,14 +272,8 @@ impl DatabaseDriver {
             self.database.abort(own.transaction);
             let record = Rc::new(Record::RolledBack(branch));
             self.log
-                .append(record, vec![observed(branch, Turn::Aborted)], run);
+                .append(record, vec![reached(branch, Turn::Aborted)], run);
         }
-    }
-
-    /// An inquiry goes to all processes of the coordinator, because any of them may lead by now.
-    pub(super) fn answer(&self, to: Sender, answer: Answer, run: &mut dyn Runtime) {
-        let coordinator = self.settings.coordinators.get(&to.route);
-        send_answer(to, coordinator.map(|own| own.processes), answer, run);
     }
 
     /// Restores the branches of a log, after its commits.
@@ -312,9 +299,9 @@ impl DatabaseDriver {
             self.begun += 1;
             self.database.restore_prepared(self.begun, &prepared.vote);
             // If the failover lost its commit, observers learn that it is in doubt again.
-            run.observe(observed(prepared.branch, Turn::Prepared));
+            run.observe(reached(prepared.branch, Turn::Prepared));
             self.await_decision(self.begun, prepared, run);
-            self.answer(prepared.coordinator, Answer::Ask(prepared.branch), run);
+            self.inquire(prepared.branch, run);
         }
     }
 }

@@ -21,7 +21,7 @@ use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::{Commit, Version};
 use netsplit_machines::transactions::two_phase::Key;
 
-use super::two_phase;
+use crate::node_kinds::two_phase::branch::lost;
 
 /// A log sequence number. The default is the empty log.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -248,7 +248,7 @@ impl Entry {
             Record::RolledBack(_) | Record::Relayed(_) => None,
         };
         if let Some(branch) = branch {
-            run.observe(two_phase::lost(branch));
+            run.observe(lost(branch));
         }
     }
 }

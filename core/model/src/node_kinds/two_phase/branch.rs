@@ -1,0 +1,76 @@
+//! The side of 2PC that a `participant` and a `database` share: answers to their coordinators, and the observations of a branch.
+
+use std::collections::BTreeMap;
+
+use netsplit_engine::driver::Runtime;
+use netsplit_engine::protocols::saga::commands::Sender;
+use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed};
+use netsplit_machines::transactions::two_phase::{Answer, Key, Patience, Turn};
+
+use super::settings::patience;
+use crate::node_kinds::contract::Resolver;
+use crate::scenario::Kind;
+
+/// The orchestrators that send commands to a node, by route: the number of replicas and the timeouts of each.
+#[derive(Clone, Debug)]
+pub(in crate::node_kinds) struct Coordinators(BTreeMap<u16, (u32, Patience)>);
+
+impl Coordinators {
+    pub(in crate::node_kinds) fn new(resolver: &Resolver<'_>) -> Self {
+        let shape = resolver.shape;
+        let nodes = resolver.scenario.nodes.iter();
+        let found = nodes.filter_map(|(name, node)| {
+            let (Kind::Orchestrator(own), Some(caller)) = (&node.kind, shape.node(name)) else {
+                return None;
+            };
+            let route = shape.route(caller, resolver.name)?;
+            Some((route, (shape.replicas(caller), patience(own))))
+        });
+        Self(found.collect())
+    }
+
+    pub(in crate::node_kinds) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The timeouts with which a branch asks a coordinator for its decision.
+    pub(in crate::node_kinds) fn timeouts(&self, of: Sender) -> Option<Patience> {
+        self.0.get(&of.route).map(|(_, timeouts)| *timeouts)
+    }
+
+    /// Responds to the process that sent a command. A request for the decision goes to all replicas of the coordinator, because the
+    /// leader may have changed.
+    pub(in crate::node_kinds) fn answer(&self, to: Sender, answer: Answer, run: &mut dyn Runtime) {
+        let kind = match answer {
+            Answer::Yes(_) => MessageKind::Promise,
+            Answer::No(_) => MessageKind::Refused,
+            Answer::Done(_) | Answer::Ready(_) => MessageKind::Acknowledge,
+            Answer::Ask(_) => MessageKind::Inquiry,
+        };
+        let all = self
+            .0
+            .get(&to.route)
+            .filter(|_| kind == MessageKind::Inquiry);
+        for process in all.map_or(to.process..to.process + 1, |(count, _)| 0..*count) {
+            Sender { process, ..to }.reply(answer.key().transaction, kind, answer, run);
+        }
+    }
+}
+
+/// The observation that a branch has durably reached a state.
+pub(in crate::node_kinds) fn reached(branch: Key, turn: Turn) -> Observed {
+    let (life, part) = (branch.life as u16, branch.part as u16);
+    Observed::Commitment {
+        transaction: branch.transaction,
+        change: CommitmentChange::Part { life, part, turn },
+    }
+}
+
+/// The observation that a replicated log has lost a record of a branch.
+pub(in crate::node_kinds) fn lost(branch: Key) -> Observed {
+    let (life, part) = (branch.life as u16, branch.part as u16);
+    Observed::Commitment {
+        transaction: branch.transaction,
+        change: CommitmentChange::Lost { life, part },
+    }
+}
