@@ -74,6 +74,8 @@ pub struct Traits {
     pub remembers_requests: bool,
     /// It forwards each request to one callee and executes nothing itself, as a load balancer does.
     pub forwards: bool,
+    /// It routes each request to the shard that owns its key.
+    pub is_router: bool,
     /// Any of its processes answers reads, whoever leads.
     pub spreads_reads: bool,
     /// Some calls to it are transactions on their key and a second one.

@@ -29,13 +29,7 @@ impl Simulation {
         let Some((outcome, effect)) = state.start(id, &call) else {
             return false;
         };
-        // A skipped compensation writes nothing, so store verdicts must not take its response for an acknowledged write.
-        if call.compensates
-            && state.has_skipped_compensation()
-            && let Some(waiting) = self.calls.get_mut(task.request.call)
-        {
-            waiting.number = None;
-        }
+        self.hide_skipped_compensation(task);
         self.observe_step(&call, effect);
         self.remove_task(id);
         self.note_left(id, task);
@@ -43,11 +37,23 @@ impl Simulation {
         true
     }
 
-    fn forwards(&self, task: &Task) -> bool {
-        self.shape.traits[self.processes[task.process].node as usize].forwards
+    /// A skipped compensation writes nothing, so store verdicts must not take its response for an acknowledged write.
+    fn hide_skipped_compensation(&mut self, task: &Task) {
+        if let Some((call, state)) = self.saga_steps.get_mut(task.request.call)
+            && call.compensates
+            && state.has_skipped_compensation()
+            && let Some(waiting) = self.calls.get_mut(task.request.call)
+        {
+            waiting.number = None;
+        }
     }
 
-    /// A task has made a call. If a load balancer forwards a saga step, the new call executes that step.
+    fn forwards(&self, task: &Task) -> bool {
+        let traits = &self.shape.traits[self.processes[task.process].node as usize];
+        traits.forwards || traits.is_router
+    }
+
+    /// A task has made a call. If a load balancer or a router forwards a saga step, the new call executes that step.
     #[cold]
     pub(in crate::simulation) fn forward_step(&mut self, caller: Caller, id: CallId) {
         let task = caller.task().and_then(|task| self.tasks.get(task));
@@ -62,6 +68,9 @@ impl Simulation {
     /// Records the effect of a finished task, if it executed a saga step.
     #[cold]
     pub(super) fn finish_step(&mut self, id: TaskId, task: &Task, outcome: Outcome) {
+        if self.forwards(task) {
+            return self.hide_skipped_compensation(task);
+        }
         let node = self.processes[task.process].node;
         let deduplicates = self.shape.traits[node as usize].remembers_requests;
         if let Some((call, state)) = self.saga_steps.get_mut(task.request.call) {

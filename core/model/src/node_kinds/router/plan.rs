@@ -20,6 +20,7 @@ impl NodeKind for Router {
     fn traits(&self) -> Traits {
         Traits {
             is_store: true,
+            is_router: true,
             keeps_writes: true,
             pairs_keys: !self.pairs.is_empty(),
             cannot_compare: Some("routers do not support compare-and-set; call a store directly"),

@@ -4,7 +4,7 @@ use netsplit_base::params::{Issues, Path, shorten};
 
 use super::params::Router;
 use crate::node_kinds::contract::Site;
-use crate::scenario::FaultKind;
+use crate::scenario::{FaultKind, Kind};
 
 /// The fields that decide which shard owns a key.
 const PLACEMENT: [&str; 5] = ["active", "by", "points", "bound", "borders"];
@@ -12,7 +12,11 @@ const PLACEMENT: [&str; 5] = ["active", "by", "points", "bound", "borders"];
 impl Router {
     /// Reports what a router that forwards transactions cannot do.
     pub(super) fn check_transactions(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let (Some(first), (1.., _)) = (self.shards.first(), site.steps_calling()) else {
+        let in_saga = site.scenario.nodes.values().any(|node| {
+            matches!(&node.kind, Kind::Orchestrator(own) if own.steps.iter().any(|step| step.is_transaction_at(site.name)))
+        });
+        let is_called = in_saga || site.steps_calling().0 > 0;
+        let Some(first) = self.shards.first().filter(|_| is_called) else {
             return;
         };
         let declared = |shard: &str| {

@@ -15,14 +15,14 @@ node! {
         /// `{"action": node}` moves no money; these three name a participant. `{"call": node}` calls a service, and
         /// `{"transaction": name, "at": node}` runs a database transaction.
         steps: Vec<SagaStep>, @fixed;
-        /// Protocol that makes the steps atomic.
+        /// The distributed transaction protocol: a saga, or a variant of two-phase commit (2PC).
         protocol: Protocol = Protocol::Saga, @fixed;
         /// Runs all steps of a saga, and their compensations, in parallel instead of in sequence.
         at_once: bool = false, @fixed;
         /// Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader
         /// continues every transaction. The default is `copies`.
         replicas: Option<u32> = None, in 1.0..=7.0, @fixed;
-        /// Alias of `replicas`.
+        /// Number of orchestrator or coordinator replicas; an alias of `replicas`.
         copies: u32 = 1, in 1.0..=7.0, @fixed;
         /// Participants across which the accounts are sharded by modulo hashing (2PC only). A step that names any of these
         /// shards is routed to the shard that owns the step's account. The request's key selects the account of the first step,
@@ -38,11 +38,11 @@ node! {
         /// Timeout of the first attempt at a step. The timeout doubles with each retry, and up to 50 % jitter is added.
         /// A call's own timeout or deadline takes precedence.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Maximum timeout of an attempt. The timeout doubles with each retry until it reaches this value.
+        /// Maximum timeout of an attempt at a step. The timeout doubles with each retry until it reaches this value.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline.
         limit: Option<Span> = None, in 0.001..=86_400.0;
-        /// Processing time before a transaction starts.
+        /// The orchestrator's processing time before each transaction starts.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Time to flush the transaction log to disk.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -65,7 +65,7 @@ node! {
         balance: u32 = 1_000_000, in 0.0..=1e9, @fixed;
         /// Percentage of steps that the participant rejects, regardless of the account balance.
         refuse: Share = Share(0.0), in 0.0..=1.0;
-        /// Processing time per command, before the disk write.
+        /// The participant's processing time per command, before the disk write.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
         /// A service to which the participant sends a write request before voting. If the call fails, the participant votes no.
         /// An abort does not undo the call. Not supported for sagas.
@@ -95,7 +95,7 @@ declare! {
         /// The handler that runs the compensation, in the service that `compensate` names. By default it is the handler for the
         /// client's request.
         compensate_endpoint: Option<String> = None, @fixed;
-        /// The callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it
+        /// Idempotent step: the callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it
         /// never started, and rejects a step that arrives after its compensation.
         idempotent: bool = true, @fixed;
     }
@@ -104,13 +104,13 @@ declare! {
 declare! {
     /// A saga step or 2PC participant that runs a named database transaction.
     pub struct DatabaseStep {
-        /// The name of the transaction.
+        /// The name of the database transaction that performs the step.
         transaction: String, @fixed;
-        /// The database.
+        /// The database that runs the transaction. A saga step may also name a router in front of databases.
         at: String, @fixed;
         /// The compensating transaction, in the same database (sagas only). If omitted, the step has no compensation.
         compensate: Option<String> = None, @fixed;
-        /// The transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step
+        /// Idempotent step: the transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step
         /// that never committed is skipped, and a step that arrives after its compensation is rejected.
         idempotent: bool = true, @fixed;
     }

@@ -22,6 +22,11 @@ impl SagaStep {
         }
     }
 
+    /// True if the step runs a transaction at the node of that name.
+    pub(in crate::node_kinds) fn is_transaction_at(&self, node: &str) -> bool {
+        matches!(self, Self::Transaction(step) if step.at == node)
+    }
+
     /// The service that compensates the step, if there is one.
     pub(super) fn compensator(&self) -> Option<&str> {
         match self {
@@ -67,20 +72,28 @@ impl SagaStep {
                 }
             }
             Self::Transaction(step) => {
-                let kind = site.scenario.nodes.get(&step.at).map(|node| &node.kind);
+                let database = site.database_behind(&step.at);
+                if database != step.at && node.protocol != Protocol::Saga {
+                    let router = shorten(&step.at);
+                    let problem = format!(
+                        "a step at a router needs protocol saga; found {protocol}; name one of the shards of {router}"
+                    );
+                    return issues.add(&path.child("at"), problem);
+                }
+                let kind = site.scenario.nodes.get(database).map(|node| &node.kind);
                 if !matches!(kind, Some(Kind::Database(_))) {
                     return check_kind(
                         site.scenario,
-                        &step.at,
+                        database,
                         "database",
                         &path.child("at"),
                         issues,
                     );
                 }
                 let field = ("transaction", step.transaction.as_str());
-                site.check_transaction(&step.at, field, path, issues);
+                site.check_transaction(database, field, path, issues);
                 if let Some(name) = &step.compensate {
-                    site.check_transaction(&step.at, ("compensate", name), path, issues);
+                    site.check_transaction(database, ("compensate", name), path, issues);
                 }
                 if node.protocol.has_peers() {
                     let problem =
@@ -177,7 +190,7 @@ fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues)
 }
 
 fn transaction(site: Site<'_>, database: &str, name: &str) -> Option<u32> {
-    let known = site.transactions_of(database)?;
+    let known = site.transactions_of(site.database_behind(database))?;
     let index = known.iter().position(|known| *known == name)?;
     Some(index as u32)
 }
