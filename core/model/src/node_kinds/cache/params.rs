@@ -9,7 +9,7 @@ use crate::node_kinds::shared::node;
 node! {
     /// An in-memory LRU cache with a TTL. A crash empties it.
     pub struct Cache {
-        /// Number of instances.
+        /// Number of cache instances.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
         /// Sharding: callers pick each key's instance by consistent hashing, so every key is cached once. If false, the instances
         /// are independent caches, such as local caches or a CDN, and a write or invalidation reaches only one of them.
@@ -35,12 +35,12 @@ node! {
         jitter: Share = Share(0.0), in 0.0..=1.0;
         /// Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result.
         coalesce: bool = false;
-        /// How long coalesced requests wait for a missing value before another request takes over loading it.
+        /// Load lease: how long coalesced requests wait for a missing value before another request takes over loading it.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
         /// Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). Higher values
         /// reload earlier; 0 disables early refresh, and 1 is typical.
         eagerness: f64 = 0.0, in 0.0..=100.0;
-        /// Service time per request.
+        /// Service time of a cache lookup or write.
         work: Distribution = Distribution::Constant(Span(200_000));
     }
     shared {

@@ -96,7 +96,7 @@ fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues
     if !sent.is_empty() && shares.map(|one| one.share).sum::<f64>() == 0.0 {
         issues.add(
             &path,
-            "expected at least one request type with a `share` above 0, found only 0",
+            "expected at least one request type with a `share` above 0, found none",
         );
     }
 }

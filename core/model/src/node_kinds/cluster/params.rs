@@ -11,9 +11,9 @@ node! {
     /// A cluster whose members monitor each other with a failure detector. The lowest-numbered member believed to be up is the
     /// leader. The leader serves requests, and the other members redirect callers to it.
     pub struct Cluster {
-        /// Number of members.
+        /// Number of cluster members.
         replicas: u32 = 5, in 2.0..=100.0, @fixed;
-        /// The failure detector.
+        /// The failure detector with which the members monitor each other.
         detector: Detector = Detector::Timeout(defaults::<Timeout>()), @fixed;
         /// Interval between heartbeats or probes.
         interval: Span = Span::from_millis(1_000), in 0.001..=3600.0;
@@ -23,7 +23,7 @@ node! {
         /// Synchronizes heartbeats and probes: each member's first interval begins when the member starts. Otherwise, each
         /// member's timer has a random offset.
         together: bool = false, @fixed;
-        /// Service time of a request.
+        /// Service time of a request at the cluster's leader.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -51,7 +51,7 @@ tagged! {
 declare! {
     /// A failure detector with a fixed timeout.
     pub struct Timeout {
-        /// Time without a heartbeat after which a member is suspected.
+        /// Heartbeat timeout: the time without a heartbeat after which a member is suspected.
         timeout: Span = Span::from_millis(3_000), in 0.001..=3600.0;
     }
 }
@@ -63,7 +63,7 @@ declare! {
         /// Suspicion threshold. At phi 1, a member is suspected once its heartbeat is so late that only 1 in 10 heartbeats would
         /// be later. At phi 3 this is 1 in 1,000, and at phi 8 it is 1 in 100 million.
         phi: f64 = 8.0, in 0.1..=100.0;
-        /// Number of heartbeat intervals in the sliding window.
+        /// Number of heartbeat intervals in the sliding window from which the detector estimates their distribution.
         window: u32 = 100, in 2.0..=10_000.0;
         /// Minimum standard deviation assumed for heartbeat intervals.
         least_deviation: Span = Span::from_millis(100), in 0.0..=3600.0;

@@ -22,7 +22,7 @@ node! {
         replication: Replication = Replication::Single(defaults()), @fixed;
         /// The columns that transactions operate on, each with its initial integer value.
         values: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
-        /// Number of rows. A request's key modulo this number selects its row.
+        /// Number of rows in the database. A request's key modulo this number selects its row.
         rows: u32 = 1, in 1.0..=100_000.0, @fixed;
         /// The available transactions, by name, each as a list of statements.
         transactions: BTreeMap<String, Vec<Statement>> = BTreeMap::new(), @fixed;
@@ -35,8 +35,7 @@ node! {
         /// database does not prevent them.
         rules: Vec<Condition> = Vec::new(), @fixed;
         /// Invariants that every row must satisfy at the end of the run. Use them to check operations that span several
-        /// transactions. Rows with
-        /// an unfinished request are skipped.
+        /// transactions. Rows with an unfinished request are skipped.
         at_rest: Vec<Condition> = Vec::new(), @fixed;
         /// Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder.
         fencing: bool = false;
@@ -45,13 +44,13 @@ node! {
         /// Transactional outbox: every commit includes an event, which the primary then publishes. If omitted, the database publishes
         /// no events.
         outbox: Option<Outbox> = None, @fixed;
-        /// Service time of a plain read.
+        /// Service time of a key-value read outside a transaction.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Service time of a plain write, excluding the fsync.
+        /// Service time of a key-value write outside a transaction, excluding the fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Service time of applying a replicated write or commit on a follower. Defaults to `write`.
         apply: Option<Distribution> = None;
-        /// Service time of a statement.
+        /// Service time of one statement in a transaction.
         statement: Distribution = Distribution::Constant(Span(200_000));
         /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));

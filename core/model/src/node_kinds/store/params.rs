@@ -18,7 +18,7 @@ node! {
         write: Distribution = Distribution::Constant(Span::from_millis(1));
         /// The service time of applying a replicated write on a follower or another leader. Defaults to `write`.
         apply: Option<Distribution> = None;
-        /// The time that the disk takes to make writes durable.
+        /// Duration of an fsync: the time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {

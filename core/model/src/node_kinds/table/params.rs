@@ -28,9 +28,9 @@ node! {
 declare! {
     /// A transactional outbox. A relay publishes its events in order, and retries each until the broker acknowledges it.
     pub struct Outbox {
-        /// The topic to publish to.
+        /// The topic to which the relay publishes the outbox's events.
         publish: String, @fixed;
-        /// The broker that hosts the topic.
+        /// The broker that hosts the outbox's topic.
         to: String, @fixed;
         /// How often the relay polls the outbox. The relay also waits this long before retrying a failed publish.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
