@@ -13,7 +13,7 @@ use netsplit_base::time::Span;
 use slotmap::new_key_type;
 
 use crate::letters::Letter;
-use crate::payload::PayloadTag;
+use crate::payload::{PayloadTag, SessionVersions};
 use crate::vocabulary::{EventId, MessageKind, Outcome, Verb, written_by};
 
 new_key_type! {
@@ -75,6 +75,8 @@ pub enum Body {
         outcome: Outcome,
         /// The position in a log that later reads of the session must include; 0 if it does not matter.
         seen: Seen,
+        /// See [`Request::versions`].
+        versions: SessionVersions,
     },
     /// Nobody waits for an attempt any more.
     Cancel {
@@ -213,6 +215,8 @@ pub struct Request {
     pub value: u32,
     /// What `value` holds.
     pub tag: PayloadTag,
+    /// The versions of the key that the user's session has seen. The response returns them.
+    pub versions: SessionVersions,
     /// The named endpoint of the callee, from 1; 0 if the request names none.
     pub endpoint: u16,
     /// Attempt of the call, from 1.
@@ -239,6 +243,7 @@ impl Request {
             key: 0,
             value: 0,
             tag: PayloadTag::VALUE,
+            versions: SessionVersions::NONE,
             endpoint: 0,
             attempt: 1,
             left: TimeLeft::UNSAID,
@@ -254,7 +259,7 @@ impl Request {
         self.link >= LOOPBACK
     }
 
-    /// The packet that carries it.
+    /// The packet that carries it. The simulation adds the session versions when it sends the packet.
     pub fn packet(&self) -> Packet {
         Packet {
             fortune: self.fortune,
@@ -318,6 +323,7 @@ impl Request {
                 value,
                 outcome,
                 seen: Seen::new(seen),
+                versions: self.versions,
             },
         }
     }

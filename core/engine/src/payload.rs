@@ -6,8 +6,8 @@
 //! Drivers that use only `value` keep working: it holds the same encoding as before there was a tag, and the simulation derives the tag
 //! of the requests that they send.
 //!
-//! Larger content travels by handle: protocol messages as [letters](crate::letters), and endpoint lists through
-//! [`Runtime::reply_with_instances`](crate::driver::Runtime::reply_with_instances).
+//! Larger content travels by handle: protocol messages as [letters](crate::letters), key versions as [`SessionVersions`], and endpoint
+//! lists through [`Runtime::reply_with_instances`](crate::driver::Runtime::reply_with_instances).
 
 use crate::driver::MachineSettings;
 use crate::packet::{Order, Request, Token};
@@ -42,13 +42,32 @@ pub enum Payload {
         /// The log position that the replica must have reached; `u32::MAX` requires the primary.
         position: u32,
     },
+    /// The value of a write from [`Runtime::start`](crate::driver::Runtime::start). The first callee with a driver decodes it.
+    Encoded(u32),
+}
+
+/// The newest version of a request's key that the user's session has seen at each store: a handle to an immutable version vector.
+///
+/// Requests and responses carry it, so a lost response tells its caller nothing. Drivers use
+/// [`Runtime::version_seen`](crate::driver::Runtime::version_seen) and [`Runtime::note_version`](crate::driver::Runtime::note_version).
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub struct SessionVersions(pub(crate) u32);
+
+impl SessionVersions {
+    /// The request has no session that tracks versions.
+    pub const NONE: Self = Self(0);
+
+    #[inline]
+    pub(crate) fn is_some(self) -> bool {
+        self != Self::NONE
+    }
 }
 
 /// The part of a [`Payload`] that says what the `value` field holds.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct PayloadTag(Tag);
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 enum Tag {
     #[default]
     Value,
@@ -62,11 +81,26 @@ enum Tag {
     Heartbeat,
     Leave,
     ReadOnly(u8),
+    Encoded,
+    /// Only in a packet: the value is a handle to another payload and its session versions.
+    Versioned,
 }
 
 impl PayloadTag {
     /// The tag of a plain value.
     pub const VALUE: Self = Self(Tag::Value);
+
+    pub(crate) const VERSIONED: Self = Self(Tag::Versioned);
+
+    #[inline]
+    pub(crate) fn is_versioned(self) -> bool {
+        matches!(self.0, Tag::Versioned)
+    }
+
+    #[inline]
+    pub(crate) fn is_encoded(self) -> bool {
+        matches!(self.0, Tag::Encoded)
+    }
 
     /// True if the request calls a transaction on the primary.
     #[inline]
@@ -105,6 +139,7 @@ impl Payload {
                 position,
             } => (Tag::ReadOnly(transaction as u8), position),
             Self::Heartbeat(restarts) => (Tag::Heartbeat, restarts),
+            Self::Encoded(value) => (Tag::Encoded, value),
         };
         (PayloadTag(tag), value)
     }
@@ -113,7 +148,8 @@ impl Payload {
     #[inline]
     pub(crate) fn join(tag: PayloadTag, value: u32) -> Self {
         match tag.0 {
-            Tag::Value => Self::Value(value),
+            Tag::Value | Tag::Versioned => Self::Value(value),
+            Tag::Encoded => Self::Encoded(value),
             Tag::Loaded => Self::Loaded(value),
             Tag::Invalidate => Self::Invalidate,
             Tag::Session => Self::Session(Token::of(value)),
@@ -182,19 +218,26 @@ impl Request {
         Self { value, tag, ..self }
     }
 
-    /// Corrects the tag of a request in which a driver may have replaced `verb` or `value`.
-    pub(crate) fn retagged(self) -> Self {
+    /// The payload of a request in which a driver may have replaced `verb` or `value` without updating the tag.
+    pub(crate) fn edited_payload(&self) -> Payload {
         let fits = match self.tag.0 {
-            Tag::Value | Tag::Invalidate | Tag::Session | Tag::Event => false,
+            Tag::Value
+            | Tag::Invalidate
+            | Tag::Session
+            | Tag::Event
+            | Tag::Encoded
+            | Tag::Versioned => false,
             Tag::ReadOnly(_) => self.verb == Verb::Read,
             Tag::Loaded | Tag::Transaction(_) | Tag::Unlock | Tag::Heartbeat | Tag::Leave => {
                 self.verb == Verb::Write
             }
         };
         if fits {
-            self
+            self.payload()
+        } else if self.verb == Verb::Write && self.value != DROP {
+            Payload::Encoded(self.value)
         } else {
-            self.with_payload(Payload::decode(self.verb, self.value, None))
+            Payload::decode(self.verb, self.value, None)
         }
     }
 
@@ -261,6 +304,7 @@ mod tests {
                 position: u32::MAX,
             },
             Payload::Heartbeat(2),
+            Payload::Encoded(u32::MAX),
         ] {
             let (tag, value) = payload.split();
             assert_eq!(Payload::join(tag, value), payload);

@@ -201,6 +201,7 @@ impl Runtime for InnerRuntime<'_> {
         call_with(errand: &Errand, payload: Payload, endpoint: u16);
         call_step(number: u32, call: &StepCall);
         start(program: u16, request: &Request);
+        start_with(program: u16, request: &Request, payload: Payload);
         start_job(number: u32, job: Job) -> bool;
         sync();
         attempt(route: u16, original: bool);

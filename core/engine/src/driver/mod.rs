@@ -269,7 +269,14 @@ pub trait Runtime {
     }
 
     /// Runs one of the node's background programs for a request that nobody has sent; [`Driver::finished`] tells the end of it.
+    ///
+    /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
     fn start(&mut self, program: u16, request: &Request);
+
+    /// As [`Runtime::start`], with a payload in place of the request's value.
+    fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
+        self.start(program, &request.with_payload(payload));
+    }
 
     /// The number of jobs of a kind that the process can run at once; 0 if such jobs take no time, and need not be started.
     fn job_threads(&self, _: Job) -> u32 {

@@ -10,9 +10,9 @@ use crate::recording::Budget;
 const NOW_AND_THEN: u64 = 256;
 
 /// A request inside a process, with its place in the queue before the slots.
-const TASK: u64 = 136;
+const TASK: u64 = 144;
 /// A call that somebody waits for.
-const CALL: u64 = 216;
+const CALL: u64 = 224;
 /// The lineage of an ended call, with its share of a B-tree node.
 const LINEAGE: u64 = 32;
 /// An event to come, or one that waits at a process that stands still.

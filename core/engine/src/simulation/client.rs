@@ -118,7 +118,7 @@ impl Simulation {
         let request = self
             .recorder
             .invoke(self.now, (client, user), kind, verb, key);
-        self.clients.bring_versions(request, (client, user), key);
+        let versions = self.clients.versions_of(request, (client, user), key);
         let payload = match verb {
             Verb::Read => {
                 let load = self.workload(client).map(|workload| &workload.load);
@@ -140,6 +140,7 @@ impl Simulation {
             key,
             value,
             tag,
+            versions,
             endpoint: 0,
             verb,
             original: true,
@@ -164,8 +165,10 @@ impl Simulation {
                 },
             );
         }
-        self.clients
-            .keep_versions((client, user), &context, outcome, value);
+        if context.versions.is_some() && outcome.is_success() {
+            let versions = &mut self.clients.versions;
+            versions.remember((client, user), context.key, context.versions, value);
+        }
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.left(self.now, process, arrived);
         self.count_open(client, -1);

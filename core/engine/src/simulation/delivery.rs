@@ -62,6 +62,7 @@ impl Simulation {
                 original,
             } => {
                 out.note_received(&packet);
+                let (tag, value, versions) = self.clients.versions.unpack(tag, value);
                 let request = Request {
                     fortune: packet.fortune,
                     call,
@@ -70,6 +71,7 @@ impl Simulation {
                     key,
                     value,
                     tag,
+                    versions,
                     endpoint,
                     attempt: packet.attempt,
                     left,
@@ -79,7 +81,6 @@ impl Simulation {
                 };
                 self.receive_request(process, condition.crashed, packet.kind, request);
             }
-            // What it had begun is forgotten.
             _ if condition.crashed => out.note_received(&packet),
             Body::Cancel { call } => {
                 out.note_received(&packet);
@@ -98,11 +99,10 @@ impl Simulation {
                 value,
                 outcome,
                 seen,
+                versions,
             } => {
                 out.note_received(&packet);
-                if seen.position() > 0 {
-                    self.note_seen(call, packet.attempt, seen.position());
-                }
+                self.receive_session((call, packet.attempt), seen, versions);
                 self.settle(call, packet.attempt, outcome, value);
             }
         }

@@ -10,7 +10,7 @@ use super::run::Simulation;
 use crate::driver::{Conversation, Driver, Errand, Job, Reach, Runtime, TaskId, TimerKey, Way};
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet, Request};
-use crate::payload::Payload;
+use crate::payload::{Payload, SessionVersions};
 use crate::protocols::saga::StepCall;
 use crate::recording::Stepped;
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
@@ -227,8 +227,15 @@ impl Runtime for Context<'_> {
     }
 
     fn start(&mut self, program: u16, request: &Request) {
-        self.run
-            .start_background(self.process, program, request.retagged());
+        self.start_with(program, request, request.edited_payload());
+    }
+
+    fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
+        let request = Request {
+            versions: SessionVersions::NONE,
+            ..request.with_payload(payload)
+        };
+        self.run.start_background(self.process, program, request);
     }
 
     fn job_threads(&self, job: Job) -> u32 {

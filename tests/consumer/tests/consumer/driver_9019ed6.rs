@@ -80,6 +80,11 @@ impl Driver for Script {
         self.call(number + 1, run);
     }
 
+    fn finished(&mut self, _: u16, _: &Request, outcome: Outcome, value: u32, _: &mut dyn Runtime) {
+        let mut responses = self.responses.lock().expect("no panic");
+        responses.push((outcome, value));
+    }
+
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, _: TimerKey, _: &mut dyn Runtime) {}
@@ -203,6 +208,22 @@ fn a_driver_calls_transactions_locks_and_caches() {
     script.install(&mut plan, "app", Vec::new());
     experiment::simulation(&Arc::new(plan), 1, None).run();
     assert_eq!(*script.responses.lock().expect("no panic"), expected);
+}
+
+#[test]
+fn a_driver_hands_an_order_on_to_a_database() {
+    for (transaction, expected) in [(0, Outcome::Success), (1, Outcome::Declined)] {
+        let mut plan = plan(&json!([{ "transaction": "a", "at": "db" }]));
+        let hand_on = Program::of(vec![Op::HandOn(route(&plan, "db"))]);
+        let token = 0;
+        let script = Script {
+            starts: Some((Verb::Write, Order { transaction, token }.value())),
+            ..Script::default()
+        };
+        script.install(&mut plan, "app", vec![hand_on]);
+        experiment::simulation(&Arc::new(plan), 1, None).run();
+        assert_eq!(script.responses.lock().expect("no panic")[0].0, expected);
+    }
 }
 
 #[test]

@@ -13,7 +13,7 @@ use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
 use crate::gate::{Connection, GATES};
 use crate::packet::{Body, CallId, Packet, Request};
-use crate::payload::PayloadTag;
+use crate::payload::{PayloadTag, SessionVersions};
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
@@ -94,6 +94,7 @@ impl Simulation {
             key: 0,
             value: 0,
             tag: PayloadTag::VALUE,
+            versions: SessionVersions::NONE,
             endpoint: 0,
             verb: Verb::Read,
             original: false,

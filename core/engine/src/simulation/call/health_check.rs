@@ -13,7 +13,7 @@ use std::sync::Arc;
 use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
 use crate::packet::{Body, CallId, Packet, Request};
-use crate::payload::PayloadTag;
+use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::CheckSettings;
 use crate::simulation::event::{Event, HealthCheck};
 use crate::simulation::run::Simulation;
@@ -86,6 +86,7 @@ impl Simulation {
             key: 0,
             value: 0,
             tag: PayloadTag::VALUE,
+            versions: SessionVersions::NONE,
             endpoint: 0,
             verb: Verb::Read,
             original: true,

@@ -59,11 +59,14 @@ impl Simulation {
             fortune
         };
         let callee = self.shape.routes[route as usize].endpoints.0;
-        let context = CallContext {
+        let mut context = CallContext {
             fortune,
             lineage,
             ..context
         };
+        if context.tag.is_encoded() {
+            context.tag = self.decode_at(route, context.value);
+        }
         let mut call = Call::new(caller, process, route, callee, context);
         call.number = self.note_store_call(route, &context);
         call.deadline = self.deadline_of_call(caller, process, route);
@@ -252,6 +255,7 @@ impl Simulation {
             key: context.key,
             value: context.value,
             tag: context.tag,
+            versions: context.versions,
             endpoint: context.endpoint,
             attempt,
             left: TimeLeft::new(limit.filter(|_| settings.propagate)),
@@ -259,7 +263,11 @@ impl Simulation {
             original,
             traced: context.traced,
         };
-        self.send(request.packet());
+        let mut packet = request.packet();
+        if context.versions.is_some() {
+            self.clients.versions.pack(&mut packet, context.versions);
+        }
+        self.send(packet);
         if let Some(limit) = limit {
             let timeouts = AttemptTimer::Timeout.of(route);
             self.start_attempt_timer(process, timeouts, limit, (id, attempt));

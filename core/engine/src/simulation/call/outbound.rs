@@ -3,7 +3,7 @@
 use netsplit_base::luck::{DrawKey, Fortune};
 
 use crate::driver::Errand;
-use crate::payload::{Payload, PayloadTag};
+use crate::payload::{Payload, PayloadTag, SessionVersions};
 use crate::protocols::saga::StepCall;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{CallContext, Caller};
@@ -52,6 +52,15 @@ impl Simulation {
         self.call(caller, process, errand.route, place, context);
     }
 
+    /// The tag of a [`Payload::Encoded`] on a route. A callee without a driver forwards it as it is.
+    #[cold]
+    pub(super) fn decode_at(&self, route: u16, value: u32) -> PayloadTag {
+        let callee = self.shape.routes[route as usize].to;
+        let callee = self.settings.nodes[callee as usize].machine.as_deref();
+        let payload = callee.map_or(Payload::Encoded(value), |own| own.decode_write(value));
+        payload.split().0
+    }
+
     /// An orchestrator calls a saga step. The call has the randomness of the saga, whichever replica makes it.
     pub(in crate::simulation) fn start_step_call(
         &mut self,
@@ -95,6 +104,7 @@ impl Simulation {
             key: errand.key,
             value: errand.value,
             tag: PayloadTag::VALUE,
+            versions: SessionVersions::NONE,
             endpoint: 0,
             verb: errand.verb,
             original: true,

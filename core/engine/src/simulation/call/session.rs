@@ -10,13 +10,30 @@
 //! Stores without such a log go by versions of single keys, which travel in the same way.
 
 use crate::driver::TaskId;
-use crate::packet::CallId;
+use crate::packet::{CallId, Seen};
+use crate::payload::SessionVersions;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Caller;
 
 impl Simulation {
+    /// Takes the session state that the response to an attempt carries.
+    #[inline]
+    pub(in crate::simulation) fn receive_session(
+        &mut self,
+        (call, attempt): (CallId, u16),
+        seen: Seen,
+        versions: SessionVersions,
+    ) {
+        if seen.position() > 0 {
+            self.note_seen(call, attempt, seen.position());
+        }
+        if versions.is_some() {
+            self.receive_versions(call, versions);
+        }
+    }
+
     /// An answer tells which position in a log later reads of the session must include. One to an attempt that was given up comes too late.
-    pub(in crate::simulation) fn note_seen(&mut self, call: CallId, attempt: u16, position: u32) {
+    fn note_seen(&mut self, call: CallId, attempt: u16, position: u32) {
         let call = self.calls.get(call).filter(|call| call.is_at(attempt));
         let Some((caller, request)) = call.map(|call| (call.caller, call.request())) else {
             return;
@@ -30,21 +47,48 @@ impl Simulation {
         }
     }
 
-    /// A store shows a version to the request of a task.
-    pub(in crate::simulation) fn note_version(&mut self, process: u32, task: TaskId, version: u64) {
-        let store = self.processes[process].node;
-        if let Some(task) = self.tasks.get(task) {
-            self.clients
-                .show_version(task.request.request, store, version);
+    /// A response carries versions: the call and its task send them with their later messages.
+    #[inline(never)]
+    fn receive_versions(&mut self, call: CallId, versions: SessionVersions) {
+        let Some(call) = self.calls.get_mut(call) else {
+            return;
+        };
+        let own = &mut call.context.versions;
+        *own = self.clients.versions.merged(*own, versions);
+        if let Some(task) = call.caller.task() {
+            self.merge_versions(task, versions);
         }
     }
 
-    /// The newest version that the request of a task brings along for a store; 0 if none.
+    /// Adds versions to those that a task sends with its calls and its response.
+    pub(in crate::simulation) fn merge_versions(
+        &mut self,
+        task: TaskId,
+        versions: SessionVersions,
+    ) {
+        if let Some(task) = self.tasks.get_mut(task) {
+            let own = &mut task.request.versions;
+            *own = self.clients.versions.merged(*own, versions);
+        }
+    }
+
+    /// A store returns a version in its response to a task, if the request has a session.
+    pub(in crate::simulation) fn note_version(&mut self, process: u32, task: TaskId, version: u64) {
+        let store = self.processes[process].node;
+        if let Some(task) = self.tasks.get_mut(task)
+            && task.request.versions.is_some()
+        {
+            let own = &mut task.request.versions;
+            *own = self.clients.versions.raised(*own, [(store, version)]);
+        }
+    }
+
+    /// The version that the request of a task carries for a store; 0 if none.
     pub(in crate::simulation) fn version_seen(&self, process: u32, task: TaskId) -> u64 {
         let store = self.processes[process].node;
         let task = self.tasks.get(task);
         task.map_or(0, |task| {
-            self.clients.version_seen(task.request.request, store)
+            self.clients.versions.at(task.request.versions, store)
         })
     }
 }

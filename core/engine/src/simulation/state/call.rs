@@ -8,7 +8,7 @@ use netsplit_machines::resilience::{CallKind, Deadline};
 
 use crate::driver::TaskId;
 use crate::gate::{GATES, Ticket};
-use crate::payload::PayloadTag;
+use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::RouteSettings;
 use crate::vocabulary::{Outcome, Verb};
 
@@ -201,6 +201,7 @@ pub(crate) struct CallContext {
     /// As in [`Request::value`].
     pub(crate) value: u32,
     pub(crate) tag: PayloadTag,
+    pub(crate) versions: SessionVersions,
     /// As in [`Request::endpoint`].
     pub(crate) endpoint: u16,
     pub(crate) verb: Verb,

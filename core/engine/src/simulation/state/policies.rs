@@ -7,10 +7,10 @@ use netsplit_base::luck::{DrawKey, Luck, Purpose};
 use netsplit_base::time::Instant;
 use netsplit_machines::detection::HealthChecks;
 use netsplit_machines::resilience::{Ejection, Hedging, RetryLimits};
-use netsplit_machines::traffic::{Endpoints, LoadBalancer, Policy};
+use netsplit_machines::traffic::{Endpoints, InstanceSet, LoadBalancer, Policy};
 
 use super::call::Call;
-use super::endpoint_lists::EndpointLists;
+use super::interned::Interned;
 use crate::gate::{GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::{Plan, RouteSettings, Settings, Shape};
@@ -54,7 +54,7 @@ pub(crate) struct CallPolicies {
     routes: Vec<RouteState>,
     /// The processes that a call has tried, for the calls whose retries depend on them.
     tried: BTreeMap<CallId, Vec<u32>>,
-    pub(crate) lists: EndpointLists,
+    pub(crate) lists: Interned<InstanceSet>,
 }
 
 impl CallPolicies {
@@ -62,7 +62,7 @@ impl CallPolicies {
         let shape = &plan.shape;
         let mut policies = Self {
             shape: Arc::clone(shape),
-            lists: EndpointLists::default(),
+            lists: Interned::default(),
             load_balancers: load_balancers(plan),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
             routes: shape

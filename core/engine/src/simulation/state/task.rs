@@ -220,6 +220,7 @@ impl Task {
             key: request.key,
             value,
             tag,
+            versions: request.versions,
             endpoint: 0,
             verb,
             original: request.original,

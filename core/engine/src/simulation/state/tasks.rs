@@ -222,6 +222,7 @@ impl Tasks {
             key: request.key,
             value: request.value,
             tag: request.tag,
+            versions: request.versions,
             endpoint: request.endpoint,
             verb: request.verb,
             original: request.original,

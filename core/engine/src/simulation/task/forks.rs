@@ -62,6 +62,9 @@ impl Simulation {
         let Some((parent, started, running)) = self.tasks.forks.finish(id) else {
             return;
         };
+        if subtask.request.versions.is_some() {
+            self.merge_versions(parent, subtask.request.versions);
+        }
         let Some(task) = self.tasks.get_mut(parent) else {
             return;
         };

@@ -225,7 +225,7 @@ impl Driver for CacheDriver {
             Some(Alarm::Save(key)) => {
                 if let Some(unsaved) = self.unsaved.get_mut(&key) {
                     unsaved.sent = true;
-                    run.start(0, &unsaved.request);
+                    run.start_with(0, &unsaved.request, unsaved.request.payload());
                 }
             }
             Some(Alarm::Lease { .. }) | None => {}

@@ -1,0 +1,24 @@
+//! Immutable message content that does not fit into a packet. The packet carries a handle.
+
+use std::collections::BTreeMap;
+
+/// Each distinct value, stored once. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
+#[derive(Default)]
+pub(crate) struct Interned<T> {
+    values: Vec<T>,
+    handles: BTreeMap<T, u32>,
+}
+
+impl<T: Clone + Ord> Interned<T> {
+    /// The handle of a value, from 1.
+    pub(crate) fn intern(&mut self, value: T) -> u32 {
+        *self.handles.entry(value).or_insert_with_key(|value| {
+            self.values.push(value.clone());
+            self.values.len() as u32
+        })
+    }
+
+    pub(crate) fn get(&self, handle: u32) -> Option<&T> {
+        self.values.get(handle.checked_sub(1)? as usize)
+    }
+}

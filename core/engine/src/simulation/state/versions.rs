@@ -1,0 +1,159 @@
+//! Session guarantees by key version: the contents of the [`SessionVersions`] that messages carry, and the versions that users remember.
+
+use std::collections::BTreeMap;
+
+use super::dependencies::Dependencies;
+use super::interned::Interned;
+use crate::driver::ReadPromise;
+use crate::packet::{Body, Packet};
+use crate::payload::{PayloadTag, SessionVersions};
+use crate::plan::Plan;
+
+/// A client and the number of one of its users.
+type User = (u16, u32);
+
+/// Empty unless a store gives session guarantees by key version.
+#[derive(Default)]
+pub(crate) struct Versions {
+    is_enabled: bool,
+    /// The version at each store.
+    vectors: Interned<BTreeMap<u16, u64>>,
+    /// The payloads of requests that carry versions.
+    payloads: Interned<(PayloadTag, u32, SessionVersions)>,
+    /// By user and key: the newest versions in any successful response.
+    remembered: BTreeMap<(User, u32), SessionVersions>,
+    /// Present only if a store tracks causal dependencies.
+    dependencies: Option<Dependencies>,
+}
+
+/// True if a store gives a guarantee at any time.
+fn guarantees(plan: &Plan, guarantee: ReadPromise) -> bool {
+    let nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
+    let mut machines = nodes.filter_map(|node| node.machine.as_ref());
+    machines.any(|machine| machine.read_promise() == guarantee)
+}
+
+impl Versions {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let dependencies = guarantees(plan, ReadPromise::Dependencies).then(Dependencies::default);
+        Self {
+            is_enabled: dependencies.is_some() || guarantees(plan, ReadPromise::Session),
+            dependencies,
+            ..Self::default()
+        }
+    }
+
+    #[inline]
+    pub(crate) fn is_enabled(&self) -> bool {
+        self.is_enabled
+    }
+
+    /// The version at a store; 0 if there is none.
+    pub(crate) fn at(&self, versions: SessionVersions, store: u16) -> u64 {
+        let vector = self.vectors.get(versions.0);
+        vector.and_then(|own| own.get(&store)).map_or(0, |own| *own)
+    }
+
+    fn entries(&self, versions: SessionVersions) -> BTreeMap<u16, u64> {
+        self.vectors.get(versions.0).cloned().unwrap_or_default()
+    }
+
+    /// The same versions, raised to at least the given version at each given store.
+    pub(crate) fn raised(
+        &mut self,
+        versions: SessionVersions,
+        newer: impl IntoIterator<Item = (u16, u64)>,
+    ) -> SessionVersions {
+        let mut vector = self.entries(versions);
+        for (store, version) in newer {
+            let newest = vector.entry(store).or_default();
+            *newest = version.max(*newest);
+        }
+        SessionVersions(self.vectors.intern(vector))
+    }
+
+    /// The newer version at each store.
+    pub(crate) fn merged(
+        &mut self,
+        one: SessionVersions,
+        other: SessionVersions,
+    ) -> SessionVersions {
+        if one == other {
+            return one;
+        }
+        self.raised(one, self.entries(other))
+    }
+
+    /// The versions that a returning user sends with a new request.
+    #[inline(never)]
+    pub(crate) fn begin(&mut self, request: u32, user: User, key: u32) -> SessionVersions {
+        let remembered = self.remembered.get(&(user, key)).copied();
+        let causes = self.dependencies.as_mut();
+        let causes = causes.map(|own| own.begin(request, user, key));
+        self.raised(remembered.unwrap_or_default(), causes.unwrap_or_default())
+    }
+
+    /// A user receives a successful response with these versions and this value.
+    #[inline(never)]
+    pub(crate) fn remember(&mut self, user: User, key: u32, versions: SessionVersions, value: u32) {
+        let entries = self.entries(versions);
+        if let Some(dependencies) = &mut self.dependencies {
+            for (store, version) in &entries {
+                dependencies.see((user, key, *store), *version, value);
+            }
+        }
+        let before = self.remembered.get(&(user, key)).copied();
+        let merged = self.raised(before.unwrap_or_default(), entries);
+        self.remembered.insert((user, key), merged);
+    }
+
+    /// Replaces the payload of a request by a handle to that payload and the versions.
+    #[inline(never)]
+    pub(crate) fn pack(&mut self, packet: &mut Packet, versions: SessionVersions) {
+        if let Body::Request { tag, value, .. } = &mut packet.body {
+            *value = self.payloads.intern((*tag, *value, versions));
+            *tag = PayloadTag::VERSIONED;
+        }
+    }
+
+    /// The payload and the versions of a request that has arrived.
+    #[inline]
+    pub(crate) fn unpack(&self, tag: PayloadTag, value: u32) -> (PayloadTag, u32, SessionVersions) {
+        if tag.is_versioned() {
+            self.payloads.get(value).copied().unwrap_or_default()
+        } else {
+            (tag, value, SessionVersions::NONE)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_base::luck::{Entity, Fortune};
+
+    use super::*;
+    use crate::packet::Request;
+    use crate::payload::Payload;
+
+    #[test]
+    fn a_packet_carries_the_versions_of_several_stores_beside_its_payload() {
+        let mut all = Versions::default();
+        let one = all.raised(SessionVersions::NONE, [(1, u64::MAX), (2, 5)]);
+        let other = all.raised(SessionVersions::NONE, [(1, 3), (2, 7)]);
+        let merged = all.merged(one, other);
+        let fortune = Fortune::of_request(Entity::named("users"), 0, 0);
+        let request = Request::internal(fortune).with_payload(Payload::Unlock(9));
+        let mut packet = request.packet();
+        all.pack(&mut packet, merged);
+        let Body::Request { tag, value, .. } = packet.body else {
+            panic!("expected a request");
+        };
+        let (tag, value, arrived) = all.unpack(tag, value);
+        assert_eq!(Payload::join(tag, value), Payload::Unlock(9));
+        assert_eq!(
+            [1, 2, 3].map(|store| all.at(arrived, store)),
+            [u64::MAX, 7, 0]
+        );
+        assert_eq!(all.at(one, 2), 5, "messages in flight do not change");
+    }
+}
