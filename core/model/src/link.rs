@@ -238,7 +238,7 @@ impl Link {
         let each = |issues: Issues| issues.0.iter().map(ToString::to_string).collect();
         let Value::Array(faults) = unpack(packed).map_err(each)? else {
             return Err(vec![
-                "expected a JSON list of faults, found a JSON value that is not a list".to_owned(),
+                "expected a JSON list of faults, found another JSON type; copy the whole link again".to_owned(),
             ]);
         };
         for fault in faults {

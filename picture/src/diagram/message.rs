@@ -32,7 +32,7 @@ pub(super) fn thinning(view: &View<'_>) -> Option<Element> {
     (all > MOST).then(|| {
         Element::words("p-faint", Face::Detail, at, Anchor::End, words)
             .keyed("thinning")
-            .titled("Messages are sampled by request, regardless of their outcome.")
+            .titled("The diagram shows the messages of only a sample of requests, chosen regardless of success or failure.")
     })
 }
 

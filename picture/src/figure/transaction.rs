@@ -78,7 +78,7 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Transaction) {
 fn footer(canvas: &mut Canvas, state: &Transaction, area: Rect, shown: usize) {
     let footer = match state.lanes.len() - shown {
         0 if shown > 0 && area.width > 480.0 => {
-            format!("{}. Long waits are compressed.", state.title)
+            format!("{}. Long waits are not to scale.", state.title)
         }
         0 => state.title.clone(),
         more => format!("+{more} more. {}", state.title),

@@ -76,7 +76,7 @@ impl Notice {
     #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
-            "`serve` is at least the number of instances ({processes}), so the rollout cannot replace any instance"
+            "`serve` requires all instances ({processes}) to keep serving, so the rollout cannot replace any instance"
         );
         Self::new(path, problem, "lower `serve` or add a replica")
     }

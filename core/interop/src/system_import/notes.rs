@@ -13,9 +13,9 @@ use super::fit::scenario::Fit;
 use super::fit::shape::MAX_COUNT;
 use super::traces::{Forest, Role};
 
-const CAPACITY: &str = "Traces at one load do not reveal capacity. Thread counts are assumed, so results at a higher load are optimistic. Add a recording at another load to fit them.";
+const CAPACITY: &str = "Traces at one load do not reveal capacity. Thread counts are assumed, so results at a higher load are optimistic. To estimate thread counts, add traces recorded at a different load.";
 
-const POLICIES: &str = "Traces do not show timeouts or retry policies. A failed call fails its caller unless the traces show otherwise, or the callee is a cache.";
+const POLICIES: &str = "Traces do not show timeouts or retry policies. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise or the callee is a cache.";
 
 /// What the traces reveal about capacity.
 fn capacity(fit: Fit<'_>) -> Vec<String> {
@@ -26,20 +26,20 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
     let higher = fit.capacity.higher.iter().map(|level| rate(level.rate));
     let higher = higher.collect::<Vec<_>>().join(" and ");
     let mut notes = vec![format!(
-        "Capacity is fitted to the growth of latency from {0} to {higher}. The scenario has the rate {0}; results beyond the highest recorded rate are extrapolated.",
+        "Capacity is estimated from how latency grows as the request rate rises from {0} to {higher}. The scenario runs at {0}; results beyond the highest recorded rate are extrapolated.",
         rate(lowest)
     )];
     let limit = |node: &Node| {
         let resource = match node.limit?.resource {
             Resource::Threads(threads) => counted(threads, "thread"),
-            Resource::Cpu(share) => format!("1 core for {:.0}% of its own time", 100.0 * share),
+            Resource::Cpu(share) => format!("1 core for {:.0}% of its self time", 100.0 * share),
         };
         Some(format!("{} ({resource})", node.label))
     };
     let limited: Vec<_> = fit.graph.nodes.iter().filter_map(limit).collect();
     if !limited.is_empty() {
         notes.push(format!(
-            "Fitted limits per replica: {}.",
+            "Estimated capacity limits per replica: {}.",
             limited.join(", ")
         ));
     }
@@ -47,7 +47,7 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
     let unlimited = listed(unlimited.map(|node| node.label.as_str()));
     if !unlimited.is_empty() {
         notes.push(format!(
-            "No limit is visible for {unlimited}. Their thread counts are assumed, so results at a higher load may be optimistic."
+            "The traces show no capacity limit for {unlimited}. The thread counts of those services are assumed, so results at a higher load may be optimistic."
         ));
     }
     notes
@@ -74,19 +74,19 @@ pub(super) fn of(
     let mut note = |applies: bool, note: String| notes.extend(applies.then_some(note));
     note(
         !fit.load.is_measured,
-        "The traces span no time, so the request rate is assumed.".to_owned(),
+        "All traces start at the same instant, so the request rate is assumed.".to_owned(),
     );
     note(
         fit.load.is_measured && !fit.load.knows_sampling && sampling.is_none(),
-        "The traces state no sampling probability, so the rate assumes that every request was traced. Correct it with --sampling.".to_owned(),
+        "The traces state no sampling probability, so the request rate assumes that every request was traced. If the traces were sampled, pass the probability with --sampling.".to_owned(),
     );
     note(
         fit.load.knows_sampling && sampling.is_some(),
-        "Traces that state their sampling probability keep it; --sampling applies to the others."
+        "--sampling applies only to traces that do not state their own sampling probability."
             .to_owned(),
     );
     notes.extend(fit.graph.keep_alive.iter().map(|pools| format!(
-        "Calls take longer to reach their callee after {} without traffic. This is assumed to be connection set-up, so calls between services have connection pools with that idle timeout. Set `connections.idle` if you know it.",
+        "Calls take longer to reach their callee after {} without traffic. The extra delay is assumed to be connection set-up, so calls between services use connection pools with that idle timeout. If you know the real idle timeout, set `connections.idle`.",
         Unit::Seconds.print(pools.timeout as f64 / 1e9)
     )));
     notes.extend(left_out(forest, fit, draft));
@@ -103,12 +103,12 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
     note(
         forest.orphans > 0,
         format!(
-            "Left out {orphans} with a missing parent, and the spans below. A lost call counts as its caller's own time."
+            "Skipped {orphans} with a missing parent span, and all descendant spans. The time of a call that is missing from a trace counts as its caller's self time."
         ),
     );
     note(
         forest.duplicates > 0,
-        format!("Merged {copies} that the files repeat."),
+        format!("Merged {copies} that appeared more than once in the trace files."),
     );
     let pauses = counted(fit.load.pauses, "pause");
     note(
@@ -123,20 +123,22 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
             .iter()
             .any(|visit| visit.callees.len() > MAX_COUNT),
         format!(
-            "A loop makes at most {MAX_COUNT} calls. The time of further calls counts as the caller's own time."
+            "An imported loop is limited to {MAX_COUNT} calls. The time of calls beyond the loop limit counts as the caller's self time."
         ),
     );
     let short = counted(fit.capacity.omitted, "trace");
     note(
         fit.capacity.omitted > 0,
-        format!("Left out {short} of recordings that are too short to show their load."),
+        format!("Skipped {short} from recordings that are too short to measure a request rate."),
     );
     let nodes = fit.graph.nodes.iter();
     let rare = nodes.filter(|node| draft.scenario["nodes"].get(&node.id).is_none());
     let rare = listed(rare.map(|node| node.label.as_str()));
     note(
         !rare.is_empty(),
-        format!("Called too rarely to be in the model: {rare}."),
+        format!(
+            "These nodes are not simulated, because the traces contain too few calls to them: {rare}."
+        ),
     );
     let peers = forest
         .spans

@@ -146,7 +146,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The duration of the longest rollout, including its error rate checks and any rollback. An unfinished rollout is timed up to the end of the run.",
+        text: "The duration of the longest rollout, including its error rate checks and any rollback. For an unfinished rollout, the rollout time is measured until the run ends.",
         applies: has_releases,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();

@@ -126,12 +126,12 @@ fn factor_problem(scenario: &Scenario, name: &str) -> Option<(&'static str, &'st
         ))
     } else if callee.shards_by_key() {
         Some((
-            "bounded loads move keys between cache shards, so an invalidation can miss an entry",
+            "consistent hashing with bounded loads moves keys between cache shards, so an invalidation can miss an entry",
             "remove `balance_factor`, or set the cache's `sharded` to false",
         ))
     } else {
         (callee.traits().is_led && callee.hosting().processes() > 1).then_some((
-            "the leader serves all requests, so bounded loads apply only until the caller finds the leader",
+            "the leader serves all requests, so `balance_factor` applies only until the caller finds the leader",
             "remove `balance_factor`",
         ))
     }
@@ -145,7 +145,7 @@ fn unsharded_calls(scenario: &Scenario) -> impl Iterator<Item = Notice> {
     calls.map(|(name, call)| {
         let path = Path::root().child("calls").child(name).child("balance");
         let problem = format!(
-            "{} load balancing ignores keys, so this call uses a sharded cache as independent caches",
+            "{} load balancing ignores keys, so requests for one key reach different shards and the cache is effectively unsharded",
             call.balance.word()
         );
         let fix = "remove `balance`, or set the cache's `sharded` to false";

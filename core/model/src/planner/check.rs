@@ -234,7 +234,7 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
             let refused = kind.parse(&text).err();
             let refused = refused.unwrap_or_else(|| {
                 format!(
-                    "expected a valid value for the parameter, found {}",
+                    "expected a value of the parameter's type and within its range, found {}",
                     shorten(&text)
                 )
             });
@@ -297,7 +297,7 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
         let target = shorten(target);
         issues.add(
             &path.child("path"),
-            format!("expected the path of a parameter, found {target}"),
+            format!("expected the path of a parameter, found {target}; a parameter path looks like nodes.app.replicas"),
         );
     }
     check_range(scenario, control, path, issues);

@@ -295,7 +295,7 @@ impl Base {
         if next.global.load != now.global.load
             && workloads.any(|one| matches!(one, scenario::Workload::Closed(_)))
         {
-            let problem = "the user count of a closed loop cannot change during a run; set its think time instead";
+            let problem = "the user count of a closed-loop workload cannot change during a run; change its think time instead";
             return Err(refused(&set.path, problem).into());
         }
         let settings = super::settings::resolve(&next, shape, tables)?;
@@ -311,7 +311,7 @@ fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     match param {
         None => Err(refused(
             path,
-            "expected the path of a parameter, found a path that matches no parameter",
+            "expected the path of a parameter, such as nodes.app.concurrency, found no parameter with this name; check its spelling",
         )),
         Some(param)
             if !param.live

@@ -114,7 +114,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
             && users(closed.users, global.load) == closed.users
         {
             let problem = format!(
-                "the scaled user count of {name} rounds back to {}, so its load is unchanged",
+                "after the load multiplier is applied, the user count of {name} still rounds to {}, so its load is unchanged",
                 closed.users
             );
             let advice = "choose a factor further from 1, or change the think time";

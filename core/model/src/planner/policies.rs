@@ -103,7 +103,9 @@ fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, is
         ("reconnect", call.reconnect.is_some(), "reconnection"),
     ] {
         if is_set && is_datagram {
-            let problem = format!("expected a stream link for {what}, found a datagram link");
+            let problem = format!(
+                "expected a stream (TCP-like) link for {what}, found a datagram (UDP-like) link"
+            );
             issues.add(&path.child(key), problem);
         }
     }

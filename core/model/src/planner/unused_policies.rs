@@ -31,10 +31,10 @@ fn ejection(eject: &Eject, path: &Path) -> Option<Notice> {
         let problem = "`on` lists no failure type, so no instance is ever ejected";
         ("on", problem, "list a failure, or remove `eject`")
     } else if eject.most.0 <= 0.0 && !eject.always_one {
-        let problem = "with 0% and without `always_one`, no instance is ever ejected";
+        let problem = "the maximum ejection percentage is 0% and `always_one` is off, so no instance is ever ejected";
         ("most", problem, "raise `most`, or remove `eject`")
     } else if eject.longest < eject.lasts {
-        let problem = "every ejection ends after `longest`, which is shorter than `lasts`";
+        let problem = "the maximum ejection time (`longest`) is below the base ejection time (`lasts`), so it cuts every ejection short";
         ("lasts", problem, "raise `longest`, or lower `lasts`")
     } else {
         return None;

@@ -70,7 +70,7 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let before = plan.notices.iter().map(ToString::to_string);
     let sampled = (recording.sampled > 0).then(|| {
         format!(
-            "One request in {} was sampled. Request metrics are computed from the sampled requests, and correctness checks are skipped because they need every request.",
+            "Only one request in {} was recorded (sampling). Request metrics are computed from the sampled requests, and correctness checks are skipped because they need every request.",
             recording.sampled
         )
     });

@@ -62,8 +62,8 @@ declare! {
         /// per instance. Requests above an instance's load bound go to other instances. A `balance_factor` of 1.25 corresponds to
         /// `hash-balance-factor 125` in HAProxy. Unbounded if omitted.
         balance_factor: Option<f64> = None, in 1.0..=100.0;
-        /// Number of the callee's instances, counted from the last, that serve only as backups. A backup instance gets requests only
-        /// when every regular instance is ejected, unhealthy or excluded by `retry.host`.
+        /// Number of backup instances, taken from the end of the callee's instance list. A backup instance gets requests only when
+        /// every regular instance is ejected, unhealthy or excluded by `retry.host`.
         backups: u32 = 0, in 0.0..=1000.0, @fixed;
         /// Size of one request in bytes, which determines its transfer time on a link with limited bandwidth.
         request_size: Bytes = Bytes(1000), in 0.0..=1e9;
@@ -122,7 +122,7 @@ declare! {
     pub struct Active {
         /// Maximum number of concurrent retries, as a percentage of the calls in flight.
         share: Share = Share(0.2), in 0.0..=1.0;
-        /// Number of concurrent retries that are always allowed, even above the percentage limit set by `share`.
+        /// Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`share`).
         minimum: u32 = 3, in 0.0..=100_000.0;
     }
 }
@@ -156,8 +156,8 @@ declare! {
         /// succeeds.
         half_open: bool = false, @fixed;
         /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each
-        /// sweep that finds an instance healthy shortens its next ejection by the base ejection time. Without a sweep interval, an
-        /// instance returns as soon as its ejection ends, and its ejection time never shrinks.
+        /// time outlier detection finds an instance healthy, the instance's next ejection becomes shorter by one base ejection time.
+        /// Without a sweep interval, an instance returns as soon as its ejection ends, and its ejection time never shrinks.
         interval: Option<Span> = None, in 0.001..=3600.0;
     }
 }
@@ -179,8 +179,8 @@ declare! {
     pub struct Hedge {
         /// Hedge delay: how long the caller waits for a response before it sends a second attempt.
         after: Span = Span::from_millis(50), in 0.000_01..=3600.0;
-        /// Sets the hedge delay to this percentile of the latency of the last 200 attempts. The caller uses the fixed hedge delay
-        /// `after` until it has measured 20 attempts.
+        /// Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency
+        /// of 20 attempts, it uses the fixed hedge delay (`after`).
         quantile: Option<Share> = None, in 0.0..=1.0;
         /// Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the
         /// last ten seconds.

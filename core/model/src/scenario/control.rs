@@ -204,7 +204,9 @@ fn typed_value(
     let mut first = None;
     for path in control.path.iter().chain(&control.also) {
         let Some(param) = find(scenario, path) else {
-            return Err(format!("expected the path of a parameter, found {path}"));
+            return Err(format!(
+                "expected the path of a parameter, found {path}; a parameter path looks like nodes.app.replicas"
+            ));
         };
         let (max, text) = match &expanded {
             Some(expanded) => (param.max, expanded.as_str()),

@@ -154,7 +154,7 @@ impl Document {
         for part in parent.split('.').filter(|part| !part.is_empty()) {
             here = match here {
                 Value::Array(items) => item_of(items, part).ok_or_else(|| {
-                    refuse("expected the index or name of an item, found no such item in the list")
+                    refuse("expected the name of a list item or its index (counted from 0), found no such item in the list")
                 })?,
                 Value::Object(map) => map.entry(part).or_insert_with(|| Value::Object(Map::new())),
                 _ => {
@@ -170,7 +170,7 @@ impl Document {
             Value::Array(items) => {
                 let item = item_of(items, name);
                 *item.ok_or_else(|| {
-                    refuse("expected the index or name of an item, found no such item in the list")
+                    refuse("expected the name of a list item or its index (counted from 0), found no such item in the list")
                 })? = value;
             }
             _ => {

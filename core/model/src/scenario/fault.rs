@@ -241,8 +241,8 @@ declare! {
         /// The nodes, instances, zones or regions at one end of the links that get extra latency. By default, the latency is added to
         /// the links of all nodes.
         from: Option<Vec<String>> = None;
-        /// The nodes, instances, zones or regions at the other end of the links that get extra latency. By default, `to` includes
-        /// every node that is not in `from`.
+        /// The nodes, instances, zones or regions at the other end of the links that get extra latency. By default, the latency is
+        /// added between the `from` nodes and all other nodes.
         to: Option<Vec<String>> = None;
         /// One-way latency added to each message.
         add: Span = Span::from_millis(100), in 0.0..=3600.0;
@@ -257,8 +257,8 @@ declare! {
         /// The nodes, instances, zones or regions at one end of the links that lose packets. By default, the packet loss affects the
         /// links of all nodes.
         from: Option<Vec<String>> = None;
-        /// The nodes, instances, zones or regions at the other end of the links that lose packets. By default, `to` includes every
-        /// node that is not in `from`.
+        /// The nodes, instances, zones or regions at the other end of the links that lose packets. By default, packets are lost
+        /// between the `from` nodes and all other nodes.
         to: Option<Vec<String>> = None;
         /// Applies the packet loss in one direction only: to messages sent from the `from` side to
         /// the `to` side.

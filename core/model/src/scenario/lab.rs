@@ -39,8 +39,8 @@ declare! {
         /// Shows the control only while the listed parameters have the given values, keyed by parameter path. A control whose `when`
         /// condition is not met is hidden and cannot be set.
         when: BTreeMap<String, Value> = BTreeMap::new();
-        /// Initial value of the control. A control needs its own default only if it has a `template` or its parameter depends on a
-        /// `when` condition. For a control with a `template`, the default value also determines the slider's unit.
+        /// Initial value of the control. A control normally starts at its parameter's value, and needs its own default only with a
+        /// `template` or a `when` condition. For a control with a `template`, the default value also determines the slider's unit.
         default: Option<Value> = None;
         /// The built-in slider (latency, packet loss, error rate or load) that the page hides in favour of this control.
         replaces: Option<StandardSlider> = None;
@@ -84,8 +84,8 @@ declare! {
         /// `share`.
         violates: Option<String> = None;
         /// Ids of the metrics or verdicts that the settings in `set` must improve, compared with the baseline in `than`. Each
-        /// comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a headline metric gets
-        /// clearly worse, unless `price` lists that metric.
+        /// comparison runs the changed design and the baseline with the same seed. A claimed improvement fails if a headline metric
+        /// gets clearly worse, unless that metric is listed as an accepted trade-off in `price`.
         improves: Vec<String> = Vec::new();
         /// Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement.
         price: Vec<String> = Vec::new();

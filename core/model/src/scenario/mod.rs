@@ -115,9 +115,9 @@ declare! {
         global: Global = defaults();
         /// The faults to inject.
         faults: Vec<Fault> = Vec::new();
-        /// Records whether each value of an imported scenario was measured, declared or assumed, keyed by parameter path. The
-        /// provenance of a path also applies to all values that the scenario sets under that path. A parameter that keeps its default
-        /// value always counts as assumed.
+        /// Records whether each value of an imported scenario was measured, declared or assumed, keyed by parameter path. An entry for
+        /// a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its
+        /// default value is always marked as assumed rather than measured or declared.
         provenance: BTreeMap<String, Provenance> = BTreeMap::new(), @fixed;
         /// The sliders, switches and choices that the page offers for changing this scenario.
         controls: Vec<Control> = Vec::new();

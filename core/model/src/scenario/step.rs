@@ -71,8 +71,8 @@ declare! {
         publish: String, @fixed;
         /// The broker to which this step publishes the event.
         to: String, @fixed;
-        /// Makes the handler wait until the broker acknowledges the published event. The handler fails if the broker never
-        /// acknowledges a confirmed publish.
+        /// Makes the handler wait until the broker acknowledges the published event. The handler fails if it waits for the broker's
+        /// acknowledgement and none arrives.
         confirmed: bool = true;
         /// Publishes the new event and acknowledges the consumed event in one atomic transaction, as in Kafka transactions. A
         /// transactional publish must go to the same broker that delivered the consumed event.
@@ -91,8 +91,8 @@ declare! {
         /// handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded
         /// response).
         need: Option<u32> = None, in 0.0..=1000.0;
-        /// How long a fan-out waits for all responses before it settles for the minimum number given by `need`. Without `within`, the
-        /// handler continues as soon as `need` responses have arrived.
+        /// How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out
+        /// ends as soon as the required number of responses (`need`) has arrived.
         within: Option<Span> = None, in 0.000_01..=3600.0;
     }
 }

@@ -117,8 +117,8 @@ declare! {
         reads: Share = Share(0.8), in 0.0..=1.0;
         /// Number of distinct keys that this client's requests access.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, give
-        /// them `first` values at least `keys` apart.
+        /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start
+        /// the second client's key range after the end of the first client's range.
         first: u32 = 0, in 0.0..=1_000_000.0;
         /// Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;

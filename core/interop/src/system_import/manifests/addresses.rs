@@ -136,7 +136,7 @@ impl System {
         for (id, host) in &self.unanswered {
             let workload = self.label(*id);
             let sentence = format!(
-                "{workload} has an address of {host}, which no Service in these files answers"
+                "{workload} refers to the host {host}, but no Service in these files has that name"
             );
             self.notes.mistake(&sentence);
         }

@@ -47,7 +47,7 @@ fn apply(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     let min = whole(&spec["minReplicas"]).unwrap_or(1).max(1);
     let Some(max) = whole(&spec["maxReplicas"]).filter(|max| *max >= min) else {
         return notes.mistake(&format!(
-            "autoscaler {name} needs a maxReplicas of at least {min}, so it is left out"
+            "autoscaler {name} needs a maxReplicas of at least {min}, so it is not imported"
         ));
     };
     let metrics = items(&spec["metrics"]).iter();
@@ -59,7 +59,7 @@ fn apply(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     let (cpu, others): (Vec<_>, Vec<_>) = metrics.partition(|metric| metric["name"] == "cpu");
     if !others.is_empty() {
         notes.list(
-            "Only CPU metrics are simulated, and these autoscalers have others",
+            "Only CPU metrics are simulated, so the other metrics of these autoscalers are ignored",
             name,
         );
     }
@@ -135,7 +135,7 @@ fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
         };
         if limits.get(field).is_some() || limits.get("period").is_some_and(|first| *first != period)
         {
-            let introduction = "A direction has one period and one policy of each type, so later policies of these autoscalers are left out";
+            let introduction = "An autoscaler's `scaleUp` and `scaleDown` each support one Pods and one Percent policy with the same `periodSeconds`, so other policies are ignored for";
             notes.list(introduction, name);
         } else {
             limits[field] = value;

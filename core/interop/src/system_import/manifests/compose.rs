@@ -103,7 +103,7 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
             .unwrap_or(3);
         let probe = json!({ "period": period, "timeout": timeout, "failures": failures });
         workload.settings.insert("readiness", probe);
-        notes.list("These health checks are simulated as readiness probes, although Compose without Swarm still routes to an unhealthy container", name);
+        notes.list("Docker Compose without Swarm still routes to unhealthy containers, but the health checks of these services are simulated as readiness probes, which stop traffic", name);
     }
     let grace = duration(&service["stop_grace_period"], 10, name, notes);
     workload
@@ -134,24 +134,24 @@ fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
     for (value, introduction) in [
         (
             &service["env_file"],
-            "The `env_file` of these services is not read; `docker compose config` resolves it",
+            "The `env_file` of these services is not read; import the output of `docker compose config` to include it",
         ),
         (
             &service["extends"]["file"],
-            "The file that these services extend is not read; `docker compose config` resolves it",
+            "The `extends` file of these services is not read; import the output of `docker compose config` to include it",
         ),
         (
             &resources["limits"]["memory"],
-            "Memory limits are not modelled",
+            "Memory limits are not modelled for",
         ),
-        (&service["mem_limit"], "Memory limits are not modelled"),
+        (&service["mem_limit"], "Memory limits are not modelled for"),
         (
             &service["depends_on"],
-            "`depends_on` is only a start order, so it adds no calls to",
+            "`depends_on` only sets the start order, so no calls are inferred from it for",
         ),
         (
             &update["delay"],
-            "The delay between the batches of an update is not modelled",
+            "The delay between the batches of a rolling update (`update_config.delay`) is not modelled for",
         ),
     ] {
         if !value.is_null() {
@@ -159,7 +159,7 @@ fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
         }
     }
     if deploy["mode"] == "global" {
-        notes.list("These global services have one replica for each host, and the number of hosts is unknown", name);
+        notes.list("The replica count of these services is assumed, because `mode: global` runs one replica per host and the number of hosts is unknown", name);
     }
 }
 
@@ -168,7 +168,7 @@ fn duration(value: &Value, default: u32, name: &str, notes: &mut Notes) -> Strin
     let parsed = text(value).and_then(|text| milliseconds(&text));
     if parsed.is_none() && !value.is_null() {
         notes.mistake(&format!(
-            "{name} has a duration that is not like 1m30s; {default} s applies"
+            "{name} has an invalid duration (expected a value such as 1m30s), so the default of {default} s is used"
         ));
     }
     match parsed {
@@ -232,7 +232,7 @@ fn substitute(mut rest: &str, notes: &mut Notes) -> String {
                 let default = tail.strip_prefix(":-").or(tail.strip_prefix('-'));
                 // Only braces prove that the name is a variable, and not a piece of a password.
                 if default.is_none() {
-                    notes.list("These variables have no default and count as empty; `docker compose config` resolves them", name);
+                    notes.list("These Compose variables have no default and are treated as empty; import the output of `docker compose config` to fill them in", name);
                 }
                 open.push(default.is_some());
                 hidden += usize::from(default.is_none());

@@ -46,7 +46,7 @@ impl System {
             }
         }
         for name in import.policies.keys().filter(|name| !used.contains(name)) {
-            let introduction = "These Istio policies are not simulated, because no call uses their host, or another route to it applies";
+            let introduction = "These Istio policies are not simulated, because no call uses their host, or another route takes precedence";
             self.notes.list(introduction, name);
         }
         let notes = import.notes.iter().map(|note| format!("Istio: {note}"));
@@ -103,7 +103,7 @@ impl System {
                 {
                     let (second, host) = (&id.name, printable(host));
                     self.notes.mistake(&format!(
-                        "{kind} {first} and {kind} {second} are both for the host {host}"
+                        "{kind} {first} and {kind} {second} both configure the host {host}"
                     ));
                 }
             }
@@ -131,13 +131,12 @@ impl System {
                         )
                     });
                     let (name, weights) = (&id.name, weights.collect::<Vec<_>>().join(", "));
-                    self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic follows the replicas."));
+                    self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead."));
                 } else if destinations
                     .iter()
                     .any(|one| one["destination"]["subset"].is_string())
                 {
-                    let introduction =
-                        "These VirtualServices have routes to subsets that are not simulated";
+                    let introduction = "Routing to DestinationRule subsets is not simulated for these VirtualServices";
                     self.notes.list(introduction, &id.name);
                 }
             }
@@ -149,7 +148,7 @@ impl System {
             {
                 let name = &id.name;
                 self.notes.mistake(&format!(
-                    "VirtualService {name} has a route after one that matches every request"
+                    "VirtualService {name} has an unreachable route, because an earlier route matches every request"
                 ));
             }
         }

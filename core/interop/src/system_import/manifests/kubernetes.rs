@@ -95,7 +95,7 @@ fn distinct<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value> {
         all[place] = resource;
         if kind == "ConfigMap" || id.name != "unnamed" && !is_any(resource, PASSIVE) {
             let (kind, name) = (printable(kind), id.name);
-            let sentence = format!("{kind} {name} is given twice; the last one applies");
+            let sentence = format!("{kind} {name} is defined twice; the last definition is used");
             system.notes.mistake(&sentence);
         }
     }
@@ -117,20 +117,20 @@ fn add_workload(resource: &Value, all: &[&Value], system: &mut System) -> Option
     let name = id.name.clone();
     if items(&template["spec"]["containers"]).is_empty() {
         system.notes.mistake(&format!(
-            "{kind} {name} has no containers, so it is left out"
+            "{kind} {name} has no containers, so it is not imported"
         ));
         return None;
     }
     let mut replicas = whole(&spec["replicas"]);
     if replicas.is_none() && !spec["replicas"].is_null() {
         system.notes.mistake(&format!(
-            "the replicas of {kind} {name} are not a whole number"
+            "`spec.replicas` of {kind} {name} is not a whole number"
         ));
     }
     if kind == "DaemonSet" {
         replicas = whole(&resource["status"]["desiredNumberScheduled"]);
         if replicas.is_none() {
-            let introduction = "These DaemonSets have one replica for each host, and the number of hosts is unknown";
+            let introduction = "The replica count of these DaemonSets is assumed, because they run one pod per host and the number of hosts is unknown";
             system.notes.list(introduction, &name);
         }
     }

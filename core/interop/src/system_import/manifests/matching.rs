@@ -58,7 +58,7 @@ impl System {
             .filter(|(_, is_matched)| !**is_matched)
         {
             self.notes.list(
-                "These traced services and peers match no workload",
+                "These services and dependencies appear in the traces but match no workload in the manifests",
                 &node.label,
             );
         }
@@ -66,7 +66,7 @@ impl System {
             if self.workloads[id].node.is_none() && !self.list_if_idle(id) {
                 let label = self.label(id);
                 self.notes.list(
-                    "These workloads match no traced service, and are not simulated",
+                    "These workloads match no service in the traces, so they are not simulated",
                     &label,
                 );
             }
@@ -98,13 +98,13 @@ impl System {
         }
         let fitted = &draft.scenario["nodes"][&node.id];
         if fitted["kind"] != "service" {
-            let introduction = "Databases, caches and brokers have no CPU, probes or rollout strategy in a scenario";
+            let introduction = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
             return self.notes.list(introduction, &node.label);
         }
         let traced = fitted["replicas"].clone();
         self.declare(draft, &node.id, workloads, node.limit.is_some());
         if node.instances > 0 && draft.scenario["nodes"][&node.id]["replicas"] != traced {
-            let introduction = "The traces show another number of instances than the manifests declare, and the declared number applies";
+            let introduction = "The traces and the manifests disagree on the replica count of these services, so the count in the manifests is used";
             self.notes.list(introduction, &node.label);
         }
     }

@@ -25,7 +25,7 @@ pub(super) fn set_cpu(request: &Value, limit: &Value, workload: &mut Workload, n
                 workload.settings.entry("cpu").or_default()[field] = json!(cores);
             }
             None if !quantity.is_null() => notes.mistake(&format!(
-                "the CPU {field} of {} is not a quantity such as 0.5, so it is left out",
+                "the CPU {field} of {} is not a quantity such as 0.5, so it is ignored",
                 workload.id.name
             )),
             _ => {}
@@ -49,7 +49,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
     let [request, limit] = ["requests", "limits"].map(|key| &main["resources"][key]["cpu"]);
     set_cpu(request, limit, workload, notes);
     if !main["resources"]["limits"]["memory"].is_null() {
-        notes.list("Memory limits are not modelled", &name);
+        notes.list("Memory limits are not modelled for", &name);
     }
     for container in containers {
         let has_cpu =
@@ -72,7 +72,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
             workload
                 .settings
                 .insert(field, probe(&main[key], field == "startup"));
-            notes.list("Manifests do not state boot times or the work of a probe, so these are assumed for", &name);
+            notes.list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
         }
     }
     let grace = whole(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
@@ -85,7 +85,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         shutdown["delay"] = json!(format!("{}s", delay.min(grace)));
     } else if !hook.is_null() {
         notes.list(
-            "These preStop hooks are not a sleep, so they take no time",
+            "Only preStop hooks that sleep are simulated, so the hooks of these workloads take no time",
             &name,
         );
     }
@@ -178,7 +178,7 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     match workload.kind.as_str() {
         "Pod" | "ReplicaSet" | "ReplicationController" => return,
         _ if strategy["type"] == "OnDelete" => {
-            return notes.list("The update strategy OnDelete is not modelled", name);
+            return notes.list("The update strategy OnDelete is not modelled for", name);
         }
         "StatefulSet" | "DaemonSet" => {
             (surge, unavailable) = (surge.or(Some(0)), unavailable.or(Some(1)));
@@ -187,7 +187,7 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     }
     if surge == Some(0) && unavailable.map_or(replicas < 4.0, |count| count == 0) {
         if limits["maxUnavailable"] == 0 {
-            notes.mistake(&format!("{name} has 0 for both maxSurge and maxUnavailable; 1 replica may be unavailable instead"));
+            notes.mistake(&format!("{name} has 0 for both maxSurge and maxUnavailable, which would block its rolling update; maxUnavailable is simulated as 1"));
         }
         unavailable = Some(1);
     }
@@ -210,15 +210,15 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     }
     if workload.kind == "Rollout" {
         notes.list(
-            "Pauses, analyses and all but the first weight of these Rollouts are not imported",
+            "Only the first canary weight (`setWeight`) is imported from these Argo Rollouts; further steps, pauses and analyses are ignored",
             name,
         );
     }
     if whole(&spec["minReadySeconds"]).is_some_and(|seconds| seconds > 0) {
-        notes.list("minReadySeconds is not modelled", name);
+        notes.list("`minReadySeconds` is not modelled, so new pods count as available as soon as they are ready in", name);
     }
     if whole(&limits["partition"]).is_some_and(|partition| partition > 0) {
-        notes.list("The partition of a rolling update is not modelled", name);
+        notes.list("`rollingUpdate.partition` is not modelled, so a rolling update replaces every pod of these StatefulSets", name);
     }
     workload.settings.insert("rollout", rollout);
 }

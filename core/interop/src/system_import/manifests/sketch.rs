@@ -13,8 +13,7 @@ use crate::system_import::draft::Draft;
 use crate::system_import::slug::Slugs;
 use crate::system_import::{FileRead, FitReport, Model};
 
-const ASSUMPTIONS: &str = "Manifests state no load, service times or calls, so all three are assumed. An address is not proof of a call. \
-    Connect the nodes in the editor, or add traces.";
+const ASSUMPTIONS: &str = "Manifests state no load, service times or calls, so all three are assumed. A service address in a workload's configuration does not prove that the workload calls that service. Connect the nodes in the editor, or add traces.";
 
 const CLIENT: &str = "users";
 
@@ -67,7 +66,7 @@ impl System {
                 Assumed,
             );
             (self.notes.others).push(format!(
-                "The files have no application workload, so {name} is a placeholder."
+                "The imported files contain no application workload, so {name} was added as a placeholder service."
             ));
             name
         });
@@ -178,7 +177,7 @@ impl System {
             {
                 calls.entry(from).or_default().pop();
                 let edge = format!("{} -> {}", caller.id.name, self.services[service].id.name);
-                self.notes.list("These addresses close a cycle or cause too many calls, so they are not simulated", &edge);
+                self.notes.list("These calls, inferred from configured addresses, are not simulated because they would form a cycle or cause too many calls per request", &edge);
             }
         }
         calls
@@ -224,12 +223,12 @@ impl System {
             );
         } else if workload.count() > 1 {
             self.notes.list(
-                "Manifests do not state how these stores replicate, so each has one instance",
+                "Manifests do not state how these stores replicate, so each is simulated as a single instance",
                 &label,
             );
         }
         self.notes.list(
-            "Databases, caches and brokers have no CPU, probes or rollout strategy in a scenario",
+            "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers",
             &label,
         );
     }

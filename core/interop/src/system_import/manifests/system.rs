@@ -150,7 +150,7 @@ impl System {
         };
         let mut settings = largest.settings.clone();
         if all.iter().any(|one| one.settings != settings) {
-            let introduction = "These nodes stand for workloads with different settings, and have those of the largest";
+            let introduction = "These nodes each merge several workloads with different settings, and use the settings of the workload with the most replicas";
             self.notes.list(introduction, node);
         }
         if let Some(autoscale) = settings.get_mut("autoscale") {
@@ -166,7 +166,7 @@ impl System {
         }
         if has_capacity {
             settings.retain(|field, _| !matches!(*field, "replicas" | "cpu" | "autoscale"));
-            let introduction = "The capacity of these services is measured, so their declared replicas, CPU and autoscalers are left out";
+            let introduction = "The capacity of these services is measured from traces, so the replicas, CPU and autoscalers in their manifests are ignored";
             self.notes.list(introduction, node);
         }
         for (field, value) in settings {

@@ -164,7 +164,7 @@ fn mistakes_are_reported_and_the_rest_is_imported() {
         (format!("{SHOP}---\n{second}"), "share the target web-v1"),
         (
             format!("{SHOP}---{SHOP}"),
-            "VirtualService web is given twice",
+            "VirtualService web is defined twice",
         ),
     ] {
         assert_note(&import(&[&text]).unwrap(), part);
@@ -194,8 +194,8 @@ fn compose_files_have_variables_and_overrides() {
     assert_eq!(node(&model, "sessions")["kind"], "cache");
     assert_eq!(node(&model, "events")["kind"], "broker");
     assert_note(&model, "Telemetry workloads are not simulated: tracing");
-    assert_note(&model, "not simulated: api -> web");
-    assert_note(&model, "resolves them: PORT");
+    assert_note(&model, "too many calls per request: api -> web");
+    assert_note(&model, "to fill them in: PORT");
 }
 
 #[test]
@@ -213,8 +213,11 @@ fn a_cpu_limit_does_not_delay_traced_time_again() {
     for quantile in model.report.entries[0].quantiles {
         assert!(quantile.error().unwrap().abs() < 0.01, "{quantile:?}");
     }
-    assert_note(&model, "assumed split for: web.prod");
-    assert_note(&model, "match no traced service, and are not simulated: pg");
+    assert_note(&model, "assumed CPU usage for: web.prod");
+    assert_note(
+        &model,
+        "match no service in the traces, so they are not simulated: pg",
+    );
 }
 
 #[test]
@@ -331,7 +334,7 @@ spec:
             .report
             .notes
             .concat()
-            .contains("traffic follows the replicas")
+            .contains("split by replica count")
     );
     assert_note(
         &import(&[&version("a"), mesh]).unwrap(),

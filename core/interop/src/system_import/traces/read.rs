@@ -69,7 +69,9 @@ struct Guard<R> {
 impl<R: Read> Read for Guard<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if self.idle.get() > MAX_IDLE {
-            let problem = format!("expected a span within {MAX_IDLE} bytes, found none");
+            let problem = format!(
+                "expected a span within {MAX_IDLE} bytes, found none; check that the file contains traces"
+            );
             return Err(io::Error::other(problem));
         }
         let length = self.input.read(buffer)?;

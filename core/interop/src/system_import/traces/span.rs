@@ -216,7 +216,7 @@ impl Spans {
         let distinct: BTreeSet<_> = latest.map(|one| (one.trace, one.id, one.start)).collect();
         if distinct.len() * MAX_COPIES < WINDOW {
             return Err(format!(
-                "expected distinct span ids, found only {} in {WINDOW} successive spans, as in a gzip bomb",
+                "expected distinct span ids, found only {} in {WINDOW} successive spans; remove the duplicate spans from the file",
                 distinct.len()
             ));
         }

@@ -106,7 +106,7 @@ impl Known<'_> {
             return Judgement::inconclusive(NOBODY_CAME_BACK.to_owned());
         }
         let says = format!(
-            "Every user who saw a write also saw the values that its author had {} earlier.",
+            "Every user who saw a write also saw the values that the writer had {} before making that write.",
             self.done()
         );
         let cases = if self.of_writes {

@@ -154,7 +154,9 @@ impl Source for Ballots {
         let at = moment.at;
         let members = 0..self.processes.len() as u32;
         let quorum = format!("{} of {} acceptors", self.acceptors / 2 + 1, self.acceptors);
-        let rule = format!("A proposer needs a promise from {quorum}, and then as many accepts.");
+        let rule = format!(
+            "A Paxos proposer needs promises from {quorum}, and then the same number of acceptors must accept its value."
+        );
         let mut figure = Consensus {
             caption: Caption::new(Tone::Plain, "No proposal yet".to_owned(), rule.clone()),
             members: members.map(|member| self.member(member)).collect(),
@@ -174,7 +176,7 @@ impl Source for Ballots {
                     Tone::Good,
                     format!("Slot {number}: value chosen"),
                     format!(
-                        "At least {quorum} accepted the value of ballot {}, so it can never change.",
+                        "At least {quorum} accepted the value of ballot {}, so that value is chosen and can never change.",
                         self.ballot(ballot)
                     ),
                 ),
@@ -182,7 +184,7 @@ impl Source for Ballots {
                     Tone::Bad,
                     format!("Slot {number}: {count} ballots, no value chosen"),
                     format!(
-                        "For {}, no ballot has been accepted by {quorum}. An acceptor that promises a higher ballot rejects all lower ones.",
+                        "For {}, no ballot has been accepted by {quorum}. An acceptor that promises a higher ballot rejects all lower ballots.",
                         elapsed(slot.started, at)
                     ),
                 ),

@@ -302,7 +302,7 @@ impl<'a> View<'a> {
             )
         } else if self.store.quorums.is_some() {
             let reason = format!(
-                "{names} timed out and sent prepare. A leader needs {needed} of {} promises.",
+                "{names} timed out and sent Paxos prepare requests. To become leader, a candidate needs promises from {needed} of {} replicas.",
                 self.reach.len()
             );
             (Tone::Busy, "Phase 1: electing a leader".to_owned(), reason)
@@ -313,7 +313,7 @@ impl<'a> View<'a> {
                 .filter(|one| one.voter == one.candidate);
             let last = timeouts.map(|one| one.at).rfind(|at| *at <= self.at);
             let reason = format!(
-                "{names} timed out within {}, before any vote request reached them. Each voted for itself, so none can get {needed} votes.",
+                "{names} timed out within {}, before any vote request reached them. Each candidate voted for itself, so none can get {needed} votes.",
                 elapsed(election.started, last.unwrap_or(self.at))
             );
             (Tone::Bad, format!("Split vote in term {term}"), reason)
@@ -331,9 +331,9 @@ impl<'a> View<'a> {
 
     fn leaderless(&self) -> Caption {
         let reason = if self.with_role(ReplicaRole::PreCandidate) == 0 {
-            "No heartbeats reset the election timers. The first replica to time out starts an election."
+            "Without a leader, no heartbeats reset the replicas' election timers. The first replica to time out starts an election."
         } else {
-            "A replica has timed out. With pre-vote, it starts an election only if a majority would vote for it."
+            "A replica's election timer has expired. With pre-vote, a replica starts an election only if a majority would vote for it."
         };
         Caption::new(Tone::Busy, "No leader".to_owned(), reason.to_owned())
     }
@@ -348,14 +348,14 @@ impl<'a> View<'a> {
             (Tone::Bad, self.quorum_of(leader))
         } else if self.commits(leader, reach & !behind) {
             let reason = format!(
-                "An entry commits when {needed} of {} replicas have it. The leader's messages reset the election timers.",
+                "A log entry commits when {needed} of {} replicas have stored it. The leader's messages reset the followers' election timers.",
                 self.members(leader).members.count_ones()
             );
             (Tone::Good, reason)
         } else {
             let follower = behind.trailing_zeros();
             let reason = format!(
-                "No new entry can commit: the quorum needs {}, which is still {} committed entries behind.",
+                "No new log entry can commit: the quorum needs {}, which is still {} committed entries behind.",
                 name(follower),
                 lag(follower)
             );

@@ -203,7 +203,9 @@ impl Index {
             };
             let (since, new) = (seconds(since), name(new));
             return (
-                format!("Failover at {since}: {new} took over {text} of the old leader's log."),
+                format!(
+                    "Failover at {since}: {new} took over as leader {text} of the old leader's log."
+                ),
                 tone,
             );
         }

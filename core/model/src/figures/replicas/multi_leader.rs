@@ -282,17 +282,24 @@ impl Index {
     fn outcome(&self, pair: [&Write; 2], states: &[State]) -> (String, Tone) {
         let has_both = |state: &State| pair.iter().all(|write| state.clock.covers(write.dot()));
         let (outcome, tone) = match (self.settings.conflicts, self.settings.data) {
-            _ if !states.iter().any(has_both) => ("No replica has both yet", Tone::Busy),
-            (Conflicts::LastWriteWins, _) => ("Last write wins silently discards one", Tone::Bad),
-            (Conflicts::Siblings, Data::Register) => {
-                ("Both are kept as siblings until the next write", Tone::Good)
+            _ if !states.iter().any(has_both) => {
+                ("No replica has received both writes yet", Tone::Busy)
             }
+            (Conflicts::LastWriteWins, _) => {
+                ("Last write wins silently discards one write", Tone::Bad)
+            }
+            (Conflicts::Siblings, Data::Register) => (
+                "Both values are kept as siblings until the next write",
+                Tone::Good,
+            ),
             (Conflicts::Siblings, Data::Counter) => {
-                ("Taking the larger count loses increments", Tone::Bad)
+                ("Keeping the larger counter loses increments", Tone::Bad)
             }
-            (Conflicts::Siblings, Data::Set) => ("Merging by union can undo a removal", Tone::Bad),
-            (Conflicts::Union, _) => ("The union keeps both", Tone::Good),
-            (Conflicts::Crdt, _) => ("The CRDT applies both", Tone::Good),
+            (Conflicts::Siblings, Data::Set) => {
+                ("Merging by union can restore a removed item", Tone::Bad)
+            }
+            (Conflicts::Union, _) => ("The union keeps both values", Tone::Good),
+            (Conflicts::Crdt, _) => ("The CRDT applies both updates", Tone::Good),
         };
         let text = format!(
             "The two writes are concurrent: neither vector clock includes the other. {outcome}."
@@ -328,7 +335,7 @@ impl Source for Index {
         let mut figure = Replicas {
             heading: format!("Multi-leader, conflict resolution: {resolution}"),
             key,
-            caption: "No two writes of a key have been concurrent yet.".to_owned(),
+            caption: "There have been no concurrent writes to the same key yet.".to_owned(),
             ..Replicas::default()
         };
         let so_far = |times: &Vec<Instant>| times.partition_point(|time| *time <= at) as u32;

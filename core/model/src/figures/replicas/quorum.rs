@@ -304,7 +304,7 @@ impl Index {
             let responses = readers.len();
             (
                 format!(
-                    "Read failed: only {responses} of the {quorum} replicas that it needs responded."
+                    "Read failed: only {responses} of the {quorum} replicas in the read quorum responded."
                 ),
                 Tone::Bad,
             )
@@ -346,7 +346,7 @@ fn outcome(is_stale: bool, overlaps: bool, written: &str, returned: &str) -> (St
         ),
         (true, true) => (
             format!(
-                "Stale read: the quorums overlap, but {returned} has a later timestamp than the newer {written}."
+                "Stale read: the quorums overlap, but last write wins picked {returned}, which has a later timestamp than the newer {written}."
             ),
             Tone::Bad,
         ),
@@ -392,7 +392,7 @@ impl Source for Index {
             heading: format!("N={replicas} W={write} R={read}: {rule}"),
             key,
             replicas: self.replicas(key, replicas, moment),
-            caption: "No traced read has followed a write of the same key yet.".to_owned(),
+            caption: "So far, no recorded request has read a key after it was written.".to_owned(),
             ..Replicas::default()
         };
         if let Some(example) = example {

@@ -278,7 +278,7 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
     let (heading, rule) = match figure.layout {
         Layout::Modulo => (
             format!("Modulo hashing: shard = (key mod {in_use}) + 1"),
-            "Consecutive keys go to the shards in turn.",
+            "With modulo hashing, consecutive keys go to the shards in turn.",
         ),
         Layout::Ranges => (
             "Range partitioning".to_owned(),
@@ -289,7 +289,7 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
                 "Consistent hashing: {} per shard",
                 counted(settings.points, "virtual node", "virtual nodes")
             ),
-            "Each key belongs to the next virtual node clockwise.",
+            "Each key belongs to the next virtual node clockwise on the hash ring.",
         ),
     };
     let Some(first) = figure.flows.first() else {
@@ -297,7 +297,9 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
     };
     let [from, to] = [first.from, first.to].map(|shard| &figure.shards[shard as usize]);
     let reason = match figure.layout {
-        Layout::Modulo => "every key whose remainder changes, also between old shards".to_owned(),
+        Layout::Modulo => {
+            "every key whose remainder changes, even between existing shards".to_owned()
+        }
         Layout::Ranges => "those between an old and a new split point".to_owned(),
         Layout::Ring if to.before == 0 && figure.flows.iter().all(|flow| flow.to == first.to) => {
             format!(
@@ -332,7 +334,7 @@ impl Source for Index {
             .partition_point(|epoch| epoch.start <= moment.at);
         let Some(epoch) = self.epochs[..begun].last() else {
             let mut figure = Ring::default();
-            figure.caption += "The router has not placed any keys yet.";
+            figure.caption += "The router has not assigned any keys to shards yet.";
             return (Body::Ring(figure.clone()), figure.caption);
         };
         let mut figure = epoch.figure.clone();

@@ -62,12 +62,12 @@ impl View<'_> {
         if !fault.is_empty() && !locked.is_empty() {
             return if phases == Phases::Three {
                 let reason = format!(
-                    "{locked} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants decide without it."
+                    "{locked} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants commit or abort without the coordinator."
                 );
                 (Tone::Busy, "In doubt: waiting for a timeout", reason)
             } else {
                 let reason = format!(
-                    "{locked} voted yes and may neither commit nor abort alone. The coordinator decides, and it is {fault}, so the locks stay held."
+                    "{locked} voted yes and may neither commit nor abort alone. They hold their locks while the coordinator is {fault}."
                 );
                 (Tone::Bad, "Blocked: in doubt, holding locks", reason)
             };
@@ -76,22 +76,22 @@ impl View<'_> {
             (
                 "Commit phase",
                 format!(
-                    "The coordinator has logged the commit. Locks stay held until the decision reaches {locked}."
+                    "The coordinator has logged the commit. The locks stay held until the commit decision reaches {locked}."
                 ),
             )
         } else if self.has(State::DecidedAbort) {
             (
                 "Aborting",
                 format!(
-                    "The coordinator has aborted. Locks stay held until the decision reaches {locked}."
+                    "The coordinator has aborted the transaction. The locks stay held until the abort decision reaches {locked}."
                 ),
             )
         } else if !coordinator.outages.is_empty() {
-            ("Recovery", "The coordinator was interrupted before it logged a decision. Participants in doubt have to ask for the outcome.".to_owned())
+            ("Recovery", "The coordinator was interrupted before it logged a decision. In-doubt participants must ask whether to commit or abort.".to_owned())
         } else if self.has(State::PreCommitted) {
             (
                 "Pre-commit phase",
-                "All participants voted yes. The coordinator tells them so before it commits."
+                "All participants voted yes. Before it commits, the coordinator sends a pre-commit message to every participant."
                     .to_owned(),
             )
         } else if silent.is_empty() {
@@ -117,11 +117,11 @@ impl View<'_> {
         let (no, silent) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
         let (headline, reason) = match self.outcome {
             Tone::Good => ("Committed", format!("Every participant voted yes, so {committed} committed and released the locks.")),
-            Tone::Bad if self.has(State::Lost) => ("Atomicity violated", "The transaction committed, but a participant's store has lost its record.".to_owned()),
+            Tone::Bad if self.has(State::Lost) => ("Atomicity violated", "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
             Tone::Bad => ("Atomicity violated", format!("{committed} committed, but {} aborted.", self.names(&[Some(State::Aborted)]))),
             _ if !no.is_empty() => ("Aborted", format!("{no} voted no, and a single no vote aborts the transaction.")),
             _ if !silent.is_empty() => ("Aborted", format!("{silent} did not vote yes in time, and a commit needs every vote.")),
-            _ => ("Aborted", "No commit was decided in time, so the participants rolled back and released the locks.".to_owned()),
+            _ => ("Aborted", "The coordinator did not decide to commit in time, so the participants rolled back and released their locks.".to_owned()),
         };
         (self.outcome, headline, reason)
     }
@@ -136,16 +136,16 @@ impl View<'_> {
         };
         let (fault, is_orchestrated) = (&self.lanes[0].fault, protocol == Protocol::Orchestration);
         let (headline, reason) = match self.outcome {
-            Tone::Good => ("Saga completed", format!("{done} each committed a local transaction. No lock was held between the steps.")),
-            Tone::Plain => ("Saga compensated", format!("{cause}, and no committed step is left in effect.")),
-            Tone::Bad => ("Saga abandoned", "The compensation ran out of attempts. An operator has to repair the remaining steps.".to_owned()),
-            Tone::Busy if is_orchestrated && !fault.is_empty() => ("Saga suspended", format!("The orchestrator is {fault}. It resumes the saga from its log when it is back.")),
+            Tone::Good => ("Saga completed", format!("{done} each committed a local transaction. The saga held no locks between its steps.")),
+            Tone::Plain => ("Saga compensated", format!("{cause}, so the saga rolled back and none of its steps remains in effect.")),
+            Tone::Bad => ("Saga abandoned", "A compensating action failed on every allowed attempt. An operator must manually undo the saga's remaining steps.".to_owned()),
+            Tone::Busy if is_orchestrated && !fault.is_empty() => ("Saga suspended", format!("The orchestrator is {fault}. When the orchestrator recovers, it resumes the saga from its log.")),
             Tone::Busy if self.has(State::Compensating) => ("Saga compensating", format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
             Tone::Busy if !refused.is_empty() && !done.is_empty() => ("Saga partly applied", format!("{cause}, so the committed step of {done} still has to be compensated.")),
-            Tone::Busy if pending.is_empty() => ("Saga in progress", "Every participant has acted. The outcome is not settled yet.".to_owned()),
+            Tone::Busy if pending.is_empty() => ("Saga in progress", "Every participant has run its step, but the saga has not finished yet.".to_owned()),
             Tone::Busy if done.is_empty() => ("Saga in progress", format!("The saga is waiting for {pending}.")),
             Tone::Busy if is_orchestrated => ("Saga partly applied", format!("{done} committed, and other requests can see the change. The saga is waiting for {pending}.")),
-            Tone::Busy => ("Saga partly applied", format!("{done} committed, but {pending} did not act on the order yet. No coordinator tracks the missing step.")),
+            Tone::Busy => ("Saga partly applied", format!("{done} committed, but {pending} did not act on the order yet. A choreographed saga has no orchestrator to notice that it is incomplete.")),
         };
         (self.outcome, headline, reason)
     }

@@ -11,8 +11,8 @@ node! {
     /// A load balancer forwards each request to one replica of its backend. The `balance` setting of its call selects the algorithm.
     pub struct Balancer {
         /// Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request
-        /// goes to a random pool, in proportion to the weights. If no pools are listed, the balancer forwards to the one callee that
-        /// `calls` gives it.
+        /// goes to a random pool, in proportion to the weights. If no pools are listed, the balancer forwards to its only callee in
+        /// `calls`.
         to: BTreeMap<String, Weight> = BTreeMap::new();
         /// Number of load balancer replicas.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;

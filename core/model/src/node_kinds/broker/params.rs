@@ -42,8 +42,8 @@ declare! {
         /// replica.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
         /// Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas
-        /// run in the broker's `zone`. If the list has one more zone than there are replicas, the controller runs in the last zone. A
-        /// controller without its own zone fails only if a majority of the replicas' zones fail.
+        /// run in the broker's `zone`. To give the controller that elects the leader its own zone, add one extra zone at the end of
+        /// the list. By default, the broker's controller fails only if a majority of the replicas' zones fail.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Producer acks: the replicas that must store an event before the broker acknowledges it.
         acknowledge: Copies = Copies::All;
@@ -54,7 +54,7 @@ declare! {
         /// loses the events that the new leader had not yet received.
         unclean: bool = false;
         /// Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The
-        /// leader checks each follower's lag twice per `lag` period.
+        /// leader checks for lagging followers at intervals of half the maximum replication lag.
         lag: Span = Span::from_millis(30_000), in 0.01..=3600.0;
         /// Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers.
         heartbeat: Span = Span::from_millis(500), in 0.001..=60.0;
@@ -165,8 +165,8 @@ choices! {
 choices! {
     /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
     pub enum Acknowledge {
-        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. The broker can still deliver an event
-        /// twice if it crashes before it has saved the acknowledgement.
+        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. Even with at-most-once delivery, the
+        /// broker can deliver an event twice if it crashes before it has saved the acknowledgement.
         Before = "before",
         /// At-least-once: the event is acknowledged after processing. If a consumer crashes, no event is lost, but an event may be
         /// processed twice.

@@ -21,7 +21,7 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         better: Better::Higher,
         shown: Shown::First,
         line: Some(("hits", "hits")),
-        text: "Cache hit ratio: of the lookups that a cache served in the measurement window, the percentage that found an unexpired entry. Lookups that no cache served, for example because it was down, count as neither hits nor misses. A request that waits for another request to load the value (coalescing) counts as a miss.",
+        text: "Cache hit ratio: the percentage of cache lookups in the measurement window that found an unexpired entry. A lookup that fails, for example because the cache is down, counts as neither a hit nor a miss. A lookup that waits for another request to load the value (request coalescing) counts as a cache miss.",
         applies: has_caches,
         measure: hit_ratio,
         note: no_note,

@@ -11,34 +11,36 @@ node! {
     pub struct Cache {
         /// Number of cache instances.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
-        /// Sharding: callers pick each key's instance by consistent hashing, so every key is cached once. If false, the instances
-        /// are independent caches, such as local caches or a CDN, and a write or invalidation reaches only one of them.
+        /// Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is
+        /// an independent cache, as in a CDN. A write or invalidation reaches only one instance of an unsharded cache.
         sharded: bool = true, @fixed;
-        /// In-process cache: each replica of the one service that uses it has an instance in its own memory. Lookups do not use the
-        /// network, and a replica that restarts loses its entries. It must be cache-aside.
+        /// In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache
+        /// do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing
+        /// `store`.
         in_process: bool = false, @fixed;
-        /// Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. A restart or flush
-        /// still empties the cache.
+        /// Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed
+        /// again after a restart or a flush.
         warm: bool = false, @fixed;
-        /// The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load
-        /// missing values with the `cached` step.
+        /// The backing store, which the cache reads and writes itself (read-through). Without a backing store, callers load missing
+        /// values themselves with the `cached` step (cache-aside).
         store: Option<String> = None, @fixed;
-        /// Write policy for the backing store.
+        /// How the cache passes writes to its backing store: write-through, write-behind or write-around.
         write: WriteMode = WriteMode::Through, @fixed;
         /// Flush delay: how long a write-behind cache holds a write before it sends it to the store.
         delay: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Maximum number of entries per instance. The least recently used (LRU) entry is evicted first.
+        /// Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry.
         capacity: u32 = 10_000, in 1.0..=1_000_000.0;
-        /// Time to live (TTL) of an entry. If set to `null`, entries never expire.
+        /// Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire.
         ttl: Option<Span> = Some(Span::from_millis(60_000)), in 0.000_1..=86400.0;
         /// TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times.
         jitter: Share = Share(0.0), in 0.0..=1.0;
-        /// Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result.
+        /// Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for
+        /// the result.
         coalesce: bool = false;
         /// Load lease: how long coalesced requests wait for a missing value before another request takes over loading it.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). Higher values
-        /// reload earlier; 0 disables early refresh, and 1 is typical.
+        /// Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness`
+        /// refreshes cache entries earlier. An `eagerness` of 0 disables early refresh, and 1 is typical.
         eagerness: f64 = 0.0, in 0.0..=100.0;
         /// Service time of a cache lookup or write.
         work: Distribution = Distribution::Constant(Span(200_000));
@@ -54,12 +56,12 @@ node! {
 choices! {
     /// The write policy of a cache with a backing store.
     pub enum WriteMode {
-        /// Write-through: writes to the store, then to the cache, and acknowledges when both have the value.
+        /// Write-through: the cache writes to the backing store, updates its own entry, and then acknowledges the write.
         Through = "through",
-        /// Write-behind (write-back): acknowledges when the cache has the value, and writes to the store later. A crash loses unflushed
-        /// writes.
+        /// Write-behind (write-back): the cache acknowledges a write immediately and sends it to the backing store later. A cache
+        /// crash loses the writes that have not reached the backing store.
         Behind = "behind",
-        /// Write-around: writes only to the store, and invalidates the cache entry.
+        /// Write-around: a write goes only to the backing store and invalidates the cache entry.
         Around = "around",
     }
 }

@@ -5,7 +5,7 @@ use netsplit_base::params::declare;
 declare! {
     /// A source of requests. Its entry in `workload` sets the load.
     pub struct Client {
-        /// The client's zone, written as `region/zone`.
+        /// The client's availability zone, written `region/zone`.
         zone: String = "home/a".to_owned(), @fixed;
     }
 }

@@ -54,7 +54,8 @@ impl NodeKind for Client {
             && closed.journey.len() > JOURNEY
         {
             let found = closed.journey.len();
-            let problem = format!("expected at most {JOURNEY} operations, found {found}");
+            let problem =
+                format!("expected a user journey of at most {JOURNEY} operations, found {found}");
             issues.add(&path.child("journey"), problem);
         }
     }
@@ -136,7 +137,7 @@ fn check_shape_of_rate(workload: &Workload, path: &Path, issues: &mut Issues) {
     {
         issues.add(
             &path.child("spike"),
-            "expected a spike before or after the ramp, found one that overlaps it; change `at`",
+            "expected the traffic spike before or after the load ramp, found that the two overlap; change the spike's start time `at`",
         );
     }
 }

@@ -15,13 +15,13 @@ node! {
         replicas: u32 = 5, in 2.0..=100.0, @fixed;
         /// The failure detector with which the members monitor each other.
         detector: Detector = Detector::Timeout(defaults::<Timeout>()), @fixed;
-        /// Interval between heartbeats or probes.
+        /// Interval between the heartbeats or probes that each cluster member sends.
         interval: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Suspicion timeout: how long a member is suspected before it is declared failed. A message from the member clears the
-        /// suspicion.
+        /// Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as
+        /// healthy again as soon as a message from it arrives.
         grace: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Synchronizes heartbeats and probes: each member's first interval begins when the member starts. Otherwise, each
-        /// member's timer has a random offset.
+        /// Synchronizes the cluster members, so that members that start together send their heartbeats and probes at the same time.
+        /// Without synchronization, each member's heartbeat timer starts at a random offset.
         together: bool = false, @fixed;
         /// Service time of a request at the cluster's leader.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -37,13 +37,15 @@ node! {
 tagged! {
     /// The failure detector of a cluster.
     pub enum Detector by "by" {
-        /// Fixed timeout: each member sends heartbeats to all others, and suspects a member whose heartbeats stop for the timeout.
+        /// Fixed timeout: a cluster member is suspected of failure when its heartbeats stop for longer than `timeout`.
         Timeout(Timeout) = "timeout",
-        /// Phi accrual: each member sends heartbeats to all others, and adapts its timeout to the observed heartbeat intervals.
+        /// Phi accrual failure detector: the timeout for a cluster member's heartbeats adapts to the intervals observed so far.
         Phi(Phi) = "phi",
-        /// Health checks: each member probes all others, and suspects a member after several consecutive failed probes.
+        /// Health checks: cluster members probe each other, and a member is suspected of failure after several consecutive failed
+        /// probes.
         Probe(Probe) = "probe",
-        /// SWIM: each member pings one other member per interval, falls back to indirect pings, and gossips the results.
+        /// SWIM gossip protocol: in each interval, a cluster member pings one peer, and asks other members to ping that peer if it
+        /// does not respond.
         Swim(Swim) = "swim",
     }
 }
@@ -60,12 +62,12 @@ declare! {
     /// The phi accrual failure detector. It suspects a member when the time since its last heartbeat is improbable given
     /// earlier intervals.
     pub struct Phi {
-        /// Suspicion threshold. At phi 1, a member is suspected once its heartbeat is so late that only 1 in 10 heartbeats would
-        /// be later. At phi 3 this is 1 in 1,000, and at phi 8 it is 1 in 100 million.
+        /// Suspicion threshold of the phi accrual failure detector: a higher value gives fewer false alarms but slower detection. A
+        /// cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi.
         phi: f64 = 8.0, in 0.1..=100.0;
         /// Number of heartbeat intervals in the sliding window from which the detector estimates their distribution.
         window: u32 = 100, in 2.0..=10_000.0;
-        /// Minimum standard deviation assumed for heartbeat intervals.
+        /// Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals.
         least_deviation: Span = Span::from_millis(100), in 0.0..=3600.0;
     }
 }
@@ -73,11 +75,11 @@ declare! {
 declare! {
     /// Health check probes, as used by Kubernetes and load balancers.
     pub struct Probe {
-        /// Probe timeout. It must not exceed the probe interval.
+        /// How long a cluster member waits for the response to a probe. The probe timeout must not exceed the probe interval.
         timeout: Span = Span::from_millis(500), in 0.001..=3600.0;
-        /// Failure threshold: consecutive failed probes after which a member is suspected.
+        /// Failure threshold: the number of consecutive failed probes after which a cluster member is suspected of failure.
         failures: u32 = 3, in 1.0..=1000.0;
-        /// Success threshold: consecutive successful probes that clear the suspicion.
+        /// Success threshold: the number of consecutive successful probes after which a suspected member counts as healthy again.
         successes: u32 = 1, in 1.0..=1000.0;
     }
 }
@@ -85,12 +87,13 @@ declare! {
 declare! {
     /// The SWIM membership protocol.
     pub struct Swim {
-        /// Timeout of a direct ping, after which other members are asked to ping the target. The timeout must be shorter than
-        /// the probe interval.
+        /// How long a cluster member waits for the response to a direct ping before it asks other members to ping the same peer. The
+        /// ping timeout must be shorter than the probe interval.
         timeout: Span = Span::from_millis(300), in 0.001..=3600.0;
-        /// Number of members asked to send an indirect ping.
+        /// Number of cluster members that are asked to ping a peer that did not respond to a direct ping (indirect probing).
         helpers: u32 = 3, in 0.0..=100.0;
-        /// Pings members round-robin, reshuffling the order for each round. Otherwise each target is chosen at random.
+        /// Makes each cluster member ping its peers round-robin, in a new random order each round. Without round-robin probing, each
+        /// SWIM ping goes to a random peer.
         in_turn: bool = true;
     }
 }

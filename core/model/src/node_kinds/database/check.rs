@@ -78,7 +78,7 @@ fn check_conditions(
     for (index, condition) in conditions.iter().enumerate() {
         let path = path.child(&index.to_string());
         if check_expression(database, &condition.0, &path, issues) == Some(0) {
-            issues.add(&path, "expected an invariant that the initial values satisfy, found one that they violate");
+            issues.add(&path, "expected an invariant that the initial values satisfy, found one that they violate; change the invariant or `values`");
         }
     }
 }
@@ -94,7 +94,7 @@ fn check_columns(database: &Database, path: &Path, issues: &mut Issues) {
         if !read.is_ok_and(|read| read.names() == [name.as_str()]) {
             issues.add(
                 &path.child(name),
-                "expected a column name of letters, digits and _ that starts with a letter",
+                "expected a column name that starts with a letter and contains only letters, digits and underscores",
             );
         }
     }

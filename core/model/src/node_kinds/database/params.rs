@@ -17,49 +17,53 @@ node! {
     /// A database. It serves key-value reads and writes, with any combination of replication, transactions, idempotency keys and an
     /// outbox. Each transaction operates on one row of integer columns.
     pub struct Database {
-        /// The replication mode and its settings, as for a store. Transactions, idempotency keys and an outbox need a single-leader
-        /// mode.
+        /// How the database is replicated, with the same modes and settings as a key-value store. Transactions, idempotency keys and
+        /// an outbox need the replication mode `single`, `leader-follower`, `raft` or `multi-paxos`.
         replication: Replication = Replication::Single(defaults()), @fixed;
-        /// The columns that transactions operate on, each with its initial integer value.
+        /// The columns of each database row, with their initial integer values.
         values: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
         /// Number of rows in the database. A request's key modulo this number selects its row.
         rows: u32 = 1, in 1.0..=100_000.0, @fixed;
-        /// The available transactions, by name, each as a list of statements.
+        /// The transactions that the database can run, each defined by a name and a list of statements.
         transactions: BTreeMap<String, Vec<Statement>> = BTreeMap::new(), @fixed;
         /// Transaction isolation level.
         isolation: Isolation = Isolation::Serializable, @fixed;
-        /// How long a transaction waits for a lock before it checks for a deadlock. With 0, deadlocks are detected immediately.
-        /// PostgreSQL's default is 1 s.
+        /// How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected
+        /// immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s.
         deadlock_timeout: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. Violations are reported, but the
-        /// database does not prevent them.
+        /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations,
+        /// but the database does not prevent them.
         rules: Vec<Condition> = Vec::new(), @fixed;
-        /// Invariants that every row must satisfy at the end of the run. Use them to check operations that span several
-        /// transactions. Rows with an unfinished request are skipped.
+        /// Invariants that every row must satisfy at the end of the run. These end-of-run invariants suit operations that span several
+        /// transactions, such as sagas. A row's end-of-run invariants are not checked if a request for it is still in flight when the
+        /// run ends.
         at_rest: Vec<Condition> = Vec::new(), @fixed;
-        /// Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder.
+        /// Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller.
         fencing: bool = false;
-        /// Idempotency keys, which deduplicate retried writes and transactions. If omitted, every attempt is executed.
+        /// Idempotency keys, which deduplicate retried writes and transactions. Without idempotency keys, the database executes every
+        /// retry again.
         idempotency: Option<Idempotency> = None, @fixed;
-        /// Transactional outbox: every commit includes an event, which the primary then publishes. If omitted, the database publishes
-        /// no events.
+        /// Transactional outbox: the database stores an event with every commit, and its primary then publishes the event to a broker.
+        /// Without an outbox, the database publishes no events.
         outbox: Option<Outbox> = None, @fixed;
         /// Service time of a key-value read outside a transaction.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Service time of a key-value write outside a transaction, excluding the fsync.
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Service time of applying a replicated write or commit on a follower. Defaults to `write`.
+        /// Time that a follower takes to apply a replicated write or commit. Defaults to `write`.
         apply: Option<Distribution> = None;
         /// Service time of one statement in a transaction.
         statement: Distribution = Distribution::Constant(Span(200_000));
-        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
+        /// Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group
+        /// commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
         /// A transaction that waits for a lock keeps its thread.
         threads: 100;
         connections;
-        /// Zones also determine the placement of the failover monitor, as they do for a store.
+        /// By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the
+        /// replicas' zones fail.
         zone;
         price: 200.0;
     }
@@ -70,14 +74,14 @@ choices! {
     pub enum Isolation {
         /// Read committed: a read sees the latest committed value, and writers of the same value block each other.
         ReadCommitted = "read-committed",
-        /// Snapshot isolation: reads see the state at the start of the transaction. A second writer of a value waits for the first, and
-        /// is aborted if the first commits.
+        /// Snapshot isolation: reads see the state at the start of the transaction. If two concurrent transactions write the same
+        /// value, the second waits and is aborted when the first commits.
         Snapshot = "snapshot",
-        /// Serializable, using two-phase locking (2PL): read and write locks are held until commit, and a deadlock aborts one
-        /// transaction.
+        /// Serializable isolation by two-phase locking (2PL): a transaction holds its read and write locks until it commits. The
+        /// database resolves a deadlock by aborting one transaction.
         Serializable = "serializable",
-        /// Serializable snapshot isolation (SSI): reads take no locks, and a transaction that could complete a dependency cycle is
-        /// aborted.
+        /// Serializable snapshot isolation (SSI): reads take no locks, and the database aborts any transaction that could cause a
+        /// serialization anomaly.
         SerializableSnapshot = "serializable-snapshot",
     }
 }
@@ -91,14 +95,14 @@ pub enum Statement {
     Require(Condition),
     /// Sets each column to the value of its expression.
     Write(BTreeMap<String, Sum>),
-    /// Time spent with the transaction open, such as application think time.
+    /// Time that the application spends between statements while the transaction stays open.
     Work(OpenWork),
 }
 
 declare! {
-    /// Time spent with the transaction open, such as application think time.
+    /// Time that the application spends between statements while the transaction stays open.
     pub struct OpenWork {
-        /// Time spent with the transaction open, such as application think time.
+        /// Time that the application spends between statements while the transaction stays open.
         work: Distribution;
     }
 }

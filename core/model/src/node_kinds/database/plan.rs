@@ -116,7 +116,7 @@ impl Database {
             Notice::new(
                 &path.child(field),
                 problem,
-                "declare `transactions`, or remove it",
+                "declare `transactions`, or remove this setting",
             )
         };
         fields

@@ -71,9 +71,9 @@ node! {
         /// Where the projection stores its state.
         keeps: Keeps = Keeps::Disk;
         /// Time after the start of the run at which the projection saves a checkpoint of its state and log offset. The projection
-        /// writes the checkpoint at its first poll after the `checkpoint` time. A projection that loses its state in a crash or a
-        /// `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the
-        /// whole event log.
+        /// saves the checkpoint the first time that it polls the event store after the configured time. A projection that loses its
+        /// state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the
+        /// projection replays the whole event log.
         checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;
         /// Time that the projection takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));

@@ -28,7 +28,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "99th percentile of the time from placing an order until the last ledger finished updating it. Only orders that were placed in the measurement window and ended in a consistent state are timed.",
+            text: "99th percentile of the time from placing an order until the last ledger finished updating it. The time to settle covers only orders that were placed in the measurement window and on which all ledgers finally agreed.",
             applies: has_ledgers,
             measure: p99,
             note: no_note,

@@ -14,11 +14,11 @@ node! {
         states: Vec<String> = Vec::new(), @fixed;
         /// The transitions of the order state machine, each triggered by an event.
         transitions: Vec<Transition> = Vec::new(), @fixed;
-        /// The topic whose events make the ledger reserve stock or funds. Setting `takes` defines a simple order state machine, in
-        /// place of `states` and `transitions`.
+        /// The topic whose events make the ledger reserve stock or funds. Naming this topic is a shorthand for a simple order state
+        /// machine, and replaces `states` and `transitions`.
         takes: Option<String> = None, @fixed;
-        /// A topic whose event must also arrive, in addition to the `takes` event, before the ledger reserves stock or funds. The
-        /// ledger waits for this confirmation only if `rule` is `state`.
+        /// A confirmation topic, such as payment approvals: the ledger reserves stock or funds only after events from both this topic
+        /// and `takes` have arrived. The ledger waits for the confirmation event only in state machine mode (`rule: state`).
         confirms: Option<String> = None, @fixed;
         /// The topics whose events make the ledger release the stock or funds that a `takes` event reserved.
         returns: Vec<String> = Vec::new(), @fixed;
@@ -95,9 +95,9 @@ choices! {
         Trust = "trust",
         /// The ledger discards duplicate events, but still applies events that arrive out of order.
         Deduplicate = "deduplicate",
-        /// Resequencer: the ledger buffers an out-of-order event until the earlier events for the same purchase have arrived. An event
-        /// also stays buffered until the order's state allows its transition. The brokers assign the sequence numbers that put events
-        /// in order.
+        /// Resequencer: the ledger buffers an out-of-order event until the earlier events for the same order have arrived. The
+        /// resequencer also holds an event until the order's state allows its transition. The brokers assign the sequence numbers that
+        /// put events in order.
         Sequence = "sequence",
         /// State machine: the ledger discards an event if the order's current state does not allow that event's transition.
         State = "state",

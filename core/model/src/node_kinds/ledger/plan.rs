@@ -156,7 +156,7 @@ impl NodeKind for Ledger {
             if tells.topics().next().is_none() {
                 issues.add(
                     &path,
-                    "expected a topic for `taken`, `refused` or `returned`, found none",
+                    "expected at least one topic for the ledger to publish to, found none; set `taken`, `refused` or `returned`",
                 );
             }
         }

@@ -47,7 +47,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The mean time from an instance's crash until the registry removed it. A crashed instance that the registry never removes is timed up to the end of the run, unless it restarted first.",
+        text: "The mean time from an instance's crash until the registry removed it. If a crashed instance is never removed and does not restart, its time to deregister is measured until the run ends.",
         applies: has_registries,
         measure: |facts| mean_time(facts, |crash| crash.delisted),
         note: no_note,

@@ -16,7 +16,8 @@ node! {
         /// replica migrates keys between shards. Resharding pauses while any router replica is unreachable.
         replicas: u32 = 1, in 1.0..=50.0, @fixed;
         /// Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router
-        /// uses all shards. With range partitioning and explicit split points, `active` defaults to the number of key ranges.
+        /// uses all shards. With range partitioning and explicit split points, the number of active shards defaults to the number of
+        /// key ranges.
         active: Option<u32> = None, in 1.0..=50.0;
         /// Partitioning strategy: how keys are assigned to shards.
         by: Division = Division::Ring;
@@ -28,11 +29,11 @@ node! {
         /// Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without
         /// split points, the router divides the keys into ranges of equal size.
         borders: Vec<u32> = Vec::new();
-        /// Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key of `keys` or
-        /// higher fails as not found.
+        /// Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key outside the
+        /// router's key range fails as not found.
         keys: u32 = 1000, in 1.0..=100_000.0, @fixed;
         /// Migration rate: the number of keys per second that the router starts to move during resharding. A `bandwidth` limit can
-        /// make migration slower than `pace`.
+        /// keep resharding below the configured migration rate.
         pace: Rate = Rate(100.0), in 0.1..=1e5;
         /// Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted.
         bandwidth: Option<Bytes> = None, in 1e3..=1e12;

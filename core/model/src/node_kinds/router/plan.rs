@@ -185,7 +185,9 @@ impl Router {
         let shards = self.shards.len();
         let active = self.in_use();
         if active > shards {
-            let problem = format!("expected 1 to {shards} (the number of shards), found {active}");
+            let problem = format!(
+                "expected 1 to {shards} active shards (the length of `shards`), found {active}"
+            );
             issues.add(&path.child("active"), problem);
         }
         if !self.has_borders() {

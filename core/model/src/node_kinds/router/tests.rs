@@ -155,7 +155,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.active",
             json!(5),
-            "expected 1 to 4 (the number of shards), found 5",
+            "expected 1 to 4 active shards (the length of `shards`), found 5",
         ),
         (
             "nodes.router.borders",

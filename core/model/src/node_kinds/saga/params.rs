@@ -11,36 +11,38 @@ node! {
     /// A saga orchestrator or two-phase commit (2PC) coordinator. Each write starts a
     /// transaction, and a retry joins the same transaction. A read returns the number of open transactions.
     pub struct Orchestrator {
-        /// The steps of each transaction, in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and
-        /// `{"action": node}` moves no money; these three name a participant. `{"call": node}` calls a service, and
-        /// `{"transaction": name, "at": node}` runs a database transaction.
+        /// The steps of each distributed transaction, in order. The steps `{"debit": node}` and `{"credit": node}` withdraw and
+        /// deposit money at a participant node. The step `{"action": node}` runs at a participant node but moves no money. The step
+        /// `{"call": node}` calls a service, and `{"transaction": name, "at": node}` runs a database transaction.
         steps: Vec<SagaStep>, @fixed;
         /// The distributed transaction protocol: a saga, or a variant of two-phase commit (2PC).
         protocol: Protocol = Protocol::Saga, @fixed;
         /// Runs all steps of a saga, and their compensations, in parallel instead of in sequence.
         at_once: bool = false, @fixed;
-        /// Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader
-        /// continues every transaction. The default is `copies`.
+        /// Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader resumes all
+        /// open transactions after a failover. Defaults to `copies`.
         replicas: Option<u32> = None, in 1.0..=7.0, @fixed;
         /// Number of orchestrator or coordinator replicas; an alias of `replicas`.
         copies: u32 = 1, in 1.0..=7.0, @fixed;
-        /// Participants across which the accounts are sharded by modulo hashing (2PC only). A step that names any of these
-        /// shards is routed to the shard that owns the step's account. The request's key selects the account of the first step,
-        /// and later steps use random accounts.
+        /// The participant nodes over which accounts are sharded by modulo hashing, for two-phase commit (2PC) only. A transaction
+        /// step addressed to any of the `shards` goes to the shard that owns the step's account. In a sharded transaction, the
+        /// request's key selects the account of the first step, and the other steps use random accounts.
         shards: Vec<String> = Vec::new(), @fixed;
         /// Amount of each debit or credit, in dollars.
         amount: u32 = 100, in 1.0..=1_000_000.0;
-        /// Maximum number of attempts per command to a participant, or per 2PC prepare request, before the transaction is
-        /// compensated or aborted. Saga steps at a service or database use the call's retry policy instead.
+        /// Maximum number of times that the orchestrator sends a saga command or a 2PC prepare request to a participant. When the
+        /// attempts run out, the orchestrator compensates the saga or aborts the transaction. A saga step that calls a service or a
+        /// database follows that call's retry policy instead of `attempts`.
         attempts: u32 = 5, in 1.0..=100.0;
-        /// Maximum number of attempts per compensation before the saga is abandoned. The default is unlimited.
+        /// Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted.
         compensations: Option<u32> = None, in 1.0..=1000.0;
-        /// Timeout of the first attempt at a step. The timeout doubles with each retry, and up to 50 % jitter is added.
-        /// A call's own timeout or deadline takes precedence.
+        /// How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with
+        /// each retry, plus up to 50 % jitter. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
         /// Maximum timeout of an attempt at a step. The timeout doubles with each retry until it reaches this value.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
-        /// Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline.
+        /// Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has
+        /// no deadline.
         limit: Option<Span> = None, in 0.001..=86_400.0;
         /// The orchestrator's processing time before each transaction starts.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -59,22 +61,25 @@ node! {
 node! {
     /// A service that stores account balances. It executes commands from a saga orchestrator or 2PC coordinator idempotently.
     pub struct Participant {
-        /// Number of accounts. A request's key modulo this number selects its account.
+        /// Number of accounts that the participant holds. A request with key k operates on account k modulo `accounts`.
         accounts: u32 = 100, in 1.0..=100_000.0, @fixed;
         /// Initial balance of each account, in dollars. A debit that would overdraw the account is rejected.
         balance: u32 = 1_000_000, in 0.0..=1e9, @fixed;
-        /// Percentage of steps that the participant rejects, regardless of the account balance.
+        /// Percentage of transaction steps that the participant rejects even if the account has enough money.
         refuse: Share = Share(0.0), in 0.0..=1.0;
         /// The participant's processing time per command, before the disk write.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// A service to which the participant sends a write request before voting. If the call fails, the participant votes no.
-        /// An abort does not undo the call. Not supported for sagas.
+        /// A service that the participant calls with a write request before it votes in two-phase commit (2PC). If its call to the
+        /// service fails, the participant votes to abort. Aborting the transaction does not undo the participant's call to the
+        /// service. A participant's `call` setting is not supported in sagas.
         call: Option<String> = None, @fixed;
-        /// A remote store that holds the participant's log, in place of the local disk. Votes and commits wait for the store,
-        /// and recovery reads from it. A failed call to the store is retried after the coordinator's timeout. If the call has
-        /// no timeout of its own and the store's host has failed, the call waits forever. Not supported for sagas.
+        /// A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant
+        /// writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call
+        /// to the remote store after the coordinator's timeout. Without a timeout, a call to a remote store whose host has failed
+        /// waits forever. Saga participants cannot keep their log in a remote store.
         store: Option<String> = None, @fixed;
-        /// Time to flush the participant's log to its local disk. Ignored if `store` is set.
+        /// Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a
+        /// remote `store` ignores `fsync`.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -86,14 +91,16 @@ node! {
 declare! {
     /// A saga step that calls a service, with the policies of that call.
     pub struct ServiceStep {
-        /// The service that performs the step, or a load balancer in front of it.
+        /// The service that performs this saga step, or a load balancer in front of that service.
         call: String, @fixed;
-        /// The service's handler that performs the step. By default it is the handler for the client's request.
+        /// The name of the service handler that performs this saga step. By default, the step runs the handler that matches the
+        /// client's request type.
         endpoint: Option<String> = None, @fixed;
-        /// The service that compensates (undoes) the step. If omitted, the step has no compensation.
+        /// The service that compensates (undoes) this saga step. If `compensate` is omitted, the step is not undone when the saga
+        /// rolls back.
         compensate: Option<String> = None, @fixed;
-        /// The handler that runs the compensation, in the service that `compensate` names. By default it is the handler for the
-        /// client's request.
+        /// The name of the handler that undoes this saga step in the `compensate` service. By default, the compensation runs the
+        /// handler that matches the client's request type.
         compensate_endpoint: Option<String> = None, @fixed;
         /// Idempotent step: the callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it
         /// never started, and rejects a step that arrives after its compensation.
@@ -108,7 +115,8 @@ declare! {
         transaction: String, @fixed;
         /// The database that runs the transaction. A saga step may also name a router in front of databases.
         at: String, @fixed;
-        /// The compensating transaction, in the same database (sagas only). If omitted, the step has no compensation.
+        /// The compensating transaction that undoes this saga step in the same database (sagas only). If `compensate` is omitted, the
+        /// step is not undone when the saga rolls back.
         compensate: Option<String> = None, @fixed;
         /// Idempotent step: the transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step
         /// that never committed is skipped, and a step that arrives after its compensation is rejected.
@@ -130,15 +138,15 @@ impl Orchestrator {
 choices! {
     /// The protocol that makes the steps atomic.
     pub enum Protocol {
-        /// Saga: each step commits locally. If a step fails, the earlier steps are compensated.
+        /// Saga: each step commits as a local transaction. If a saga step fails, compensating actions undo the earlier steps.
         Saga = "saga",
         /// Two-phase commit (2PC): all participants lock their accounts and vote, and then all commit or abort.
         TwoPhase = "two-phase",
         /// Three-phase commit (3PC): a pre-commit phase lets the participants reach a decision even if the coordinator has
         /// failed.
         ThreePhase = "three-phase",
-        /// 2PC with cooperative termination: a participant that has voted yes and is waiting for the decision (in doubt) also
-        /// asks the other participants for it.
+        /// Two-phase commit (2PC) with cooperative termination: a participant that is waiting for the coordinator's decision also asks
+        /// the other participants for it.
         Cooperative = "cooperative",
     }
 }

@@ -228,7 +228,7 @@ impl Orchestrator {
         if self.copies > 1 && self.copies != found {
             let copies = self.copies;
             let problem = format!(
-                "expected the same number as `copies` ({copies}), found {found}; remove `copies`"
+                "expected `replicas` to equal its alias `copies` ({copies}), found {found}; remove `copies`"
             );
             issues.add(&path, problem);
         }
@@ -249,7 +249,7 @@ impl Orchestrator {
         {
             issues.add(
                 &path.child("attempts"),
-                "`attempts` needs a step at a participant; found only calls; set `retry.attempts` on these calls instead",
+                "`attempts` needs a step at a participant node, found only steps that call other nodes; set `retry.attempts` on these calls instead",
             );
         }
     }
@@ -284,7 +284,7 @@ impl Orchestrator {
         {
             issues.add(
                 path,
-                "expected at least one of these shards to be a participant in a step, found none",
+                "expected a transaction step that uses one of the nodes in `shards`, found none; add such a step or remove `shards`",
             );
         }
     }
@@ -297,7 +297,7 @@ impl Orchestrator {
             let (own, participant, other) =
                 (self.protocol.word(), shorten(participant), shorten(other));
             let problem = format!(
-                "expected the same protocol as {other}, which also uses {participant}, found {own}"
+                "expected the same protocol as the orchestrator {other}, because both use the participant {participant}; found {own}"
             );
             issues.add(path, problem);
         }
@@ -316,8 +316,7 @@ fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
 fn check_behind(site: Site<'_>, name: &str, kind: &str, path: &Path, issues: &mut Issues) {
     check_kind(site.scenario, name, kind, path, issues);
     if orchestrators(site.scenario, site.name).any(|(_, own)| own.protocol == Protocol::Saga) {
-        let problem =
-            "expected protocol two-phase, cooperative or three-phase for this setting, found saga";
+        let problem = "expected protocol two-phase, cooperative or three-phase, found saga; saga participants do not support this setting";
         issues.add(path, problem);
     }
 }

@@ -166,7 +166,7 @@ impl ServiceStep {
             let path = path.child(endpoint_field);
             match (callee, endpoint) {
                 (Some(callee), Some(endpoint)) => check_endpoint(site, callee, endpoint, &path, issues),
-                (None, Some(_)) => issues.add(&path, "`compensate_endpoint` needs `compensate`, the service that has the endpoint; found none"),
+                (None, Some(_)) => issues.add(&path, "expected `compensate` to name the service that handles `compensate_endpoint`, found none; add `compensate`"),
                 (_, None) => {}
             }
         }

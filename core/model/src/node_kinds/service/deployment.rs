@@ -42,11 +42,11 @@ declare! {
 }
 
 declare! {
-    /// Rules for scaling in one direction. Setting `pods` or `percent` replaces both default policies.
+    /// The autoscaler's rules for either scaling up or scaling down. Setting `pods` or `percent` replaces both default policies.
     pub struct ScalingLimits {
-        /// Stabilisation window: how long the autoscaler must keep recommending a change before it scales in this direction. The
-        /// autoscaler scales up to the lowest replica count recommended during the window, and down to the highest. The stabilisation
-        /// window defaults to 0 s for scaling up and 300 s for scaling down.
+        /// Stabilisation window: how long the autoscaler must keep recommending a change before it scales up (under `up`) or down
+        /// (under `down`). The autoscaler scales up to the lowest replica count recommended during the window, and down to the
+        /// highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down.
         window: Option<Span> = None, in 0.0..=3600.0, @fixed;
         /// Maximum number of replicas that the autoscaler may add or remove per `period`.
         pods: Option<u32> = None, in 1.0..=1000.0, @fixed;
@@ -56,20 +56,20 @@ declare! {
         period: Span = Span::from_millis(15_000), in 0.1..=1800.0, @fixed;
         /// Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes).
         select: ScalingSelect = ScalingSelect::Max, @fixed;
-        /// How far utilisation may differ from the target before the autoscaler scales in this direction. Defaults to
-        /// `autoscale.tolerance`.
+        /// How far utilisation may differ from the target before the autoscaler scales up (under `up`) or down (under `down`).
+        /// Defaults to `autoscale.tolerance`.
         tolerance: Option<Share> = None, in 0.0..=1.0, @fixed;
     }
 }
 
 choices! {
-    /// The choice among the scaling policies of one direction.
+    /// Which limit the autoscaler uses if both `pods` and `percent` are set.
     pub enum ScalingSelect {
         /// The autoscaler uses whichever limit, `pods` or `percent`, allows the larger change in replicas.
         Max = "max",
         /// The autoscaler uses whichever limit, `pods` or `percent`, allows the smaller change in replicas.
         Min = "min",
-        /// The autoscaler never scales in this direction.
+        /// Disables scaling up (under `up`) or scaling down (under `down`).
         Disabled = "disabled",
     }
 }
@@ -122,8 +122,8 @@ choices! {
 }
 
 declare! {
-    /// Checks of a new version's error rate, as its callers see it. They start when the version gets traffic. A failed check starts
-    /// the rollback.
+    /// Checks of a new version's error rate, as its callers see it. The checks begin when the new version first gets traffic. A failed
+    /// error rate check rolls the release back.
     pub struct RolloutAnalysis {
         /// Interval between checks of the new version's error rate.
         interval: Span = Span::from_millis(10_000), in 0.1..=3600.0, @fixed;
@@ -161,7 +161,7 @@ impl Autoscale {
         }
         if !has_cpu && self.target.0 > 1.0 {
             let problem = format!(
-                "expected a target thread utilisation of at most 100%, found {}; a target above 100% needs `cpu.request`",
+                "expected an autoscaling target of at most 100%, found {}; without `cpu` settings the target is the percentage of busy threads, so lower it or set `cpu.request` to scale on CPU usage",
                 self.target
             );
             issues.add(&path.child("target"), problem);

@@ -100,7 +100,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     });
     let notice = |name: &String| {
         let problem = "no call names this endpoint, so the handler never runs".to_owned();
-        let advice = "name it in the `endpoint` of a call, or remove it";
+        let advice = "set a call's `endpoint` to this handler's name, or remove the handler";
         Notice::new(&path.child("handlers").child(name), problem, advice)
     };
     unused.map(notice).collect()
@@ -247,7 +247,7 @@ fn check_step(
         }
         Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_) => {
             if nested().any(|step| matches!(step, Step::Publish(own) if own.transactional)) {
-                let problem = "expected no transactional publish inside `repeat`, `parallel` or `async`, found one; move the `publish` step after this step";
+                let problem = "expected no transactional publish inside `repeat`, `parallel` or `async`, found one; move the `publish` step out of that block";
                 issues.add(path, problem);
             }
         }

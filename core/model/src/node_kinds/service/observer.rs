@@ -70,7 +70,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The longest time that a replica took to become ready, including restarts after failed startup probes. A replica that never becomes ready is timed up to the end of the run.",
+        text: "The longest time that a replica took to become ready, including restarts after failed startup probes. If a replica never becomes ready, its startup time is measured until the run ends.",
         applies: has_probes,
         measure: longest_start,
         note: no_note,

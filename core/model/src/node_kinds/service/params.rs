@@ -51,9 +51,10 @@ node! {
         /// Authentication: the service verifies each request's credentials and rejects forged requests with HTTP 401. Without
         /// authentication, the service trusts every caller.
         authenticate: Option<Authenticate> = None, @fixed;
-        /// The service's request handlers, each a named list of steps. A request runs the first handler that exists among these names:
-        /// its request type, its operation (`read` or `write`), and `any`. An event runs the handler named after its topic or, if
-        /// there is none, the handler that a write request would run. A call that sets `endpoint` runs the handler with that name.
+        /// The service's request handlers, each a named list of steps. A request runs the handler named after its request type, or
+        /// else after its operation (`read` or `write`), or else the handler `any`. An event runs the handler named after its topic
+        /// or, if there is none, the handler that a write request would run. A call that sets `endpoint` runs the handler with that
+        /// name.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
         /// Registers each replica, by periodic heartbeats, with a service registry or with a broker's consumer group. Off if omitted.
         registers: Option<Registers> = None, @fixed;

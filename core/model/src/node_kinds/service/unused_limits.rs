@@ -36,7 +36,7 @@ fn memory(service: &Service, path: &Path) -> Option<Notice> {
     let limit = service.out_of_memory.as_ref()?.requests;
     let max = service.concurrency.saturating_add(service.queue?);
     let problem = format!(
-        "a replica holds at most {max} requests (`concurrency` plus `queue`), so it never exceeds {limit}"
+        "a replica holds at most {max} requests (`concurrency` plus `queue`), so it never exceeds the out-of-memory limit of {limit}"
     );
     let fix = "lower `requests`, or remove `out_of_memory`";
     (max <= limit).then(|| Notice::new(&path.child("out_of_memory"), problem, fix))
@@ -47,7 +47,7 @@ fn canary(service: &Service, path: &Path) -> Option<Notice> {
     let autoscale = service.autoscale.as_ref();
     let max = autoscale.map_or(0, |own| own.max).max(service.replicas);
     let problem = format!(
-        "{canaries} canaries exceed the replicas ({max}), so all replicas are replaced before the analysis"
+        "the canary count ({canaries}) exceeds the replica count ({max}), so all replicas are replaced before the canary analysis"
     );
     let path = path.child("rollout").child("canary");
     (canaries > max).then(|| Notice::new(&path, problem, "lower `canary`"))

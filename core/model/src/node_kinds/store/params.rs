@@ -10,13 +10,13 @@ use crate::stores::single::params::{Durability, Single};
 node! {
     /// A key-value store, optionally replicated.
     pub struct Store {
-        /// The replication mode and its settings.
+        /// How the store is replicated, such as leader-follower, quorum or Raft replication.
         replication: Replication = Replication::Single(Single { durability: Durability::Fsync, idempotency: None }), @fixed;
-        /// The service time of a read.
+        /// Time that the store takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// The service time of a write, excluding fsync.
+        /// Time that the store takes to process one write, excluding the disk flush (fsync).
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// The service time of applying a replicated write on a follower or another leader. Defaults to `write`.
+        /// Time that a follower or another leader takes to apply a replicated write. Defaults to `write`.
         apply: Option<Distribution> = None;
         /// Duration of an fsync: the time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -24,8 +24,8 @@ node! {
     shared {
         threads: 32;
         connections;
-        /// By default, the failover monitor spans the replicas' zones and fails only if a majority of those zones fail. To put the
-        /// monitor in a specific zone, list one zone per replica, then that zone.
+        /// By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the
+        /// replicas' zones fail. To give the failover monitor its own zone, add one extra zone after the replicas' zones.
         zones;
         price: 200.0;
     }

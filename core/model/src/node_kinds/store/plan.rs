@@ -58,7 +58,11 @@ impl Store {
         (is_set && !matches!(raft.reads, Reads::Lease)).then(|| {
             let problem = "`drift_bound` has no effect without lease reads".to_owned();
             let path = path.child("replication").child("drift_bound");
-            Notice::new(&path, problem, "set `reads` to lease, or remove it")
+            Notice::new(
+                &path,
+                problem,
+                "set `reads` to lease, or remove `drift_bound`",
+            )
         })
     }
 

@@ -26,7 +26,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Requests in the measurement window that committed a row for which no event was published.",
+            text: "Number of requests in the measurement window that committed a database row but never published the matching event.",
             applies: has_both,
             measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_untold) as f64),
             note: no_note,
@@ -38,7 +38,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Requests in the measurement window that published an event but never committed a row.",
+            text: "Number of requests in the measurement window that published an event but never committed the matching database row.",
             applies: has_both,
             measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_phantom) as f64),
             note: no_note,
@@ -50,7 +50,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Requests in the measurement window for which a broker stored more than one event.",
+            text: "Number of requests in the measurement window whose event was published to a broker more than once.",
             applies: has_both,
             measure: |facts| Some(facts.get::<Pairs>().count(|pair| pair.events > 1) as f64),
             note: no_note,
@@ -160,11 +160,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let torn: Vec<_> = torn.collect();
     let says = match torn.len() {
         0 => format!(
-            "Every committed row has an event, and every event has a row ({} checked).",
+            "Every committed row has a published event, and every published event has a committed row ({} checked).",
             pairs.0.len()
         ),
         count => format!(
-            "Requests that left a row without an event or an event without a row: {count} of {}.",
+            "Requests that committed a row without publishing its event, or published an event without committing its row: {count} of {}.",
             pairs.0.len()
         ),
     };

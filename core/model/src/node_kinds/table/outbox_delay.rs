@@ -19,7 +19,7 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
     better: Better::Lower,
     shown: Shown::First,
     line: None,
-    text: "The 99th percentile of the time from a request's first commit at a database with an outbox until a broker stored the event, for commits in the measurement window. Events that are still in the outbox are measured up to the end of the run. `event_p99` measures the rest of the way, from the broker to the subscriber.",
+    text: "Outbox delay (p99): the time from a request's first database commit until a broker stored its event, for commits in the measurement window. If an event never leaves the outbox, its outbox delay is measured until the run ends. The time from the broker to the subscriber is reported separately, by the metric `event_p99`.",
     applies: |plan| outboxes(plan).next().is_some(),
     measure: p99,
     note: no_note,

@@ -9,13 +9,15 @@ use crate::node_kinds::shared::node;
 node! {
     /// A database table that writes each row in its own transaction, optionally with a transactional outbox.
     pub struct Table {
-        /// Transactional outbox: writes an event in the same transaction as each row. If omitted, the table publishes no events.
+        /// Transactional outbox: writes an event in the same transaction as each row. Without an outbox, the table publishes no
+        /// events.
         outbox: Option<Outbox> = None, @fixed;
-        /// Service time of a read.
+        /// Time that the table takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Service time of a write, excluding the fsync.
+        /// Time that the table takes to process one write, excluding the disk flush (fsync).
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit).
+        /// Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group
+        /// commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -32,9 +34,11 @@ declare! {
         publish: String, @fixed;
         /// The broker that hosts the outbox's topic.
         to: String, @fixed;
-        /// How often the relay polls the outbox. The relay also waits this long before retrying a failed publish.
+        /// How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish after one polling
+        /// interval.
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
-        /// Change data capture (CDC): the relay tails the database's write-ahead log. If omitted, the relay polls the outbox table.
+        /// Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox
+        /// relay polls the outbox table.
         capture: Option<Capture> = None, @fixed;
     }
 }
@@ -43,7 +47,8 @@ declare! {
     /// Change data capture (CDC). The relay receives each transaction as soon as it is durable, and checkpoints its log
     /// position periodically.
     pub struct Capture {
-        /// Checkpoint interval, in events. After a crash, the events since the last checkpoint are published again.
+        /// Number of events after which the change data capture (CDC) relay saves its log position. After a crash, the CDC relay
+        /// republishes every event since its last checkpoint.
         checkpoint: u32 = 100, in 1.0..=1_000_000.0;
     }
 }

@@ -126,7 +126,7 @@ fn a_refusal_undoes_nothing_because_nothing_was_done() {
 fn a_participant_speaks_one_protocol() {
     let saga = json!({ "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] });
     let refused = transfers("1/s", &[("nodes.other", saga)]).unwrap_err();
-    let says = "expected the same protocol as other, which also uses a, found two-phase";
+    let says = "the orchestrator other, because both use the participant a; found two-phase";
     assert!(refused.contains(says), "{refused}");
 }
 

@@ -34,7 +34,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     {
         issues.add(
             &path.child("breaker").child("rate").child("slow"),
-            "expected a slow call threshold, found none; `breaker.rate.slow` needs it, so set `breaker.slow` to a duration",
+            "expected a slow call threshold for the slow call rate `breaker.rate.slow`, found none; set `breaker.slow` to a duration",
         );
     }
 }

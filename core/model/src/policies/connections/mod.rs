@@ -96,7 +96,7 @@ pub(crate) fn round_trips(call: &Call) -> u16 {
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(own) = call.reconnect.as_ref().filter(|own| own.cap < own.base) {
         let problem = format!(
-            "expected a maximum delay of at least `base` ({}), found {}",
+            "expected a maximum reconnection delay of at least the initial delay `base` ({}), found {}",
             own.base, own.cap
         );
         issues.add(&path.child("reconnect").child("cap"), problem);

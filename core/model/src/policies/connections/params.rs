@@ -33,8 +33,9 @@ declare! {
         streams: u32 = 1, in 1.0..=1_000_000.0, @fixed;
         /// Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per
         /// connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance.
-        /// Calls that use consistent hashing, `reconnect`, `backups` or `eject.half_open` always use one pool per instance. Setting
-        /// `retry.host` to `same` or `untried` also gives each instance its own pool.
+        /// Calls that use consistent hashing, `reconnect`, `backups` or `eject.half_open` always have one connection pool per
+        /// instance. Pinning retries to the same or an untried instance (`retry.host`) also gives each instance its own connection
+        /// pool.
         per_instance: bool = false, @fixed;
     }
 }

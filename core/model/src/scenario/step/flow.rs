@@ -59,9 +59,9 @@ declare! {
     pub struct CorrelatedWork {
         /// Processing time of this handler step.
         work: Distribution;
-        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). Steps in any
-        /// service are correlated with each other if they set `correlation`. At a correlation of 100%, a request that is slow in one
-        /// correlated step is at the same latency percentile in all of them.
+        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler
+        /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a
+        /// request that is slow in one correlated step is at the same latency percentile in all of them.
         correlation: Share, in 0.0..=1.0;
     }
 }
@@ -71,9 +71,9 @@ declare! {
     pub struct CorrelatedWait {
         /// Time for which this step holds the thread without using the CPU.
         wait: Distribution;
-        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). Steps in any
-        /// service are correlated with each other if they set `correlation`. At a correlation of 100%, a request that is slow in one
-        /// correlated step is at the same latency percentile in all of them.
+        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler
+        /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a
+        /// request that is slow in one correlated step is at the same latency percentile in all of them.
         correlation: Share, in 0.0..=1.0;
     }
 }

@@ -72,7 +72,7 @@ impl StoreMode for LeaderFollower {
             issues.add(
                 &path.child("timeout"),
                 format!(
-                    "expected at least twice the heartbeat interval of {heartbeat}, found {timeout}"
+                    "expected a failover timeout of at least twice the heartbeat interval of {heartbeat}, found {timeout}"
                 ),
             );
         }

@@ -21,7 +21,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("lag", "longest")),
-        text: "Replication lag: the p99 delay from the leader applying a log entry until a follower applies it, for entries in the measurement window. With `semi-sync` or `sync`, the leader applies an entry only once followers have stored it, so shipping it delays the write instead, and a follower that applies it first has a lag of 0. An entry that a follower never applies counts as delayed until the end of the run. Entries written while a follower was down are excluded.",
+        text: "Replication lag (p99): the time from the leader applying a log entry until a follower applies it, in the measurement window. With semi-synchronous or synchronous replication, writes wait for the followers, so network delay appears as write latency rather than replication lag. A follower that applies a log entry before the leader has a replication lag of 0. If a follower never applies a log entry, that entry's replication lag is measured until the run ends. Log entries written while a follower was down do not count towards its replication lag.",
         applies: is_there,
         measure: |facts| {
             let (from, to) = facts.window();

@@ -12,30 +12,27 @@ declare! {
         /// Replication mode: which replicas must store a write on disk before it is acknowledged.
         /// The replication mode determines which writes a failover can lose.
         acknowledge: Acknowledge = Acknowledge::Async;
-        /// Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the
-        /// leader fails.
+        /// Replication lag: how long the leader holds a log entry before sending it to the followers. Log entries that the leader has
+        /// not yet sent are lost in a failover.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Which replicas may serve reads. Other replicas redirect reads to the leader.
+        /// Which replicas may serve reads. A follower that may not serve a read redirects it to the leader.
         reads: Reads = Reads::Leader;
-        /// With `own-writes` or `causal` reads, how long a follower waits to catch up with the
-        /// user's session before it redirects the read to the leader.
+        /// How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader.
         wait: Span = Span::ZERO, in 0.0..=60.0;
-        /// Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads.
-        /// Followers check their lag at each heartbeat, so a bound shorter than the heartbeat
-        /// interval sends most reads to the leader.
+        /// Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers check their lag
+        /// only at each heartbeat, so a staleness bound below the heartbeat interval sends most reads to the leader.
         bound: Span = Span::from_millis(500), in 0.001..=3600.0;
-        /// With `bounded` reads, how many acknowledged writes a follower may be missing and still
-        /// serve reads. Unlimited if omitted. Once a follower reaches this limit, further writes
-        /// block until the follower catches up or has been unresponsive for `bound`.
+        /// Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted.
+        /// When a follower is missing the maximum number of writes, the leader blocks new writes until that follower catches up or has
+        /// been unresponsive for the staleness bound.
         versions: Option<u32> = None, in 0.0..=1_000_000.0, @fixed;
         /// The interval at which the failover monitor probes the replicas.
         heartbeat: Span = Span::from_millis(200), in 0.001..=60.0;
-        /// Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest
-        /// log.
+        /// Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the
+        /// reachable follower with the longest log.
         timeout: Span = Span::from_millis(2_000), in 0.002..=3600.0;
-        /// Leader lease: a leader steps down if it has not heard from the monitor for `timeout`.
-        /// Without a lease, a partitioned leader keeps accepting writes while the new leader also
-        /// accepts them (split brain).
+        /// Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a
+        /// lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain).
         fencing: bool = false;
     }
 }
@@ -43,13 +40,13 @@ declare! {
 choices! {
     /// Which replicas must store a write on disk before it is acknowledged.
     pub enum Acknowledge {
-        /// Asynchronous replication: only the leader must store the write.
+        /// Asynchronous replication: the leader acknowledges a write without waiting for any follower.
         Async = "async",
-        /// Semi-synchronous replication: the leader and one follower must store the write. If the failover monitor cannot reach
-        /// any follower, only the leader must store the write.
+        /// Semi-synchronous replication: the leader acknowledges a write once one follower has also stored it. Semi-synchronous
+        /// replication falls back to asynchronous replication while the failover monitor cannot reach any follower.
         SemiSync = "semi-sync",
-        /// Synchronous replication: the write must be stored by the leader and by every follower
-        /// that the failover monitor can reach.
+        /// Synchronous replication: the leader acknowledges a write once every reachable follower has stored it. The failover monitor
+        /// decides which followers count as reachable.
         Sync = "sync",
     }
 }
@@ -57,18 +54,17 @@ choices! {
 choices! {
     /// Which replicas may serve reads.
     pub enum Reads {
-        /// Only the leader.
+        /// Only the leader serves reads.
         Leader = "leader",
-        /// Any replica, even if its data is stale.
+        /// Any replica serves reads, even if its data is stale.
         Any = "any",
-        /// Read-your-writes: any replica that has applied all of the user's writes. The client tracks the log position of its last
-        /// write.
+        /// Read-your-writes: a replica serves a read only if it has applied all of that user's writes. For read-your-writes
+        /// consistency, each client remembers the log position of its last write.
         OwnWrites = "own-writes",
-        /// Causal consistency: any replica that has applied every write that the user has made or
-        /// seen. A failover that loses acknowledged writes can still violate causal consistency.
+        /// Causal consistency: a replica serves a read only if it has applied every write that the user has made or seen. A failover
+        /// that loses acknowledged writes can still violate causal consistency.
         Causal = "causal",
-        /// Bounded staleness: any replica whose replication lag is within the staleness bound
-        /// (`bound`).
+        /// Bounded staleness: a replica serves reads only while its replication lag is within the staleness bound (`bound`).
         Bounded = "bounded",
     }
 }

@@ -270,7 +270,7 @@ impl NodeTable for Group {
         }
         StateTable {
             title: "Logs".to_owned(),
-            help: "Each row is a replica's log and each column an index. A cell shows the value written, or a dot for an entry without a write. Entries of the same term share a shade. Green entries are committed, amber entries are not known to be committed, and red entries conflict with a committed entry."
+            help: "Each row is a replica's log, and each column is a log index. Each cell shows the value that a log entry writes, or a dot if the entry writes nothing. Log entries from the same leader term have the same shade. Green entries are committed, amber entries are not known to be committed, and red entries conflict with a committed entry."
                 .to_owned(),
             rows,
         }

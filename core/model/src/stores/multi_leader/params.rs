@@ -7,27 +7,27 @@ declare! {
     /// Multi-leader replication: every replica accepts writes and replicates them asynchronously, typically with one replica per data
     /// centre.
     pub struct MultiLeader {
-        /// The number of replicas. Each accepts writes.
+        /// Number of replicas, each of which is a leader that accepts writes.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// The data type of each key.
+        /// The type of value stored under each key: a register, a counter or a set.
         data: Data = Data::Register, @fixed;
-        /// Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write.
+        /// The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a
+        /// replica that had not yet seen the other write.
         conflicts: Conflicts = Conflicts::LastWriteWins, @fixed;
-        /// Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen.
-        /// Without hybrid logical clocks, clock skew can make a newer write lose to an older write.
+        /// Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid
+        /// logical clocks, clock skew can make a newer write lose to an older write.
         hybrid_clock: bool = false, @fixed;
-        /// Causal delivery: a replica makes a write visible only after its dependencies are
-        /// visible. The dependencies are all writes that were already visible at the originating
-        /// replica.
+        /// Causal delivery: a replica makes a write visible only after its dependencies are visible. A write depends on all writes
+        /// that were already visible at the replica that accepted it.
         causal: bool = false, @fixed;
-        /// Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits
-        /// for the latest version that its user has seen. Also enables hybrid logical clocks.
+        /// Provides the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version
+        /// that the user has seen. Enabling session guarantees also enables hybrid logical clocks.
         sessions: bool = false, @fixed;
-        /// Causal dependencies: each write records the versions that its user has read or written, including transitive
-        /// dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking
-        /// dependencies provides all four session guarantees.
+        /// Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a
+        /// user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking
+        /// guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads.
         dependencies: bool = false, @fixed;
-        /// With `sessions`, how long a read waits for a missing version before it fails.
+        /// With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails.
         wait: Span = Span::from_millis(1_000), in 0.0..=60.0;
         /// Replication lag: how long a replica holds a write before sending it to the other replicas.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
@@ -40,30 +40,31 @@ declare! {
 choices! {
     /// Conflict resolution for concurrent writes.
     pub enum Conflicts {
-        /// Last write wins (LWW): keeps the write with the later timestamp and silently discards the other.
+        /// Last write wins (LWW): of two concurrent writes, keeps the one with the later timestamp and silently discards the other.
         LastWriteWins = "last-write-wins",
-        /// Keeps both writes as siblings, tracked by version vectors, until a later write replaces them. A read returns the newer
-        /// sibling.
+        /// Keeps concurrent writes side by side as siblings, tracked by version vectors, until a later write replaces them. A read of
+        /// a key that has siblings returns the newest sibling.
         Siblings = "siblings",
-        /// Treats the key as a grow-only set (a CRDT) to which each write adds its value. A read returns the newest value.
+        /// Resolves conflicts by set union: each key is a grow-only set (a CRDT), and each write adds its value to the set. A read of
+        /// a grow-only set returns only the newest value in the set.
         Union = "union",
-        /// Application merge: takes the larger of two counters, or the union of two sets.
+        /// Application-level merge: resolves a conflict by taking the larger of two counters or the union of two sets.
         Merge = "merge",
-        /// Merges counters or sets as a CRDT, which keeps the updates from both replicas. An
-        /// addition wins over a concurrent removal.
+        /// Merges counters and sets as conflict-free replicated data types (CRDTs), which preserve concurrent updates. If one replica
+        /// adds an item to a CRDT set while another removes it, the item stays in the set (add-wins).
         Crdt = "crdt",
     }
 }
 
 choices! {
-    /// The data type of each key.
+    /// The type of value stored under each key: a register, a counter or a set.
     pub enum Data {
-        /// A single value, which each write replaces.
+        /// Each key holds a single value, which every write overwrites.
         Register = "register",
-        /// A counter, which each write increments by one.
+        /// Each key holds a counter, which every write increments by one.
         Counter = "counter",
-        /// A set of up to eight items, such as a shopping cart. A write adds an item, or removes
-        /// the item if it is already in the set.
+        /// Each key holds a set of up to eight items, such as a shopping cart. A write to a set adds an item, or removes that item if
+        /// it is already in the set.
         Set = "set",
     }
 }

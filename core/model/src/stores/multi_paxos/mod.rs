@@ -80,7 +80,7 @@ impl StoreMode for MultiPaxos {
             issues.add(
                 &path.child("election_quorum"),
                 format!(
-                    "expected at least {least}, found {election}; the election quorum must overlap the commit quorum of {commit} out of {replicas}"
+                    "expected an election quorum of at least {least}, found {election}; the election quorum must overlap the commit quorum of {commit} out of {replicas}"
                 ),
             );
         }

@@ -8,12 +8,12 @@ declare! {
     pub struct MultiPaxos {
         /// Number of replicas.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Write quorum: the number of replicas, including the leader, that must store a write
-        /// before it is acknowledged. The default is a majority.
+        /// Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write
+        /// quorum defaults to a majority of the replicas.
         commit_quorum: Option<u32> = None, in 1.0..=9.0, @fixed;
-        /// Election quorum: the number of promises that a candidate needs to become leader. The
-        /// election quorum plus the write quorum must exceed the number of replicas. The default is
-        /// the smallest election quorum that meets this condition.
+        /// Election quorum: the number of replicas whose Paxos promise a candidate needs to become leader. The election quorum plus
+        /// the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps
+        /// every write quorum.
         election_quorum: Option<u32> = None, in 1.0..=9.0, @fixed;
         /// Minimum time without a message from the leader before a follower starts an election.
         election_timeout: Span = Span::from_millis(150), in 0.001..=60.0, @fixed;
@@ -31,7 +31,7 @@ declare! {
 choices! {
     /// Which replicas serve reads.
     pub enum Reads {
-        /// The leader, after confirming its leadership with a write quorum.
+        /// The leader serves each read after a write quorum has confirmed that it is still the leader.
         Leader = "leader",
         /// Causal consistency: a read is served by any replica that has applied every write that the client has made or seen.
         Causal = "causal",

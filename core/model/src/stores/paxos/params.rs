@@ -7,16 +7,17 @@ declare! {
     /// Leaderless Paxos: a majority agrees on each log slot, and any process that receives a
     /// request acts as its proposer.
     pub struct Paxos {
-        /// Number of acceptors, which vote on values and store the data.
+        /// Number of Paxos acceptors, which vote on proposed values and store the data.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Number of dedicated, non-voting proposers. If set to 0, the acceptors also act as
-        /// proposers. Zones are assigned to the replicas first, then to the proposers.
+        /// Number of dedicated Paxos proposers, which do not vote. With 0 dedicated proposers, the acceptors also act as proposers.
+        /// Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers.
         proposers: u32 = 0, in 0.0..=9.0, @fixed;
-        /// Maximum random wait before a preempted proposer retries. Without backoff, competing proposers can livelock.
+        /// Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing
+        /// proposers can keep preempting each other (livelock).
         backoff: Span = Span::from_millis(100), in 0.0..=60.0;
-        /// Time that a proposer waits for a majority before it starts a new ballot.
+        /// How long a Paxos proposer waits for a majority of acceptors to respond before it starts a new ballot.
         timeout: Span = Span::from_millis(500), in 0.001..=60.0;
-        /// Maximum number of requests per log slot.
+        /// Maximum number of client requests that a proposer batches into one log entry.
         batch: u32 = 64, in 1.0..=10_000.0;
     }
 }

@@ -76,7 +76,7 @@ impl StoreMode for Quorum {
         if spares > 0 && coordinators > 0 {
             issues.add(
                 &path.child("spares"),
-                format!("expected either spares or dedicated coordinators, found both (`spares` is {spares}, `coordinators` is {coordinators}); set one of them to 0"),
+                format!("expected either spare nodes or dedicated coordinators, found both (`spares` is {spares}, `coordinators` is {coordinators}); set one of them to 0"),
             );
         }
     }
@@ -98,7 +98,7 @@ impl StoreMode for Quorum {
             for (name, found) in [("write", self.write), ("read", self.read)] {
                 if found > count {
                     let problem = format!(
-                        "expected 1 to {count} with local quorums (the number of replicas in {}), found {found}",
+                        "expected a local quorum of 1 to {count} (the number of replicas in {}), found {found}",
                         shorten(region)
                     );
                     issues.add(&path.child(name), problem);
@@ -144,7 +144,7 @@ impl Quorum {
     fn missed_writes(&self) -> Option<Weakness> {
         let (n, w, r) = (self.replicas, self.write, self.read);
         if self.spares > 0 && w + r > n {
-            let why = "sloppy quorums count spares in place of unreachable replicas, so a read quorum can miss the latest write";
+            let why = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
             let fix = [("replication.spares", json!(0))];
             return Some(Weakness::new(Promise::Fresh, why, &fix));
         }

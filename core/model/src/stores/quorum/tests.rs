@@ -51,6 +51,6 @@ fn a_region_with_too_few_replicas_is_refused() {
         &["eu"],
     )
     .unwrap_err();
-    let said = "nodes.db.replication.write: expected 1 to 2 with local quorums (the number of replicas in us), found 3";
+    let said = "nodes.db.replication.write: expected a local quorum of 1 to 2 (the number of replicas in us), found 3";
     assert_eq!(issues.to_string(), said);
 }

@@ -131,7 +131,8 @@ pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
 pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
     let splits = facts.get::<Splits>();
     let Some(split) = splits.0.first() else {
-        let says = "Any two majorities overlapped throughout the run.";
+        let says =
+            "Throughout the run, any two majorities of Raft members shared at least one replica.";
         let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
         let changes = seen
             .filter(|seen| seen.at > Instant::ZERO && matches!(seen.what, Observed::Configured(_)));
@@ -150,7 +151,7 @@ pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
     });
     let [one, other] = told;
     let says = format!(
-        "At {:.3} s, two disjoint majorities could each commit: {one}; {other}.",
+        "At {:.3} s, two majorities with no replica in common could each commit writes: {one}; {other}.",
         split.from.as_secs()
     );
     let evidence = Evidence {
@@ -172,7 +173,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         StateTimeline {
         id: format!("members-{}", group.name),
         title: format!("Members of {}", group.label),
-        definition: "The membership configuration that each replica uses, whether or not that configuration is committed. During joint consensus, a decision needs a majority of both member lists. A leader also tracks learners, which receive the log but do not vote."
+        definition: "Shows the Raft membership configuration that each replica uses, even if that configuration is not yet committed. During joint consensus, elections and commits need a majority of both the old and the new members. A leader also tracks learners, which receive the log but do not vote."
             .to_owned(),
         rows: rows(facts, group),
     }

@@ -23,7 +23,7 @@ pub(in crate::stores) const RAFT: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Time during which two disjoint sets of replicas each formed a majority under the membership configuration that they were using. Both sets could elect a leader and commit writes.",
+            text: "Total time during which a Raft membership change allowed two majorities with no replica in common. Two disjoint majorities can each elect a leader and commit writes (split brain).",
             applies: majorities::is_there,
             measure: majorities::split_time,
             note: no_note,

@@ -14,29 +14,31 @@ declare! {
         election_spread: Span = Span::from_millis(150), in 0.0..=60.0, @fixed;
         /// Interval between the leader's heartbeats.
         heartbeat: Span = Span::from_millis(50), in 0.000_1..=60.0, @fixed;
-        /// Pre-vote: a replica increases its term only if a majority would vote for it, so a
-        /// partitioned replica cannot depose the leader.
+        /// Pre-vote: a Raft replica starts an election only after checking that a majority would vote for it. Pre-vote keeps a replica
+        /// that returns from a network partition from deposing a healthy leader.
         pre_vote: bool = false, @fixed;
         /// Check quorum: the leader steps down if it does not hear from a majority of the replicas.
         check_quorum: bool = false, @fixed;
-        /// Read mode: which replicas serve reads, and with which guarantee.
+        /// Read mode: which Raft replicas serve reads, and how consistent those reads are.
         reads: Reads = Reads::ReadIndex, @fixed;
-        /// With `lease` reads, the clock drift that the lease tolerates: the ratio of the fastest clock's rate to the slowest clock's
-        /// rate. The lease lasts `election_timeout` divided by this bound.
+        /// The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With
+        /// `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`.
         drift_bound: f64 = 1.1, in 1.0..=100.0, @fixed;
         /// Maximum number of log entries per message.
         batch: u32 = 64, in 1.0..=10_000.0, @fixed;
-        /// Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch.
+        /// Pipelining limit: the maximum number of unacknowledged log entries per follower. Log entries above the pipelining limit
+        /// wait at the leader and are later sent as one batch.
         in_flight: u32 = 256, in 1.0..=10_000.0, @fixed;
-        /// Voting members, by replica number. The default is all replicas. Changing the list during a run starts a membership change.
+        /// The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member.
+        /// Changing `members` during a run starts a Raft membership change.
         members: Vec<Number> = Vec::new();
-        /// Reconfiguration method for membership changes.
+        /// How Raft changes its membership: by joint consensus, one server at a time, or directly.
         transition: Change = Change::Joint, @fixed;
         /// New members join as non-voting learners until they have almost caught up with the
         /// leader's log.
         learners: bool = true, @fixed;
-        /// Log compaction: the number of entries between snapshots. If the store has more keys than this, the snapshot interval
-        /// equals the number of keys. If omitted, no snapshots are taken.
+        /// Log compaction: the number of log entries between snapshots. Raft always waits for at least as many log entries between
+        /// snapshots as the store has keys. If `snapshot_after` is omitted, Raft takes no snapshots.
         snapshot_after: Option<u32> = None, in 10.0..=1_000_000.0, @fixed;
     }
 }
@@ -68,12 +70,12 @@ choices! {
 choices! {
     /// The reconfiguration method for membership changes.
     pub enum Change {
-        /// Joint consensus: during the change, decisions need a majority of both the old and the new members.
+        /// Joint consensus: during a membership change, elections and commits need a majority of both the old and the new members.
         Joint = "joint",
         /// Single-server changes: one replica joins or leaves at a time.
         OneByOne = "one-by-one",
-        /// Switches directly from the old members to the new members. This method is unsafe because
-        /// the old and new majorities may not overlap.
+        /// Switches from the old membership to the new membership in a single step. A direct membership change is unsafe, because a
+        /// majority of the old members may not overlap a majority of the new members.
         Direct = "direct",
     }
 }
@@ -81,16 +83,19 @@ choices! {
 choices! {
     /// Which replicas serve reads, and with which guarantee.
     pub enum Reads {
-        /// The leader reads its local state. A deposed leader can return stale values.
+        /// The leader serves reads from its local state without contacting other replicas. A leader that has been replaced without
+        /// knowing it can return stale values.
         LeaderLocal = "leader-local",
-        /// The leader first confirms its leadership with a majority. Reads are linearizable and take an extra round trip.
+        /// Read index: before it serves a read, the leader confirms with a majority that it is still the leader. Read-index reads are
+        /// linearizable but take an extra round trip.
         ReadIndex = "read-index",
-        /// Any replica reads its local state, which may be stale.
+        /// Any replica serves reads from its local state, which may be stale.
         Any = "any",
         /// Causal consistency: a read is served by any replica that has applied every write that the client has made or seen.
         Causal = "causal",
-        /// The leader reads its local state while it holds a lease, which heartbeats renew, and uses `read-index` otherwise. Reads
-        /// are linearizable only while clock drift stays within `drift_bound`.
+        /// Lease reads: the leader serves reads from its local state while it holds a lease, which heartbeats renew. A leader without
+        /// a valid lease falls back to `read-index` reads. Lease reads are linearizable only while clock drift stays within
+        /// `drift_bound`.
         Lease = "lease",
     }
 }

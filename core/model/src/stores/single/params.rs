@@ -8,7 +8,7 @@ declare! {
     pub struct Single {
         /// When a write is acknowledged: after it reaches the disk, or as soon as it is in memory.
         durability: Durability = Durability::Fsync;
-        /// Idempotency keys, which deduplicate retried writes. If unset, every attempt is executed.
+        /// Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes every retry again.
         idempotency: Option<Idempotency> = None, @fixed;
     }
 }
@@ -16,9 +16,9 @@ declare! {
 choices! {
     /// When a write is acknowledged.
     pub enum Durability {
-        /// After fsync, so a crash loses no acknowledged write.
+        /// The store acknowledges a write after flushing it to disk (fsync), so a crash loses no acknowledged write.
         Fsync = "fsync",
-        /// As soon as the write is in memory. Acknowledgement is faster, but a crash loses writes
+        /// The store acknowledges a write as soon as it is in memory. Acknowledging from memory is faster, but a crash loses writes
         /// that have not reached the disk.
         Memory = "memory",
     }
@@ -27,28 +27,28 @@ choices! {
 declare! {
     /// Idempotency keys: all attempts of a write share one key, which the store checks just before it commits.
     pub struct Idempotency {
-        /// Stores each idempotency key on disk, atomically with its write. If disabled, the keys
-        /// are held in memory and lost in a crash.
+        /// Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in
+        /// memory and are lost in a crash.
         durable: bool = true, @fixed;
         /// Retention: how long the store keeps an idempotency key after responding to the write.
         lasts: Span = Span::from_millis(86_400_000), in 0.001..=31_536_000.0, @fixed;
-        /// Stores the first response with the idempotency key and returns that response to retries.
-        /// If disabled, a retry fails with a conflict error.
+        /// Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the
+        /// retry of a completed write fails with a conflict error.
         answers: bool = true, @fixed;
-        /// How to handle a retry that arrives while another attempt with the same key is committing.
+        /// How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing.
         overlap: Overlap = Overlap::Wait, @fixed;
     }
 }
 
 choices! {
-    /// How to handle a retry that arrives while another attempt with the same key is committing.
+    /// How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing.
     pub enum Overlap {
-        /// Waits for the first attempt and returns its response.
+        /// The retry waits for the original attempt to finish and receives the same response.
         Wait = "wait",
-        /// Rejects the retry, so that the client tries again later.
+        /// The store rejects the overlapping retry, so the client must try again later.
         Refuse = "refuse",
-        /// Executes the retry too, because the idempotency key is not recorded until the first
-        /// attempt has a response.
+        /// The store executes the overlapping retry as a duplicate, because it records the idempotency key only after the original
+        /// attempt finishes.
         Ignore = "ignore",
     }
 }

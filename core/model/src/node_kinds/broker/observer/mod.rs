@@ -72,7 +72,7 @@ const METRICS: [MetricDefinition; 8] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. An event that is still pending is timed up to the end of the run. Lost events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
+        text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
         applies: has_brokers,
         measure: |facts| {
             let mut spans = waits(facts);

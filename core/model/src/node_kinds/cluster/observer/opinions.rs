@@ -61,7 +61,7 @@ impl NodeTable for Opinions {
         };
         StateTable {
             title: "Membership views".to_owned(),
-            help: "Each row shows one member's view of all members, in order: up, suspected (?) or failed (x).".to_owned(),
+            help: "Each row shows what one cluster member believes about every member: up, suspected (?) or failed (x).".to_owned(),
             rows: (0..size).map(row).collect(),
         }
     }

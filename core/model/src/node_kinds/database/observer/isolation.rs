@@ -80,7 +80,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     };
     let entangled = Unit::Count.print(reports.entangled(&all).count() as f64);
     let says = format!(
-        "The history contains {}. Committed transactions in a dependency cycle: {entangled} of {committed}.",
+        "The history contains {}. Committed transactions that are not serializable because they form a dependency cycle: {entangled} of {committed}.",
         finding.anomaly.name()
     );
     Judgement::failed(says, evidence(settings, ended, finding))

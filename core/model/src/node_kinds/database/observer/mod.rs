@@ -90,7 +90,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. No serial execution of these transactions would produce the same reads and writes.",
+        text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. Transactions in a dependency cycle produce results that no serial execution could produce.",
         applies: has_databases,
         measure: |facts| {
             let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());

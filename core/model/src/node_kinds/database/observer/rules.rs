@@ -82,7 +82,7 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
             "All invariants held after every committed write transaction ({commits} checked)."
         ),
         Some(first) => format!(
-            "Committed write transactions that violated an invariant: {} of {commits}. The first violated {}.",
+            "Committed write transactions that violated an invariant: {} of {commits}. The first such transaction violated the invariant {}.",
             Unit::Count.print(breaches.len() as f64),
             first.condition.text()
         ),
@@ -120,10 +120,12 @@ pub(super) fn at_rest(facts: &Facts<'_>) -> Judgement {
     let resting = Unit::Count.print(count as f64);
     let says = match breaches.first() {
         None => {
-            format!("Every written row satisfied the final-state invariants ({resting} checked).")
+            format!(
+                "At the end of the run, every written row satisfied its invariants ({resting} checked)."
+            )
         }
         Some(first) => format!(
-            "Written rows that violated an invariant at the end of the run: {} of {resting}. The first violated {}.",
+            "Written rows that violated an invariant at the end of the run: {} of {resting}. The first such row violated the invariant {}.",
             Unit::Count.print(breaches.len() as f64),
             first.condition.text()
         ),

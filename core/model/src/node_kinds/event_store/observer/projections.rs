@@ -23,7 +23,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: Some(("projections", "maximum")),
-            text: "Projection lag (p99): the time from appending an event until a projection instance applied it. An event that the projection never applied is timed up to the end of the run.",
+            text: "Projection lag (p99): the time from appending an event until a projection instance applied it. If the projection never applies an event, that event's lag is measured until the run ends.",
             applies: has_projections,
             measure: |facts| {
                 let [p99] = quantiles(&mut waits(facts), [0.99]);
@@ -234,7 +234,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         at: first.as_secs(),
         requests: Vec::new(),
         processes: vec![own.process],
-        says: format!("The first unapplied event was appended at {first}."),
+        says: format!("The first event that the projection did not apply was appended at {first}."),
     };
     Judgement::failed(says, evidence).of_final_state(facts)
 }

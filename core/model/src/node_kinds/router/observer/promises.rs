@@ -127,7 +127,10 @@ fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
         processes: shards.iter().map(|shard| nodes[*shard].first).collect(),
         says,
     };
-    Judgement::failed("A key was written to two shards.".to_owned(), evidence)
+    Judgement::failed(
+        "Writes to one key went to two different shards.".to_owned(),
+        evidence,
+    )
 }
 
 fn data_at_home(facts: &Facts<'_>) -> Judgement {

@@ -21,12 +21,12 @@ pub(super) fn miscounted(facts: &Facts<'_>, sagas: &[Saga]) -> Option<Judgement>
     });
     let (saga, step, (applied, compensated)) = wrong.next()?;
     let says = format!(
-        "A step that is not idempotent ran too often, or was compensated without having run (sagas affected: {} of {}).",
+        "A non-idempotent saga step ran more than once, or was compensated without having run (sagas affected: {} of {}).",
         wrong.count() + 1,
         sagas.len()
     );
     let detail = format!(
-        "The saga of request {} has finished, but step {} at {} does not add up (executions: {applied}, compensations: {compensated}).",
+        "The saga of request {} has finished, but step {} at {} was executed or compensated the wrong number of times (executions: {applied}, compensations: {compensated}).",
         saga.request(),
         step + 1,
         participant_label(facts.plan, saga, step)

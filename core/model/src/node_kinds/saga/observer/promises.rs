@@ -73,7 +73,7 @@ fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
             compensated.count()
         ),
         count => format!(
-            "Some steps were neither completed nor compensated (sagas affected: {count} of {}).",
+            "Some saga steps were neither completed nor compensated (sagas affected: {count} of {}).",
             sagas.len()
         ),
     };
@@ -105,7 +105,7 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     let (waiting, wrong) = (sum(&under_way), sum(&over));
     let first = over.iter().find(|saga| saga.moved() != 0);
     let balance = format!(
-        "The accounts held {} at the start and {} at the end, and in-flight sagas hold {}",
+        "The accounts held {} at the start and {} at the end, and unfinished sagas are still transferring {}",
         dollars(opened),
         dollars(opened + waiting + wrong),
         dollars(-waiting)
@@ -144,11 +144,11 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
     let under_way = sagas.iter().filter(|saga| saga.is_under_way()).count();
     let says = match stuck.len() {
         0 => format!(
-            "No saga was abandoned, and none stalled beyond a step's total retry time (started: {}, still in flight: {under_way}).",
+            "No saga was abandoned, and none stalled for longer than all attempts of a step can take (started: {}, still in flight: {under_way}).",
             sagas.len()
         ),
         count => format!(
-            "Stuck sagas: {count} of {}. A saga is stuck if it was abandoned or stalled beyond a step's total retry time (the timeouts of all attempts, added up).",
+            "Stuck sagas: {count} of {}. A saga counts as stuck if it was abandoned, or if it made no progress for longer than all attempts of a step can take.",
             sagas.len()
         ),
     };
@@ -317,13 +317,13 @@ mod tests {
         assert_eq!(verdict.holds, Holds::Yes);
         assert_eq!(
             verdict.says,
-            "The accounts held $60,000 at the start and $59,900 at the end, and in-flight sagas hold $100."
+            "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $100."
         );
         let verdict = money_conserved(&plan(), &[given_up(turning_back())]);
         assert_eq!(verdict.holds, Holds::No);
         assert_eq!(
             verdict.says,
-            "The accounts held $60,000 at the start and $59,900 at the end, and in-flight sagas hold $0: $100 is unaccounted for."
+            "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $0: $100 is unaccounted for."
         );
     }
 

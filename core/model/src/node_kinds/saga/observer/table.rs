@@ -35,7 +35,7 @@ impl NodeTable for Orchestrator {
         let row = |saga: &Saga| saga_row(moment, saga);
         StateTable {
             title: "Sagas".to_owned(),
-            help: "Each row is a saga, and each cell is a step: A = applied, R = rejected, C = compensated, dots = in progress. In-flight sagas come first, oldest on top, followed by the most recently finished."
+            help: "Each row is a saga, and each cell is a step: A = applied, R = rejected, C = compensated, dots = in progress. The table lists sagas in progress first, oldest at the top, and then the most recently finished sagas."
                 .to_owned(),
             rows: shown(own).iter().map(row).collect(),
         }

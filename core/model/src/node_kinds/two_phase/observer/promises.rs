@@ -100,7 +100,7 @@ fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
         .filter_map(|one| Some((one, in_doubt(one)?)))
         .collect();
     let says = match left.len() {
-        0 => "At the end of the run, no participant has been in doubt for longer than the timeout."
+        0 => "At the end of the run, no participant has been waiting for a commit or abort decision (in doubt) for longer than the coordinator's timeout."
             .to_owned(),
         1 => "1 transaction is still in doubt and holds locks at the end of the run.".to_owned(),
         count => {

@@ -47,7 +47,7 @@ impl NodeTable for Transactions {
         own.truncate(ROWS);
         StateTable {
             title: "Transactions".to_owned(),
-            help: "Each row is a transaction, and each cell is a participant: P = prepared and locked, R = pre-committed (3PC), C = committed, A = aborted, L = lost by the participant's store. In-doubt transactions come first, oldest on top, followed by the most recent."
+            help: "Each row is a transaction, and each cell is a participant: P = prepared and locked, R = pre-committed (3PC), C = committed, A = aborted, L = lost by the participant's store. The table lists in-doubt transactions first, oldest at the top, and then the most recent transactions."
                 .to_owned(),
             rows: own.iter().map(|one| row(moment, one)).collect(),
         }

@@ -33,7 +33,7 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         }
     }
     let found = overdue.map(|(process, own)| missing(facts, process, own));
-    let says = "Every write of the measurement window reached every replica, and replicas with the same writes had the same values.";
+    let says = "The replicas converged: every write in the measurement window reached every replica, and replicas with the same writes had the same values.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     Judgement::checked(count, "stored writes", says.to_owned(), found)
         .unless_unfinished(replicating, "replication of writes")
@@ -89,7 +89,7 @@ pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
     });
     let says = match &first {
         None => {
-            "Every replica exposed each write only after the writes that it depends on.".to_owned()
+            "Every replica made each write visible only after the writes that it causally depends on.".to_owned()
         }
         Some(first) if count == 1 => first.says.clone(),
         Some(first) => format!("Found {count} causal order violations. {}", first.says),
@@ -107,7 +107,7 @@ fn disorder(facts: &Facts<'_>, store: &Writes, found: &Disorder) -> Evidence {
         requests: [missing, shown].into_iter().filter_map(request).collect(),
         processes: processes.to_vec(),
         says: format!(
-            "At {:.3} s, {here} exposed the write of {} to key {} before the write of {} to key {}, although {there} had applied them in the opposite order.",
+            "At {:.3} s, {here} made the write of {} to key {} visible before the write of {} to key {}, although {there} had applied them in the opposite order.",
             found.at.as_secs(),
             shown.value,
             shown.key,

@@ -50,7 +50,7 @@ impl NodeTable for Store {
         });
         StateTable {
             title: "Values".to_owned(),
-            help: "Each row is a replica and each column a recently written key. Several values in one cell are siblings from concurrent writes. Marked cells differ between replicas."
+            help: "Each row is a replica, and each column is a recently written key. Several values in one cell are siblings: conflicting values from concurrent writes. A cell is highlighted if another replica has a different value for that key."
                 .to_owned(),
             rows: std::iter::once(keys(&values)).chain(rows).collect(),
         }

@@ -40,7 +40,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Mean number of ballots until a value was chosen, over the log slots started in the measurement window. Without competing proposers, each slot needs 1 ballot. For an undecided slot, the ballots started so far are counted.",
+        text: "Mean number of Paxos ballots needed to choose the value of a log slot, for slots started in the measurement window. Without competing proposers, each log slot needs only 1 ballot. For a log slot with no chosen value yet, the Paxos ballots started so far are counted.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);
@@ -56,7 +56,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of log slots for which a second proposer started a ballot before a value was chosen. Only slots started in the measurement window are counted.",
+        text: "Percentage of the Paxos log slots started in the measurement window for which two or more proposers competed.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);
@@ -72,7 +72,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Longest time from a log slot's first ballot until its value was chosen. An undecided slot is timed up to the end of the run.",
+        text: "Longest time from a log slot's first ballot until its value was chosen. If Paxos never chooses a value for a slot, the time to decide is measured until the run ends.",
         applies: is_there,
         measure: |facts| {
             let measured = facts.get::<All>().measured(facts);

@@ -25,7 +25,7 @@ const LUCK: Entity = Entity::named("expected");
 pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
     curve: "freshness",
     name: "dashed: predicted from network and disk latency",
-    says: "The prediction of the WARS model (Bailis et al. 2012), from 1,000 samples of network latency, service time and disk latency. It ignores queueing, faults, repairs and later writes.",
+    says: "The dashed line is the prediction of the WARS staleness model (Bailis et al. 2012), from 1,000 samples of network, processing and disk latency. The predicted staleness ignores queueing, faults, read repair and later writes.",
     applies: |plan| super::stores(plan).count() == 1,
     values: |facts, ages| {
         let model = super::stores(facts.plan)

@@ -174,12 +174,12 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             requests: value.checked_sub(written_by(0)).into_iter().collect(),
             processes: vec![replica],
             says: format!(
-                "At the end of the run, {name} lacks the write of {value} to key {key} and has no newer version, although another process stored it at {:.3} s.",
+                "At the end of the run, {name} lacks the write of {value} to key {key} and has no newer version, although another node stored that write at {:.3} s.",
                 at.as_secs()
             ),
         }
     });
-    let says = "At the end of the run, every replica has every write of the measurement window, or a newer version of its key.";
+    let says = "At the end of the run, every replica has every write from the measurement window, or a newer write to the same key.";
     let says = found.as_ref().map_or(says, |evidence| &evidence.says);
     let keys = copies.0.iter().flat_map(|store| store.keys.values());
     let written = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));

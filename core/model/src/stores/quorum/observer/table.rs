@@ -69,7 +69,7 @@ impl NodeTable for Store {
         let rows = std::iter::once(keys(&copies)).chain(rows);
         StateTable {
             title: "Replica values".to_owned(),
-            help: "Each row is a replica, each column a recently written key, and each cell the value on disk. Equal versions share a colour, and stale values are marked. A spare node holds only hints: writes intended for unreachable replicas."
+            help: "Each row is a replica, each column is a recently written key, and each cell shows the value on that replica's disk. Cells with the same version have the same colour, and stale values are highlighted. A spare node holds only hints: writes intended for unreachable replicas."
                 .to_owned(),
             rows: rows.chain(self.spares(&copies, moment)).collect(),
         }
