@@ -100,12 +100,13 @@ fn shared_data_an_injected_delay_predicts_the_median_of_delayed_requests() {
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_the_real_idle_timeout_predicts_the_median_of_all_requests() {
-    // With the fitted idle timeout, this median is a published miss.
+    // The healthy recording has a step at 2 s, and the faulty ones show a timeout of 5 s.
     let mut healthy = model(&["train-ticket/healthy.otlp.jsonl"]).document;
     let calls = healthy.value()["calls"].as_object().unwrap().clone();
     for (name, call) in calls {
         if call.get("connections").is_some() {
             let path = format!("calls.{name}.connections.idle");
+            assert_eq!(call["connections"]["idle"], "1.95s");
             healthy.set(&path, json!("5s")).unwrap();
         }
     }

@@ -2,6 +2,9 @@
 //!
 //! A handshake is a small part of a healthy call, but it doubles the effect of a network delay. One link rarely has enough calls to show
 //! it, so all links are tested together and share one idle timeout.
+//!
+//! Caches also cool down while a service is idle, which slows calls gradually. Ranks cannot tell that from a step, so they only decide
+//! whether idle time matters. The timeout is where a step explains the times best.
 
 use std::collections::BTreeSet;
 
@@ -36,6 +39,8 @@ struct Call {
     idle: u64,
     /// The rank of its excess among their calls, from -0.5 to 0.5.
     score: f64,
+    /// The logarithm of its excess, so that slow links do not outweigh fast ones.
+    log_excess: f64,
 }
 
 impl KeepAlive {
@@ -51,10 +56,13 @@ impl KeepAlive {
         let links = pairs.keys().map(|(link, _)| *link).collect();
         let pairs: Vec<_> = pairs.into_values().map(|own| calls(own, visits)).collect();
         let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
-        let tested = (timeouts.take(CANDIDATES)).map(|time| (time, significance(&pairs, time)));
-        let (timeout, errors) = tested.max_by(|one, other| one.1.total_cmp(&other.1))?;
+        let is_significant = |time: &u64| significance(&pairs, *time) > SIGNIFICANCE;
+        let timeouts = timeouts.take(CANDIDATES).filter(is_significant);
+        let errors = timeouts.map(|time| (time, step_error(&pairs, time)));
+        // Of timeouts that fit equally well, the longest is taken.
+        let (timeout, _) = errors.max_by(|one, other| other.1.total_cmp(&one.1))?;
         let opened = pairs.iter().flatten().filter(|call| call.idle > timeout);
-        (errors > SIGNIFICANCE).then(|| Self {
+        Some(Self {
             timeout: rounded(timeout).0,
             links,
             opened: opened.map(|call| call.visit).collect(),
@@ -62,7 +70,7 @@ impl KeepAlive {
     }
 }
 
-/// The calls between two instances, except for the first, whose idle time is unknown.
+/// The calls between two instances, except for the first, whose idle time is unknown. They are sorted by excess.
 fn calls(mut own: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
     own.sort_by_key(|id| visits[*id].start);
     let end = |id: VisitId| visits[id].start.saturating_add(visits[id].observed);
@@ -75,9 +83,24 @@ fn calls(mut own: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
             visit: *id,
             idle,
             score: excess.rank(visits[*id].excess()) - 0.5,
+            log_excess: libm::log(visits[*id].excess() as f64),
         }
     };
-    own[1..].iter().map(call).collect()
+    let mut calls: Vec<_> = own[1..].iter().map(call).collect();
+    calls.sort_by(|one, other| one.log_excess.total_cmp(&other.log_excess));
+    calls
+}
+
+/// The sum of the absolute deviations from the median, if each pair has one median below `timeout` and another above it.
+fn step_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
+    let deviations = |calls: &[Call], is_late: bool| -> f64 {
+        let side = calls.iter().filter(|call| (call.idle > timeout) == is_late);
+        let side = side.map(|call| call.log_excess);
+        let median = side.clone().nth(side.clone().count() / 2);
+        side.map(|one| (one - median.unwrap_or(one)).abs()).sum()
+    };
+    let both = |calls: &Vec<Call>| deviations(calls, false) + deviations(calls, true);
+    pairs.iter().map(both).sum()
 }
 
 /// By how many standard errors calls rank higher after an idle time above `timeout`: a Wilcoxon rank-sum test, stratified by pair.
