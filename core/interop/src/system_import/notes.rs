@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_base::params::{counted, listed};
+use netsplit_base::params::{counted, listed, shorten};
 use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
 use super::draft::Draft;
-use super::fit::graph::Node;
+use super::fit::graph::{Endpoint, Node};
 use super::fit::queueing::Resource;
 use super::fit::scenario::Fit;
 use super::fit::shape::MAX_COUNT;
-use super::traces::{Forest, Role};
+use super::traces::{Forest, Role, Vocabulary};
 
 const CAPACITY: &str = "Traces at one load do not reveal capacity. Thread counts are assumed, so results at a higher load are optimistic. To estimate thread counts, add traces recorded at a different load.";
 
@@ -89,8 +89,25 @@ pub(super) fn of(
         "Calls take longer to reach their callee after {} without traffic. The extra delay is assumed to be connection set-up, so calls between services use connection pools with that idle timeout. If you know the real idle timeout, set `connections.idle`.",
         Unit::Seconds.print(pools.timeout as f64 / 1e9)
     )));
+    notes.extend(hidden_words(fit));
     notes.extend(left_out(forest, fit, draft));
     notes
+}
+
+/// Explains the names that lost a word.
+fn hidden_words(fit: Fit<'_>) -> Option<String> {
+    let is_redacted = |one: &&Endpoint| {
+        let has_handlers = fit.graph.nodes[one.node].role != Role::Cache;
+        has_handlers && one.id.contains(Vocabulary::HIDDEN)
+    };
+    fit.graph.endpoints.iter().find(is_redacted)?;
+    let entries = fit.load.entries.iter();
+    let entries = entries.map(|entry| &fit.graph.endpoints[entry.endpoint]);
+    let example = |one: &Endpoint| format!(" Request type {} is {}.", one.id, shorten(&one.label));
+    let examples: String = entries.filter(is_redacted).take(5).map(example).collect();
+    Some(format!(
+        "Span names may contain user data, so the scenario has `hidden` in place of each uncommon word that is in no route template (`http.route`) or service name. This report shows the original names.{examples}"
+    ))
 }
 
 fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
@@ -116,7 +133,13 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
         format!("The request rate excludes {pauses} of over a minute without traces."),
     );
     let omitted = counted(fit.load.omitted, "rare entry point");
-    note(fit.load.omitted > 0, format!("Left out {omitted}."));
+    note(
+        fit.load.omitted > 0,
+        format!(
+            "Left out {omitted}; a model keeps the {} most frequent.",
+            fit.load.entries.len()
+        ),
+    );
     note(
         fit.visits
             .0

@@ -342,3 +342,57 @@ fn raw_paths_and_peer_names_lose_their_user_data() {
     assert_eq!(model.report.entries[0].name, "a GET /shelf/{id}/books");
     assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
 }
+
+#[test]
+fn a_frequent_user_name_does_not_reach_the_scenario() {
+    for (name, tags) in [
+        ("GET /shelf/annika/books", json!({})),
+        ("GET /annika", json!({})),
+        ("GET /annika", json!({ "http.route": "/" })),
+        ("render inbox of Annika", json!({})),
+        ("sync.annika_k", json!({})),
+        ("get", json!({ "server.address": "images/annika" })),
+        ("annika", json!({ "db.system": "mysql" })),
+        ("get", json!({ "peer.service": "https://images/@annika/a" })),
+    ] {
+        let mut spans = recording(30, |_| {
+            vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
+        });
+        for span in &mut spans {
+            (span["name"], span["tags"]) = (json!(name), tags.clone());
+        }
+        let scenario = model(&spans).document.text().to_lowercase();
+        assert!(!scenario.contains("annika"), "{scenario}");
+    }
+}
+
+#[test]
+fn hidden_names_stay_distinct_and_route_templates_stay_readable() {
+    let mut spans = recording(3, |trace| vec![(1, 0, "a", "SERVER", 0, 10 + trace)]);
+    for (span, name) in spans.iter_mut().zip(["/lute", "/oboe", "/zither"]) {
+        span["name"] = json!(name);
+    }
+    spans[2]["tags"] = json!({ "http.route": "/zither" });
+    let report = model(&spans).report;
+    let types: Vec<_> = report.entries.iter().map(|one| &one.request_type).collect();
+    assert_eq!(types, ["hidden", "hidden-2", "zither"]);
+    assert!(report.notes.concat().contains("hidden-2 is /oboe"));
+}
+
+#[test]
+fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
+    // Idle times of 0.1 to 6 s. Each 0.1 s adds 20 µs, and a handshake after 4 s adds 10 ms.
+    let mut spans = recording(240, |_| {
+        vec![(1, 0, "a", "CLIENT", 0, 0), (2, 1, "b", "SERVER", 0, 20)]
+    });
+    let mut now = 0;
+    for (trace, tenths) in spans.chunks_mut(2).zip((1..=60).cycle()) {
+        let duration = 30_000 + 20 * tenths + if tenths > 40 { 10_000 } else { 0 };
+        now += tenths * 100_000;
+        (trace[0]["timestamp"], trace[0]["duration"]) = (json!(now), json!(duration));
+        now += duration;
+    }
+    let model = model(&spans);
+    let pool = &model.document.value()["calls"]["a->b"]["connections"];
+    assert_eq!(pool["idle"], "3.81s");
+}

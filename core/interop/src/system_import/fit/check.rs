@@ -113,7 +113,7 @@ fn simulate(document: &Document, seconds: f64) -> Result<BTreeMap<String, Vec<u6
     let run = experiment::run(&document, 1)?;
     if let Some(cause) = &run.summary.truncated {
         return Err(Issue::whole(format!(
-            "expected a complete run of the model, found an incomplete run. {cause}"
+            "the fitted model is too large to simulate for the fit report. {cause}"
         ))
         .into());
     }

@@ -6,7 +6,7 @@ use super::capacity::{self, Capacity, Limit};
 use super::keep_alive::KeepAlive;
 use super::statistics::{Sorted, rounded};
 use crate::system_import::slug::Slugs;
-use crate::system_import::traces::{Name, Names, Role, Visit, VisitId, Visits};
+use crate::system_import::traces::{Name, Names, Role, Visit, VisitId, Visits, Vocabulary};
 
 /// Maximum number of operations of a node; rarer ones are merged.
 const MAX_OPERATIONS: usize = 24;
@@ -44,6 +44,7 @@ pub(crate) struct Endpoint {
     pub(crate) node: NodeId,
     /// The name of its handler, transaction or topic.
     pub(crate) id: String,
+    /// Its name in the traces. It may contain user data, so it must not reach the scenario.
     pub(crate) label: String,
     pub(crate) visits: Vec<VisitId>,
 }
@@ -98,7 +99,7 @@ impl Graph {
         merge_rare(&mut keys, visits, names);
         split_by_entry(&mut keys, visits);
         split_recursion(&mut keys, visits);
-        let endpoints = endpoints(&keys, visits, names);
+        let endpoints = endpoints(&keys, visits, names, &nodes);
         let mut endpoint_of = vec![0; keys.len()];
         for (id, endpoint) in endpoints.iter().enumerate() {
             for visit in &endpoint.visits {
@@ -278,7 +279,10 @@ fn split_recursion(keys: &mut [Key], visits: &Visits) {
     }
 }
 
-fn endpoints(keys: &[Key], visits: &Visits, names: &Names) -> Vec<Endpoint> {
+fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Vec<Endpoint> {
+    let labels = nodes.iter().map(|node| node.label.as_str());
+    let vocabulary = Vocabulary::new(names.identities().chain(labels));
+    let redacted = |key: &Key| vocabulary.redact(&names[key.operation]);
     let groups = group(keys.iter().copied().enumerate());
     // Request types and topics share one namespace, and every service handles them by name.
     let mut global = Slugs::reserving(&["read", "write", "any"]);
@@ -287,7 +291,7 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names) -> Vec<Endpoint> {
         let is_global =
             |id: &VisitId| visits[*id].caller.is_none() || visits[*id].role == Role::Broker;
         if own.iter().any(is_global) {
-            known.insert(*key, global.unique(&names[key.operation]));
+            known.insert(*key, global.unique(&redacted(key)));
         }
     }
     let mut local = BTreeMap::new();
@@ -300,7 +304,7 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names) -> Vec<Endpoint> {
         };
         let id = known.get(&named).cloned().unwrap_or_else(|| {
             let slugs = local.entry(key.node).or_insert_with(|| global.clone());
-            slugs.unique(&label)
+            slugs.unique(&redacted(&key))
         });
         Endpoint {
             node: key.node,

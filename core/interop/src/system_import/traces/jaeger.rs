@@ -51,8 +51,9 @@ pub(super) struct Process {
 
 impl Process {
     fn assign(&self, place: usize, spans: &mut Spans) {
-        spans.all[place].service = spans.names.intern(&self.service_name.0);
-        spans.all[place].instance = spans.names.intern(self.tags.instance());
+        let service = spans.names.intern(&self.service_name.0);
+        let instance = spans.names.intern(self.tags.instance());
+        spans.all[place].assign(service, instance);
     }
 }
 

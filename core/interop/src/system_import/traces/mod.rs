@@ -4,15 +4,20 @@
 
 mod jaeger;
 mod json;
+mod names;
 mod otlp;
 mod read;
 mod span;
+mod stream;
 mod tags;
 mod tree;
 mod visits;
+mod vocabulary;
 mod zipkin;
 
 pub(super) use read::read;
 pub(super) use span::{Name, Names, Role, Spans};
+pub(super) use stream::damaged;
 pub(super) use tree::Forest;
 pub(super) use visits::{Visit, VisitId, Visits};
+pub(super) use vocabulary::Vocabulary;

@@ -50,7 +50,7 @@ impl Resource {
         let service = spans.names.intern(self.attributes.service());
         let instance = spans.names.intern(self.attributes.instance());
         for span in &mut spans.all[first..] {
-            (span.service, span.instance) = (service, instance);
+            span.assign(service, instance);
         }
     }
 }

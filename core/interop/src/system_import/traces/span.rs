@@ -1,6 +1,5 @@
 //! The table of spans, in one form for all formats.
 
-use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Index;
 use std::rc::Rc;
@@ -38,12 +37,14 @@ impl Name {
 pub(crate) struct Names {
     texts: Vec<Rc<str>>,
     ids: BTreeMap<Rc<str>, Name>,
+    /// The route templates, RPC methods and topics, whose words may appear in a scenario.
+    identities: BTreeSet<Name>,
 }
 
 impl Names {
     pub(crate) fn intern(&mut self, text: &str) -> Name {
-        let end = text.char_indices().nth(MAX_NAME);
-        let text = end.map_or(text, |(end, _)| &text[..end]).trim();
+        let end = (text.len() > MAX_NAME).then(|| text.char_indices().nth(MAX_NAME));
+        let text = end.flatten().map_or(text, |(end, _)| &text[..end]).trim();
         if text.is_empty() {
             return Name::default();
         }
@@ -55,6 +56,16 @@ impl Names {
         let name = Name(self.texts.len() as u32);
         self.ids.insert(text, name);
         name
+    }
+
+    /// Records a text that the instrumentation declares as an identity, which is not user data.
+    pub(super) fn add_identity(&mut self, text: &str) {
+        let name = self.intern(text);
+        self.identities.insert(name);
+    }
+
+    pub(crate) fn identities(&self) -> impl Iterator<Item = &str> {
+        self.identities.iter().map(|name| &self[*name])
     }
 }
 
@@ -109,24 +120,21 @@ pub(crate) enum Role {
 impl Role {
     /// The role that the name of a product suggests.
     pub(crate) fn of(name: &str) -> Self {
-        const PRODUCTS: [(Role, &str); 4] = [
-            (Role::Cache, "redis valkey memcache memcached"),
-            (Role::Broker, "kafka rabbitmq nats pulsar activemq sqs"),
-            (
-                Role::Database,
-                "mysql mariadb postgres postgresql mongo mongodb cassandra dynamodb mssql elasticsearch",
-            ),
-            (
-                Role::Telemetry,
-                "jaeger zipkin otel otelcol otlp opentelemetry tempo prometheus statsd datadog",
-            ),
-        ];
-        let has = |product: &str| {
-            let mut words = name.split(|letter: char| !letter.is_ascii_alphanumeric());
-            words.any(|word| word.eq_ignore_ascii_case(product))
+        let role = |word: &str| match word {
+            "redis" | "valkey" | "memcache" | "memcached" => Some((0, Self::Cache)),
+            "kafka" | "rabbitmq" | "nats" | "pulsar" | "activemq" | "sqs" => {
+                Some((1, Self::Broker))
+            }
+            "mysql" | "mariadb" | "postgres" | "postgresql" | "mongo" | "mongodb" | "cassandra"
+            | "dynamodb" | "mssql" | "elasticsearch" => Some((2, Self::Database)),
+            "jaeger" | "zipkin" | "otel" | "otelcol" | "otlp" | "opentelemetry" | "tempo"
+            | "prometheus" | "statsd" | "datadog" => Some((3, Self::Telemetry)),
+            _ => None,
         };
-        let found = PRODUCTS.iter().find(|(_, all)| all.split(' ').any(has));
-        found.map_or(Self::Service, |found| found.0)
+        let name = name.to_ascii_lowercase();
+        let words = name.split(|letter: char| !letter.is_ascii_alphanumeric());
+        let first = words.filter_map(role).min();
+        first.map_or(Self::Service, |(_priority, role)| role)
     }
 }
 
@@ -149,7 +157,7 @@ pub(crate) struct Span {
     pub(crate) start: u64,
     pub(crate) duration: Option<u64>,
     pub(crate) service: Name,
-    /// The instance of the service. Instances are only counted.
+    /// The instance of the service: its pod, if the span names it. Its name never reaches the scenario.
     pub(crate) instance: Name,
     /// The route template or operation; of a producer, the topic.
     pub(crate) operation: Name,
@@ -166,6 +174,14 @@ pub(crate) struct Span {
 }
 
 impl Span {
+    /// Sets the service, and the instance unless a tag of the span has named it.
+    pub(super) fn assign(&mut self, service: Name, instance: Name) {
+        self.service = service;
+        if self.instance.is_empty() {
+            self.instance = instance;
+        }
+    }
+
     pub(crate) fn length(&self) -> u64 {
         self.duration.unwrap_or_default()
     }
@@ -184,8 +200,6 @@ pub(crate) struct Spans {
     pub(crate) file: u32,
     /// The format of the last span.
     pub(crate) format: &'static str,
-    /// Bytes that were read since the last span.
-    pub(super) idle: Rc<Cell<u64>>,
 }
 
 impl Spans {
@@ -197,10 +211,9 @@ impl Spans {
         }
         if self.names.texts.len() > MAX_NAMES {
             return Err(format!(
-                "expected at most {MAX_NAMES} distinct service and operation names, found more"
+                "expected at most {MAX_NAMES} distinct service and operation names, found more; name spans by route template, not by URL"
             ));
         }
-        self.idle.set(0);
         self.format = format;
         let file = self.file;
         self.all.push(Span { file, ..span });

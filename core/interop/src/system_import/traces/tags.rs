@@ -3,9 +3,10 @@
 use std::fmt::{self, Write as _};
 
 use serde::Deserialize;
-use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
-use super::json::{Text, each};
+use super::json::{TagValue, Text};
+use super::names::{template, without_credentials, without_owners, without_path};
 use super::span::{Kind, Name, Names, Peer, Role, Span};
 
 /// The meaning of a tag, under its old and new semantic conventions.
@@ -14,7 +15,12 @@ use super::span::{Kind, Name, Names, Peer, Role, Span};
 enum Key {
     #[serde(rename = "service.name")]
     Service,
-    #[serde(rename = "service.instance.id", alias = "k8s.pod.name")]
+    #[serde(rename = "k8s.pod.name")]
+    Pod,
+    /// The id of an Istio proxy: `sidecar~IP~POD.NAMESPACE~DOMAIN`.
+    #[serde(rename = "node_id")]
+    Proxy,
+    #[serde(rename = "service.instance.id")]
     Instance,
     #[serde(rename = "host.name", alias = "hostname")]
     Hostname,
@@ -32,6 +38,10 @@ enum Key {
     Method,
     #[serde(rename = "http.route")]
     Route,
+    #[serde(rename = "rpc.system", alias = "rpc.system.name", alias = "rpc.method")]
+    Rpc,
+    #[serde(rename = "component")]
+    Component,
     #[serde(rename = "peer.service", alias = "service.peer.name")]
     Peer,
     #[serde(rename = "net.peer.name", alias = "server.address")]
@@ -60,6 +70,12 @@ enum Key {
     Other,
 }
 
+impl Key {
+    fn keeps_value(self) -> bool {
+        !matches!(self, Self::Other | Self::Query)
+    }
+}
+
 /// The allowed tags of a span or resource.
 #[derive(Default, Debug)]
 pub(super) struct Tags(Vec<(Key, String)>);
@@ -67,7 +83,7 @@ pub(super) struct Tags(Vec<(Key, String)>);
 impl Tags {
     fn add(&mut self, key: Key, value: String) {
         if key != Key::Other && self.get(key).is_none() {
-            let is_kept = key != Key::Query;
+            let is_kept = key.keeps_value();
             self.0
                 .push((key, if is_kept { value } else { String::new() }));
         }
@@ -92,7 +108,7 @@ impl Tags {
 
     /// The instance that a resource names.
     pub(super) fn instance(&self) -> &str {
-        let mut keys = [Key::Instance, Key::Hostname, Key::Ip].into_iter();
+        let mut keys = [Key::Pod, Key::Instance, Key::Hostname, Key::Ip].into_iter();
         keys.find_map(|key| self.get(key)).unwrap_or_default()
     }
 
@@ -109,12 +125,24 @@ impl Tags {
         if matches!(span.kind, Kind::Client | Kind::Producer) {
             span.peer = self.peer(span.kind, names);
         }
-        span.operation = names.intern(&self.operation(name, span.peer.role));
+        if let Some(pod) = self.get(Key::Proxy).and_then(|id| id.split('~').nth(2)) {
+            span.instance = names.intern(pod);
+        }
+        let operation = self.operation(name, span.peer.role);
+        span.operation = names.intern(&operation);
+        let is_rpc = self.get(Key::Rpc).is_some()
+            || (self.get(Key::Component)).is_some_and(|one| one.eq_ignore_ascii_case("grpc"));
+        if is_rpc || span.peer.role == Role::Broker {
+            names.add_identity(&operation);
+        } else if let Some(route) = self.get(Key::Route) {
+            names.add_identity(route);
+        }
         span
     }
 
     fn peer(&self, kind: Kind, names: &mut Names) -> Peer {
         let host = self.get(Key::Host).map(without_credentials);
+        let host = host.map(without_path);
         let address = match (host, self.get(Key::Port)) {
             (Some(host), Some(port)) => format!("{host}:{port}"),
             (host, _) => host.unwrap_or_default().to_owned(),
@@ -171,104 +199,43 @@ impl Tags {
     }
 }
 
-/// The name of a peer without the user, password and query that a connection string has.
-fn without_credentials(peer: &str) -> &str {
-    let host = peer.rsplit('@').next().unwrap_or(peer);
-    host.split(['?', ';']).next().unwrap_or(host)
-}
-
-/// A span name without its query, credentials and ids: `GET /users/42?token=x` becomes `GET /users/{id}`.
-fn template(name: &str) -> String {
-    let name = name.split(['?', '#', '\'', '"', '=', '\n']).next();
-    let parts = name.unwrap_or_default().split_inclusive(['/', ' ']);
-    let mut template = String::new();
-    for part in parts {
-        let word = part.trim_end_matches(['/', ' ']);
-        template += if is_id(word) { "{id}" } else { word };
-        template += &part[word.len()..];
-    }
-    template
-}
-
-/// A raw path without the segments that name a person or a credential: `/users/ann/orders` becomes `/users/{id}/orders`.
-fn without_owners(path: &str) -> String {
-    const OWNERS: &str = "u user account customer member profile session token key invite reset";
-    const ACTIONS: &str = "me login logout register signup search list new";
-    let is_among = |word: &str, all: &str| all.split(' ').any(|one| word.eq_ignore_ascii_case(one));
-    let mut segments: Vec<_> = path.split('/').collect();
-    for place in 2..segments.len() {
-        let (before, segment) = (segments[place - 1], segments[place]);
-        if is_among(before.strip_suffix('s').unwrap_or(before), OWNERS)
-            && segment.starts_with(char::is_alphanumeric)
-            && !is_among(segment, ACTIONS)
-        {
-            segments[place] = "{id}";
-        }
-    }
-    segments.join("/")
-}
-
-fn is_id(word: &str) -> bool {
-    let has_port = |(_, port): (&str, &str)| port.len() <= 5 && port.parse::<u16>().is_ok();
-    let digits = word.bytes().filter(u8::is_ascii_digit).count();
-    let is_long = word.split('.').any(|label| label.len() > 40);
-    word.contains(['@', '%'])
-        || is_long
-        || (!word.rsplit_once(':').is_some_and(has_port)
-            && (digits >= 3 || (digits > 0 && digits == word.len())))
-}
+/// An element of a list of tags.
+struct Tag(Key, String);
 
 #[derive(Deserialize)]
-struct Tag {
-    key: Key,
-    #[serde(default)]
-    value: Option<TagValue>,
+#[serde(field_identifier, rename_all = "lowercase")]
+enum TagField {
+    Key,
+    Value,
+    #[serde(other)]
+    Other,
 }
 
-/// A plain value (Jaeger), or an object with one value (OTLP).
-struct TagValue(Text);
-
-impl<'de> Deserialize<'de> for TagValue {
+impl<'de> Deserialize<'de> for Tag {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Self(Text::default()))
+        deserializer.deserialize_map(Self(Key::Other, String::new()))
     }
 }
 
-impl<'de> Visitor<'de> for TagValue {
+impl<'de> Visitor<'de> for Tag {
     type Value = Self;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the value of a tag")
-    }
-
-    fn visit_str<E: serde::de::Error>(self, value: &str) -> Result<Self, E> {
-        self.0.visit_str(value).map(Self)
-    }
-
-    fn visit_bool<E: serde::de::Error>(self, value: bool) -> Result<Self, E> {
-        self.0.visit_bool(value).map(Self)
-    }
-
-    fn visit_u64<E: serde::de::Error>(self, value: u64) -> Result<Self, E> {
-        self.0.visit_u64(value).map(Self)
-    }
-
-    fn visit_i64<E: serde::de::Error>(self, value: i64) -> Result<Self, E> {
-        self.0.visit_i64(value).map(Self)
-    }
-
-    fn visit_f64<E: serde::de::Error>(self, value: f64) -> Result<Self, E> {
-        self.0.visit_f64(value).map(Self)
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(self, seq: A) -> Result<Self, A::Error> {
-        self.0.visit_seq(seq).map(Self)
+        f.write_str("a tag with a key and a value")
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
-        while let Some((IgnoredAny, text)) = map.next_entry()? {
-            self.0 = text;
+        let mut key = None;
+        while let Some(field) = map.next_key()? {
+            match field {
+                TagField::Key => key = Some(map.next_value()?),
+                TagField::Value if key.is_none_or(Key::keeps_value) => {
+                    self.1 = map.next_value::<TagValue>()?.0;
+                }
+                TagField::Value | TagField::Other => _ = map.next_value::<IgnoredAny>()?,
+            }
         }
+        self.0 = key.ok_or_else(|| de::Error::missing_field("key"))?;
         Ok(self)
     }
 }
@@ -291,15 +258,10 @@ impl<'de> Visitor<'de> for Tags {
         Ok(self)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(mut self, seq: A) -> Result<Self, A::Error> {
-        let add = each(|tag: Tag| {
-            self.add(
-                tag.key,
-                tag.value.map(|value| value.0.0).unwrap_or_default(),
-            );
-            Ok(())
-        });
-        add.deserialize(serde::de::value::SeqAccessDeserializer::new(seq))?;
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut seq: A) -> Result<Self, A::Error> {
+        while let Some(Tag(key, value)) = seq.next_element()? {
+            self.add(key, value);
+        }
         Ok(self)
     }
 
@@ -308,28 +270,5 @@ impl<'de> Visitor<'de> for Tags {
             self.add(key, value);
         }
         Ok(self)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{template, without_owners};
-
-    #[test]
-    fn a_template_keeps_routes_and_drops_data() {
-        for (name, expected) in [
-            ("GET /users/42/orders?token=abc", "GET /users/{id}/orders"),
-            ("GET /api/v1/ann@example.com", "GET /api/v1/{id}"),
-            ("/carts/3fa85f64-5717-4562-b3fc-2c963f66afa6", "/carts/{id}"),
-            ("https://user:secret@host/x", "https://{id}/x"),
-            ("reviews.default.svc:9080/*", "reviews.default.svc:9080/*"),
-            ("/geo.Geo/Nearby", "/geo.Geo/Nearby"),
-            ("find name='Ann'", "find name"),
-            ("GET /users/ann/orders", "GET /users/{id}/orders"),
-            ("GET /users/:name", "GET /users/:name"),
-            ("POST /users/login", "POST /users/login"),
-        ] {
-            assert_eq!(without_owners(&template(name)), expected);
-        }
     }
 }

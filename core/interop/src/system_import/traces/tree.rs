@@ -67,7 +67,12 @@ impl Forest {
             self.traces += 1;
         }
         self.links.sort_unstable();
-        let first_link = |span| self.links.partition_point(|link| link.0 < span) as u32;
+        let mut next = 0;
+        let first_link = |span| {
+            let earlier = self.links[next..].iter().take_while(|link| link.0 < span);
+            next += earlier.count();
+            next as u32
+        };
         self.first_link = (0..=first).map(first_link).collect();
         Ok(())
     }

@@ -28,11 +28,9 @@ pub(super) struct Endpoint {
 }
 
 impl ZipkinSpan {
-    /// Adds the span, if the object was one.
-    pub(super) fn add(mut self, spans: &mut Spans) -> Result<(), String> {
-        let (Some(trace), Some(id)) = (self.trace, self.id) else {
-            return Ok(());
-        };
+    /// Adds the span. Returns `None` if the object was no span.
+    pub(super) fn add(mut self, spans: &mut Spans) -> Option<Result<(), String>> {
+        let (trace, id) = (self.trace?, self.id?);
         let local = self.local.unwrap_or_default();
         (self.tags).name_peer(self.remote.unwrap_or_default().service_name.0);
         let span = Span {
@@ -48,6 +46,6 @@ impl ZipkinSpan {
             ..Span::default()
         };
         let span = self.tags.describe(span, &self.name.0, &mut spans.names);
-        spans.push("Zipkin v2 JSON", span)
+        Some(spans.push("Zipkin v2 JSON", span))
     }
 }

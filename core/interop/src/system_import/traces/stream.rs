@@ -1,0 +1,269 @@
+//! Reads JSON of any size through a small window.
+//!
+//! `serde_json` parses a string several times faster than a reader. So the caller walks the outer lists and objects, and
+//! `serde_json` parses each small value inside them, such as a span, from the window.
+
+use std::io::{self, Read};
+
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde_json::error::Category;
+
+/// The least number of bytes by which the window advances.
+const CHUNK: usize = 256 * 1024;
+
+/// Maximum number of bytes between two spans. It stops a gzip bomb early.
+const MAX_IDLE: u64 = 16_000_000;
+
+/// Maximum nesting of the lists and objects that the caller walks.
+const MAX_DEPTH: u32 = 128;
+
+/// A line and a column in bytes, both counted from 0.
+#[derive(Clone, Copy, Default)]
+struct Position(u64, u64);
+
+impl Position {
+    fn after(self, text: &str) -> Self {
+        let mut lines = text.split('\n');
+        let last = lines.next_back().unwrap_or_default().len() as u64;
+        match lines.count() as u64 {
+            0 => Self(self.0, self.1 + last),
+            breaks => Self(self.0 + breaks, last),
+        }
+    }
+
+    fn locate(self, problem: &str) -> String {
+        format!("line {}, column {}: {problem}", self.0 + 1, self.1)
+    }
+}
+
+pub(super) struct Stream<R> {
+    input: R,
+    is_exhausted: bool,
+    window: String,
+    /// The position of the window in the file.
+    start: Position,
+    /// The number of bytes of the window that are consumed.
+    offset: usize,
+    /// The bytes after the window: the start of a number or character that may be incomplete.
+    pending: Vec<u8>,
+    /// The number of bytes that were read since the last span.
+    idle: u64,
+    depth: u32,
+}
+
+impl<R: Read> Stream<R> {
+    /// The input must be UTF-8.
+    pub(super) fn new(input: R) -> Self {
+        Self {
+            input,
+            is_exhausted: false,
+            window: String::new(),
+            start: Position::default(),
+            offset: 0,
+            pending: Vec::new(),
+            idle: 0,
+            depth: 0,
+        }
+    }
+
+    /// Drops the consumed text and reads more. The window at least doubles, so that a long value is parsed only a few times.
+    fn advance(&mut self) -> Result<(), String> {
+        if self.idle > MAX_IDLE {
+            return Err(format!(
+                "expected a span within {} MB of JSON, found none; check that the file contains traces",
+                MAX_IDLE / 1_000_000
+            ));
+        }
+        self.start = self.position();
+        self.window.drain(..std::mem::take(&mut self.offset));
+        let wanted = CHUNK.max(self.window.len() + self.pending.len());
+        let mut chunk = self.input.by_ref().take(wanted as u64);
+        let length = chunk.read_to_end(&mut self.pending);
+        let length = length.map_err(|error| damaged(&error))?;
+        self.idle += length as u64;
+        self.is_exhausted = length < wanted;
+        let is_end = |byte: &u8| {
+            self.is_exhausted || (byte.is_ascii() && !b"0123456789.eE+-".contains(byte))
+        };
+        let end = (self.pending.iter().rposition(is_end)).map_or(0, |last| last + 1);
+        let text = str::from_utf8(&self.pending[..end]);
+        self.window += text.map_err(|error| damaged(&io::Error::other(error)))?;
+        self.pending.drain(..end);
+        Ok(())
+    }
+
+    fn position(&self) -> Position {
+        self.start.after(&self.window[..self.offset])
+    }
+
+    /// Takes the result of adding a span: an error gets the current position, and success restarts the count of idle bytes.
+    pub(super) fn after_span(&mut self, added: Result<(), String>) -> Result<(), String> {
+        self.idle = (self.window.len() - self.offset) as u64;
+        added.map_err(|problem| self.position().locate(&problem))
+    }
+
+    /// The next byte that is not white space; `None` at the end of the file.
+    pub(super) fn peek(&mut self) -> Result<Option<u8>, String> {
+        loop {
+            match self.window.as_bytes().get(self.offset) {
+                Some(b' ' | b'\n' | b'\t' | b'\r') => self.offset += 1,
+                None if !self.is_exhausted => self.advance()?,
+                next => return Ok(next.copied()),
+            }
+        }
+    }
+
+    /// Consumes the next byte if it is `byte`.
+    fn accept(&mut self, byte: u8) -> Result<bool, String> {
+        let is_next = self.peek()? == Some(byte);
+        self.offset += usize::from(is_next);
+        Ok(is_next)
+    }
+
+    /// The error for a next character that is not what is `expected`.
+    pub(super) fn unexpected(&self, expected: &str) -> String {
+        let Position(line, column) = self.position();
+        match self.window[self.offset..].chars().next() {
+            Some(found) => {
+                Position(line, column + 1).locate(&format!("expected {expected}, found {found:?}"))
+            }
+            None => self.truncated(),
+        }
+    }
+
+    fn truncated(&self) -> String {
+        let end = self.start.after(&self.window);
+        end.locate("expected more JSON, found the end of the file; the file is truncated")
+    }
+
+    /// Parses the next value as a whole.
+    pub(super) fn value<T: DeserializeOwned>(&mut self) -> Result<T, String> {
+        loop {
+            let rest = &self.window[self.offset..];
+            let mut values = serde_json::Deserializer::from_str(rest).into_iter();
+            match values.next() {
+                Some(Ok(value)) => {
+                    self.offset += values.byte_offset();
+                    return Ok(value);
+                }
+                Some(Err(error)) if !error.is_eof() => return Err(self.invalid(&error)),
+                _ if self.is_exhausted => return Err(self.truncated()),
+                _ => self.advance()?,
+            }
+        }
+    }
+
+    fn invalid(&self, error: &serde_json::Error) -> String {
+        let (line, column, text) = (error.line(), error.column(), error.to_string());
+        let cause = text.strip_suffix(&format!(" at line {line} column {column}"));
+        let mut cause: String = cause.unwrap_or(&text).chars().take(200).collect();
+        if error.classify() == Category::Syntax {
+            cause = format!("expected JSON, found a syntax error ({cause})");
+        }
+        let start = self.position();
+        let position = match line as u64 {
+            0 | 1 => Position(start.0, start.1 + column as u64),
+            line => Position(start.0 + line - 1, column as u64),
+        };
+        position.locate(&cause)
+    }
+
+    /// Calls `element` at each element of a list, or of `null`. It must consume the element.
+    pub(super) fn list(
+        &mut self,
+        expected: &str,
+        element: impl FnMut(&mut Self) -> Result<(), String>,
+    ) -> Result<(), String> {
+        match self.peek()? {
+            Some(b'[') => self.items(b']', element),
+            Some(b'n') => self.value::<IgnoredAny>().map(drop),
+            _ => Err(self.unexpected(expected)),
+        }
+    }
+
+    /// Calls `entry` with each key of the object that starts at the next byte. It must consume the value.
+    pub(super) fn object<K: DeserializeOwned>(
+        &mut self,
+        mut entry: impl FnMut(&mut Self, K) -> Result<(), String>,
+    ) -> Result<(), String> {
+        self.items(b'}', |json| {
+            if json.peek()? != Some(b'"') {
+                return Err(json.unexpected("a JSON key in double quotes"));
+            }
+            let key = json.value()?;
+            if !json.accept(b':')? {
+                return Err(json.unexpected("':' after a JSON key"));
+            }
+            entry(json, key)
+        })
+    }
+
+    /// Consumes an opening bracket, items with commas between them, and the bracket `close`.
+    fn items(
+        &mut self,
+        close: u8,
+        mut item: impl FnMut(&mut Self) -> Result<(), String>,
+    ) -> Result<(), String> {
+        if self.depth == MAX_DEPTH {
+            return Err(self.unexpected(&format!("JSON nested at most {MAX_DEPTH} deep")));
+        }
+        (self.offset, self.depth) = (self.offset + 1, self.depth + 1);
+        let mut is_first = true;
+        while !self.accept(close)? {
+            if !is_first && !self.accept(b',')? {
+                let expected = format!("',' or '{}' after a JSON value", char::from(close));
+                return Err(self.unexpected(&expected));
+            }
+            item(self)?;
+            is_first = false;
+        }
+        self.depth -= 1;
+        Ok(())
+    }
+}
+
+/// The message for an error in reading or decompressing a file.
+pub(crate) fn damaged(error: &io::Error) -> String {
+    let cause = error.to_string();
+    if cause.starts_with("expected ") {
+        return cause;
+    }
+    format!("expected a complete file, found a damaged or truncated one ({cause})")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    use super::*;
+
+    fn elements(text: &str) -> Result<Vec<Value>, String> {
+        let mut all = Vec::new();
+        let element = |json: &mut Stream<_>| json.value().map(|value| all.push(value));
+        Stream::new(text.as_bytes()).list("a list", element)?;
+        Ok(all)
+    }
+
+    #[test]
+    fn the_window_may_end_inside_any_token() {
+        let tokens = r#"-12.5e+3, true, null, "é🙂\u00e9\"", {"a": [1.5, false]}, 7]"#;
+        for inside in 0..tokens.len() {
+            let text = format!("[{}{tokens}", " ".repeat(CHUNK - 1 - inside));
+            let expected: Vec<Value> = serde_json::from_str(&text).unwrap();
+            assert_eq!(elements(&text), Ok(expected), "{inside}");
+        }
+    }
+
+    #[test]
+    fn an_error_has_the_position_that_serde_json_gives() {
+        for filler in ["1,\n", "1, "] {
+            for end in ["1 2]", "{\"a\": ?}]", "{\n \"a\" 1}]", "1,]", "{\"a\""] {
+                let text = format!("[{}{end}", filler.repeat(CHUNK / 2));
+                let error = serde_json::from_str::<Value>(&text).unwrap_err();
+                let place = format!("line {}, column {}: expected", error.line(), error.column());
+                let problem = elements(&text).unwrap_err();
+                assert!(problem.starts_with(&place), "{problem}, not {place}");
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! The allow-list of words in the handler names of a scenario.
+//!
+//! No rule can tell a user name from a route in `GET /shelf/ann`, however often it occurs. So a word is kept only if an identity
+//! tag has it too, or if it is a common word of APIs.
+
+use std::collections::BTreeSet;
+
+/// Common words of routes, methods and database commands, in lowercase and singular.
+const COMMON: &str = include_str!("common_words.txt");
+
+/// The shortest part of a compound such as `orderservice`. Shorter parts would spell too many personal names.
+const MIN_PART: usize = 4;
+
+/// The words that are known not to be user data.
+pub(crate) struct Vocabulary(BTreeSet<String>);
+
+impl Vocabulary {
+    pub(crate) const HIDDEN: &str = "hidden";
+
+    /// The common words, and the words of some identities.
+    pub(crate) fn new<'a>(identities: impl Iterator<Item = &'a str>) -> Self {
+        Self(identities.chain([COMMON]).flat_map(words).collect())
+    }
+
+    /// Replaces each word or path segment that has an unknown part with [`Self::HIDDEN`], and drops ports.
+    pub(crate) fn redact(&self, name: &str) -> String {
+        let is_known = |segment: &str| words(segment).all(|word| self.knows(&word));
+        let segments = name.split(['/', ' ']).map(|segment| {
+            let host = segment.rsplit_once(':');
+            let host = host.filter(|(_, port)| port.parse::<u16>().is_ok());
+            let host = host.map_or(segment, |(host, _)| host);
+            if is_known(host) { host } else { Self::HIDDEN }
+        });
+        segments.collect::<Vec<_>>().join(" ")
+    }
+
+    fn knows(&self, word: &str) -> bool {
+        let has = |word: &str| {
+            let singular = word.strip_suffix('s').filter(|stem| stem.len() > 1);
+            self.0.contains(word) || singular.is_some_and(|stem| self.0.contains(stem))
+        };
+        let is_version = word.len() <= 2 && word.bytes().all(|byte| byte.is_ascii_digit());
+        let splits = MIN_PART..=word.len().saturating_sub(MIN_PART);
+        let mut parts = splits.filter_map(|place| word.split_at_checked(place));
+        is_version || has(word) || parts.any(|(first, second)| has(first) && has(second))
+    }
+}
+
+/// The words and numbers of a text in lowercase: `getUser_v2` has `get`, `user`, `v` and `2`.
+fn words(text: &str) -> impl Iterator<Item = String> {
+    let is_same_word = |one: &u8, next: &u8| {
+        one.is_ascii_digit() == next.is_ascii_digit()
+            && !(one.is_ascii_lowercase() && next.is_ascii_uppercase())
+    };
+    text.split(|letter: char| letter.is_ascii() && !letter.is_ascii_alphanumeric())
+        .flat_map(move |part| part.as_bytes().chunk_by(is_same_word))
+        .map(|word| String::from_utf8_lossy(word).to_lowercase())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_known_words_stay() {
+        let vocabulary = Vocabulary::new(["ts-zither-service", "/lutes/{id}"].into_iter());
+        for (name, expected) in [
+            ("api/v2/zitherservice/lutes", "api v2 zitherservice lutes"),
+            ("OrderService.getItems", "OrderService.getItems"),
+            ("ann/orders", "hidden orders"),
+            ("get/john.price/lutes", "get hidden lutes"),
+            ("send email to Zoë", "send email to hidden"),
+            ("get/张伟", "get hidden"),
+            ("get/user12x", "get hidden"),
+            ("zither.svc:9080/cart", "zither.svc cart"),
+        ] {
+            assert_eq!(vocabulary.redact(name), expected);
+        }
+    }
+}
