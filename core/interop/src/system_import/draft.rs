@@ -21,10 +21,12 @@ impl Default for Draft {
 impl Draft {
     /// Sets the value at a dotted path, and creates the objects above it.
     pub(super) fn set(&mut self, path: &str, value: Value, provenance: Provenance) {
-        *path
-            .split('.')
-            .fold(&mut self.scenario, |object, key| &mut object[key]) = value;
+        *self.entry(path) = value;
         self.mark(path, provenance);
+    }
+
+    fn entry(&mut self, path: &str) -> &mut Value {
+        (path.split('.')).fold(&mut self.scenario, |object, key| &mut object[key])
     }
 
     /// Appends to a list at the top level.
@@ -38,12 +40,36 @@ impl Draft {
     /// Removes the value at a dotted path, and its provenance.
     pub(super) fn remove(&mut self, path: &str) {
         let (above, key) = path.rsplit_once('.').unwrap_or(("", path));
-        let above = format!("/{}", above.replace('.', "/"));
-        for (object, key) in [(above.trim_end_matches('/'), key), ("/provenance", path)] {
-            if let Some(Value::Object(object)) = self.scenario.pointer_mut(object) {
-                object.remove(key);
-            }
+        if let Some(Value::Object(object)) = self.scenario.pointer_mut(&pointer(above)) {
+            object.remove(key);
         }
+        if let Value::Object(marks) = &mut self.scenario["provenance"] {
+            marks.retain(|marked, _| below(marked, path).is_none());
+        }
+    }
+
+    /// Copies the value at a dotted path, if there is one, and its provenance.
+    pub(super) fn copy(&mut self, from: &str, to: &str) {
+        let Some(value) = self.scenario.pointer(&pointer(from)).cloned() else {
+            return;
+        };
+        *self.entry(to) = value;
+        if let Value::Object(marks) = &mut self.scenario["provenance"] {
+            let copy = |(marked, mark): (&String, &Value)| {
+                Some((format!("{to}{}", below(marked, from)?), mark.clone()))
+            };
+            let copies: Vec<_> = marks.iter().filter_map(copy).collect();
+            marks.extend(copies);
+        }
+    }
+
+    /// The callers and callees of the network's links.
+    pub(super) fn links(&self) -> Vec<(String, String)> {
+        let links = self.scenario["network"]["links"].as_object().into_iter();
+        let pairs = links
+            .flatten()
+            .filter_map(|(link, _)| link.split_once("->"));
+        (pairs.map(|(from, to)| (from.to_owned(), to.to_owned()))).collect()
     }
 
     /// Records a provenance, unless the path inherits it.
@@ -76,4 +102,16 @@ impl Draft {
     pub(super) fn document(&self) -> Result<Document, Issues> {
         Document::from_value(self.scenario.clone())
     }
+}
+
+/// The JSON pointer of a dotted path.
+fn pointer(path: &str) -> String {
+    let keys = path.split_terminator('.');
+    keys.flat_map(|key| ["/", key]).collect()
+}
+
+/// The rest of a dotted path that is `above` or inside it.
+fn below<'a>(path: &'a str, above: &str) -> Option<&'a str> {
+    let rest = path.strip_prefix(above)?;
+    (rest.is_empty() || rest.starts_with('.')).then_some(rest)
 }

@@ -155,7 +155,7 @@ impl Importer {
         let notes = notes::of(&forest, fit, &draft, self.sampling);
         draft.scenario["story"] = notes::story(forest.traces, fit);
         if !self.manifests.is_empty() {
-            system.extend(&mut draft, fit);
+            system.extend(&mut draft, fit, &forest.names);
         }
         let document = draft.document()?;
         let mut report = FitReport {

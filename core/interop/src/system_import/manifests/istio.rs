@@ -113,7 +113,7 @@ impl System {
                     let introduction = "The fault injection of these VirtualServices is not simulated; add a fault to the scenario instead";
                     self.notes.list(introduction, &id.name);
                 }
-                if self.splits.iter().any(|split| split.route == *route) {
+                if self.handled_routes.contains(route) {
                     continue;
                 }
                 let destinations = items(&route["route"]);
@@ -131,7 +131,7 @@ impl System {
                         )
                     });
                     let (name, weights) = (&id.name, weights.collect::<Vec<_>>().join(", "));
-                    self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead."));
+                    self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead. Weights need a default route, one simulated workload for each destination, and a service that has no fitted capacity and consumes no topic."));
                 } else if destinations
                     .iter()
                     .any(|one| one["destination"]["subset"].is_string())

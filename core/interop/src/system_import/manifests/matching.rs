@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use super::images::Role;
-use super::own_time;
+use super::own_time::{self, Pool};
 use super::system::{System, Workload, WorkloadId};
 use crate::system_import::draft::Draft;
 use crate::system_import::fit::graph::Node;
 use crate::system_import::fit::scenario::Fit;
-use crate::system_import::traces;
+use crate::system_import::traces::{self, Names};
 
 /// Labels that name an application.
 const LABELS: [&str; 6] = [
@@ -32,35 +32,36 @@ fn stem(name: &str) -> String {
 
 impl System {
     /// Adds the manifests to a scenario that was fitted to traces.
-    pub(crate) fn extend(&mut self, draft: &mut Draft, fit: Fit<'_>) {
+    pub(crate) fn extend(&mut self, draft: &mut Draft, fit: Fit<'_>, names: &Names) {
         let nodes = fit.graph.nodes.iter().enumerate();
-        let nodes: Vec<_> = nodes
+        let mut nodes: Vec<_> = nodes
             .filter(|(_, node)| draft.scenario["nodes"].get(&node.id).is_some())
+            .map(|(id, node)| (id, node, Vec::new()))
             .collect();
-        let mut matched = vec![false; nodes.len()];
         // Exact names go first, so that a similar name cannot take their workload.
         for is_exact in [true, false] {
-            for ((_, node), is_matched) in nodes.iter().zip(&mut matched) {
-                let found = if *is_matched {
-                    Vec::new()
-                } else {
-                    self.find(node, is_exact)
-                };
-                if !found.is_empty() {
-                    self.attach(draft, node, &found);
-                    *is_matched = true;
+            for (_, node, found) in nodes.iter_mut().filter(|one| one.2.is_empty()) {
+                *found = self.find(node, is_exact);
+                for id in found {
+                    self.workloads[*id].node = Some(node.id.clone());
                 }
             }
         }
-        for ((_, node), _) in nodes
-            .iter()
-            .zip(&matched)
-            .filter(|(_, is_matched)| !**is_matched)
-        {
-            self.notes.list(
-                "These services and dependencies appear in the traces but match no workload in the manifests",
-                &node.label,
-            );
+        let mut pools = self.add_traced_splits(draft, fit, names);
+        for (traced, node, found) in nodes {
+            if found.is_empty() {
+                let introduction =
+                    "These services and dependencies appear in the traces but match no workload in the manifests";
+                self.notes.list(introduction, &node.label);
+            } else if !pools.iter().any(|pool| pool.traced == traced) {
+                self.attach(draft, node, &found);
+                let (name, share) = (node.id.clone(), 1.0);
+                pools.push(Pool {
+                    name,
+                    traced,
+                    share,
+                });
+            }
         }
         for id in 0..self.workloads.len() {
             if self.workloads[id].node.is_none() && !self.list_if_idle(id) {
@@ -71,31 +72,23 @@ impl System {
                 );
             }
         }
-        let links = draft.scenario["network"]["links"]
-            .as_object()
-            .into_iter()
-            .flatten();
-        let calls: BTreeSet<_> = links
-            .filter_map(|(link, _)| link.split_once("->"))
-            .filter(|(_, to)| draft.scenario["nodes"][*to]["kind"] == "service")
-            .filter(|(from, _)| draft.scenario["nodes"][*from]["kind"] != "broker")
-            .map(|(from, to)| (from.to_owned(), to.to_owned()))
+        let kind = |node: &String| &draft.scenario["nodes"][node]["kind"];
+        let calls: BTreeSet<_> = (draft.links().into_iter())
+            .filter(|(from, to)| kind(to) == "service" && kind(from) != "broker")
             .collect();
         self.apply_mesh(draft, &calls);
         self.remove_invalid(draft);
-        for (id, node) in nodes {
+        for pool in pools {
             let has_cpu =
-                draft.scenario["provenance"][format!("nodes.{}.cpu", node.id)] == "declared";
-            if has_cpu && own_time::split(draft, fit, id) {
-                self.notes.list(own_time::ASSUMPTION, &node.label);
+                draft.scenario["provenance"][format!("nodes.{}.cpu", pool.name)] == "declared";
+            if has_cpu && own_time::split(draft, fit, &pool) {
+                let label = &fit.graph.nodes[pool.traced].label;
+                self.notes.list(own_time::ASSUMPTION, label);
             }
         }
     }
 
     fn attach(&mut self, draft: &mut Draft, node: &Node, workloads: &[WorkloadId]) {
-        for id in workloads {
-            self.workloads[*id].node = Some(node.id.clone());
-        }
         let fitted = &draft.scenario["nodes"][&node.id];
         if fitted["kind"] != "service" {
             let introduction = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";

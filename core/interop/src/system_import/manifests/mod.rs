@@ -7,7 +7,7 @@
 //! | [`addresses`], [`images`] | find the addresses that a workload has, and its kind |
 //! | [`sketch`] | a scenario from manifests alone |
 //! | [`matching`], [`own_time`] | add manifests to a scenario that was fitted to traces |
-//! | [`istio`], [`subsets`] | call policies and traffic splits |
+//! | [`istio`], [`subsets`], [`traced_splits`] | call policies and traffic splits |
 //!
 //! Environments and arguments are only searched for names. Secrets are dropped when they are read.
 
@@ -26,6 +26,7 @@ mod subsets;
 mod system;
 #[cfg(test)]
 mod tests;
+mod traced_splits;
 
 pub(super) use read::{Manifests, is_manifest, peek};
 use system::System;

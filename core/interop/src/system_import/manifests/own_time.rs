@@ -21,9 +21,16 @@ const PERIOD: f64 = 0.1;
 /// The fastest visits waited least, so this quantile of own time bounds the work.
 const FAST: f64 = 0.1;
 
-/// Splits the `work` steps of a node. Returns true if it changed any.
-pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, id: NodeId) -> bool {
-    let name = &fit.graph.nodes[id].id;
+/// A service of the scenario that receives a share of the visits of a traced node.
+pub(super) struct Pool {
+    pub(super) name: String,
+    pub(super) traced: NodeId,
+    pub(super) share: f64,
+}
+
+/// Splits the `work` steps of a service. Returns true if it changed any.
+pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
+    let (name, id) = (&pool.name, pool.traced);
     let endpoints = fit.graph.endpoints.iter().filter(|one| one.node == id);
     let visits: Vec<_> = endpoints.flat_map(|one| &one.visits).collect();
     let mut roots: Vec<_> = visits
@@ -36,7 +43,7 @@ pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, id: NodeId) -> bool {
         .map(<[_]>::len)
         .max()
         .unwrap_or(1);
-    let rate = fit.load.rate() * fit.capacity.peak() * visits.len() as f64
+    let rate = pool.share * fit.load.rate() * fit.capacity.peak() * visits.len() as f64
         / fit.visits.roots().count() as f64;
     let node = &mut draft.scenario["nodes"][name];
     let max = Span((max_work(node, rate, burst as f64) * 1e6) as u64 * 1000);

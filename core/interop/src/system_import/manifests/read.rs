@@ -1,12 +1,13 @@
 //! Recognises manifests, and collects their documents.
 
-use std::io::{self, Read};
+use std::io::Read;
 
 use netsplit_base::params::counted;
 use serde_json::{Value, json};
 
 use super::{System, compose, kubernetes};
 use crate::input::yaml;
+use crate::system_import::traces::damaged;
 
 /// The number of bytes that decide between traces and manifests.
 const PEEK: u64 = 65_536;
@@ -31,14 +32,6 @@ pub(crate) fn peek(input: impl Read) -> Result<Vec<u8>, String> {
     let read = input.take(PEEK).read_to_end(&mut start);
     read.map_err(|error| damaged(&error))?;
     Ok(start)
-}
-
-fn damaged(error: &io::Error) -> String {
-    let cause = error.to_string();
-    if cause.contains("expected ") && !cause.contains("unexpected ") {
-        return cause;
-    }
-    format!("expected a complete file, found a damaged or truncated one ({cause})")
 }
 
 /// Whether a file with this start can only be a manifest. Traces are always JSON.

@@ -17,40 +17,63 @@ pub(super) struct Split {
     pub(super) node: String,
     /// The simulated workloads of the Service.
     pub(super) workloads: Vec<WorkloadId>,
-    /// The route of a `VirtualService` that it stands for.
-    pub(super) route: Value,
+}
+
+/// The default route of a Service, if it divides the traffic among workloads.
+pub(super) struct Route {
+    pub(super) service: String,
+    pub(super) spec: Value,
+    /// The simulated workloads of the Service.
+    pub(super) workloads: Vec<WorkloadId>,
+    /// The weights of the workloads that it names. Their sum is positive.
+    pub(super) weights: BTreeMap<WorkloadId, u64>,
+}
+
+impl Route {
+    pub(super) fn share(&self, workload: WorkloadId) -> f64 {
+        let weight = self.weights.get(&workload).copied().unwrap_or_default();
+        weight as f64 / self.weights.values().sum::<u64>() as f64
+    }
 }
 
 impl System {
-    /// Adds a balancer for each Service whose default route names subsets. The workloads must have their nodes.
-    pub(super) fn add_splits(&mut self, draft: &mut Draft) {
-        for service in &self.services {
+    /// The routes that a scenario can express. The workloads must have their nodes.
+    pub(super) fn routes(&self) -> Vec<Route> {
+        let route = |service: &Service| {
             let mut workloads = service.workloads.clone();
             workloads.retain(|id| {
                 let one = &self.workloads[*id];
                 one.node.is_some() && one.role == Role::Service
             });
-            let route = self
+            let spec = self
                 .specs("VirtualService", service)
                 .flat_map(|spec| items(&spec["http"]))
-                .find(|route| items(&route["match"]).is_empty())
-                .cloned();
-            let Some(route) = route else {
-                continue;
-            };
-            if let Some(weights) = self.weights(&route, service, &workloads) {
-                let wanted = format!("{}-split", service.id.name);
-                let names = self.workloads.iter().filter_map(|one| one.node.as_deref());
-                let taken = names.chain(self.splits.iter().map(|one| one.node.as_str()));
-                let node = Slugs::reserving(&taken.collect::<Vec<_>>()).unique(&wanted);
-                let balancer = json!({ "kind": "balancer", "to": weights });
-                draft.set(&format!("nodes.{node}"), balancer, Declared);
-                self.splits.push(Split {
-                    node,
-                    workloads,
-                    route,
-                });
-            }
+                .find(|route| items(&route["match"]).is_empty())?;
+            Some(Route {
+                service: service.id.name.clone(),
+                spec: spec.clone(),
+                weights: self.weights(spec, &workloads)?,
+                workloads,
+            })
+        };
+        self.services.iter().filter_map(route).collect()
+    }
+
+    /// Adds a balancer for each of the routes.
+    pub(super) fn add_splits(&mut self, draft: &mut Draft) {
+        for route in self.routes() {
+            let names = self.workloads.iter().filter_map(|one| one.node.as_deref());
+            let taken = names.chain(self.splits.iter().map(|one| one.node.as_str()));
+            let mut slugs = Slugs::reserving(&taken.collect::<Vec<_>>());
+            let node = slugs.unique(&format!("{}-split", route.service));
+            let pool =
+                |(id, weight): (WorkloadId, u64)| Some((self.workloads[id].node.clone()?, weight));
+            let pools = route.weights.into_iter().filter_map(pool);
+            let balancer = json!({ "kind": "balancer", "to": pools.collect::<BTreeMap<_, _>>() });
+            draft.set(&format!("nodes.{node}"), balancer, Declared);
+            let workloads = route.workloads;
+            self.splits.push(Split { node, workloads });
+            self.handled_routes.push(route.spec);
         }
     }
 
@@ -71,35 +94,37 @@ impl System {
             .map(|resource| &resource["spec"])
     }
 
-    /// The weight of each node. `None` unless every destination is a subset with exactly one workload.
+    /// The weight of each workload. `None` unless every destination is exactly one of `workloads`.
     fn weights(
         &self,
         route: &Value,
-        service: &Service,
         workloads: &[WorkloadId],
-    ) -> Option<BTreeMap<String, u64>> {
+    ) -> Option<BTreeMap<WorkloadId, u64>> {
         let (destinations, mut weights) = (items(&route["route"]), BTreeMap::new());
         for one in destinations {
             let to = &one["destination"];
-            let name = to
-                .get("subset")
-                .filter(|_| is_host(&to["host"], &Value::Null, service))?;
+            let service = self.services.iter().find(|service| {
+                is_host(&to["host"], &Value::Null, service)
+                    && service.workloads.iter().any(|id| workloads.contains(id))
+            })?;
             let mut subsets = self
                 .specs("DestinationRule", service)
                 .flat_map(|spec| items(&spec["subsets"]));
-            let labels = pairs(&subsets.find(|subset| subset["name"] == *name)?["labels"]);
-            let members = workloads.iter().map(|id| &self.workloads[*id]);
-            let members: Vec<_> = members
-                .filter(|one| {
-                    labels
-                        .iter()
-                        .all(|(key, value)| one.labels.get(key) == Some(value))
-                })
-                .collect();
+            let labels = match to.get("subset") {
+                Some(name) => pairs(&subsets.find(|subset| subset["name"] == *name)?["labels"]),
+                None if destinations.len() > 1 => BTreeMap::new(),
+                None => return None,
+            };
+            let mut members = service.workloads.clone();
+            members.retain(|id| {
+                let own = &self.workloads[*id].labels;
+                workloads.contains(id)
+                    && (labels.iter()).all(|(key, value)| own.get(key) == Some(value))
+            });
             let [only] = members[..] else { return None };
             let weight = whole(&one["weight"]).filter(|_| destinations.len() > 1);
             let default = if destinations.len() == 1 { 100 } else { 0 };
-            *weights.entry(only.node.clone()?).or_default() += u64::from(weight.unwrap_or(default));
+            *weights.entry(only).or_default() += u64::from(weight.unwrap_or(default));
         }
         weights
             .values()

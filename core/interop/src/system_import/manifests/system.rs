@@ -121,6 +121,8 @@ pub(crate) struct System {
     pub(super) mesh: Vec<Value>,
     /// The balancers that stand for its weighted routes.
     pub(super) splits: Vec<Split>,
+    /// The routes that are simulated, or compared with traces.
+    pub(super) handled_routes: Vec<Value>,
     pub(super) notes: Notes,
 }
 

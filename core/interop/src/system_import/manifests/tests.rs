@@ -293,13 +293,12 @@ fn a_store_is_matched_by_its_host() {
     assert_eq!(workloads["pg"].node.as_deref(), Some("postgresql"));
 }
 
-#[test]
-fn subset_weights_become_a_balancer() {
-    let version = |name: &str| {
-        let pod = json!({ "metadata": { "labels": { "app": "web", "version": name } }, "spec": { "containers": [{ "image": "web" }] } });
-        json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": format!("web-{name}") }, "spec": { "template": pod } }).to_string()
-    };
-    let mesh = "
+fn version(name: &str) -> String {
+    let pod = json!({ "metadata": { "labels": { "app": "web", "version": name } }, "spec": { "containers": [{ "image": "web" }] } });
+    json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": format!("web-{name}") }, "spec": { "template": pod } }).to_string()
+}
+
+const MESH: &str = "
 apiVersion: v1
 kind: Service
 metadata: {name: web}
@@ -317,7 +316,10 @@ spec:
   hosts: [web]
   http: [{timeout: 3s, route: [{destination: {host: web, subset: old}, weight: 90}, {destination: {host: web, subset: new}, weight: 10}]}]
 ";
-    let model = import(&[&version("a"), &version("b"), mesh]).unwrap();
+
+#[test]
+fn subset_weights_become_a_balancer() {
+    let model = import(&[&version("a"), &version("b"), MESH]).unwrap();
     let scenario = model.document.value();
     assert_eq!(
         node(&model, "web-split")["to"],
@@ -337,7 +339,59 @@ spec:
             .contains("split by replica count")
     );
     assert_note(
-        &import(&[&version("a"), mesh]).unwrap(),
+        &import(&[&version("a"), MESH]).unwrap(),
         "(old 90 %, new 10 %) are not simulated",
     );
+}
+
+/// A model of 200 calls from `front` through `web` to `stock`, with the manifests of [`MESH`]. `web` gives the service and pod of a call.
+fn traced_split(web: fn(u64) -> [&'static str; 2]) -> Model {
+    let trace = |trace: u64| {
+        let resources = [["front", ""], web(trace), ["stock", ""]].into_iter();
+        resources.zip(1_u64..).map(move |([service, pod], depth)| {
+            let tags = [("service.name", service), ("k8s.pod.name", pod)];
+            let tags = tags.map(|(key, value)| json!({ "key": key, "value": value }));
+            let start = trace * 100_000_000;
+            let span = json!({
+                "traceId": format!("{trace:x}"), "spanId": depth, "parentSpanId": depth - 1, "name": "get", "kind": 2,
+                "startTimeUnixNano": start, "endTimeUnixNano": start + (4 - depth) * 10_000_000,
+            });
+            json!({ "resource": { "attributes": tags }, "scopeSpans": [{ "spans": [span] }] })
+        })
+    };
+    let traces = json!({ "resourceSpans": (1..=200).flat_map(trace).collect::<Vec<_>>() });
+    import(&[&traces.to_string(), &version("a"), &version("b"), MESH]).unwrap()
+}
+
+#[test]
+fn subset_weights_apply_to_a_traced_service() {
+    let unnamed = traced_split(|_| ["web", ""]);
+    assert_note(&unnamed, "do not show the split. The scenario applies");
+    let agreeing = traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
+    assert_note(&agreeing, "web-b 10 % of 200 calls. The scenario applies");
+    for model in [unnamed, agreeing] {
+        assert_eq!(
+            node(&model, "web")["to"],
+            json!({ "web-a": 90, "web-b": 10 })
+        );
+        assert_eq!(
+            node(&model, "web-b")["handlers"]["get-2"][1]["call"],
+            "stock"
+        );
+        assert!(
+            model.document.value()["calls"]["web->web-b"]
+                .to_string()
+                .contains("3s")
+        );
+        assert_eq!(model.report.entries[0].quantiles[0].simulated, Some(0.03));
+    }
+}
+
+#[test]
+fn subset_weights_are_compared_with_the_traced_split() {
+    let by_pod = traced_split(|call| ["web", if call % 2 == 0 { "web-b-x" } else { "web-a-x" }]);
+    assert_note(&by_pod, "web-a 50 %, web-b 50 % of 200 calls. These differ");
+    assert_eq!(node(&by_pod, "web")["kind"], "service");
+    let by_service = traced_split(|call| [if call % 10 == 0 { "web-b" } else { "web-a" }, ""]);
+    assert_note(&by_service, "web-b 10 % of 200 calls. These agree");
 }

@@ -1,0 +1,216 @@
+//! Istio's traffic splits in a scenario that was fitted to traces.
+//!
+//! If the traces show which workload served each call, they are compared with the weights. Unless they contradict the weights,
+//! the traced service becomes a balancer in front of one copy for each workload.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::params::{counted, listed, shorten};
+use netsplit_model::scenario::Provenance::{Assumed, Declared};
+use serde_json::json;
+
+use super::own_time::Pool;
+use super::subsets::Route;
+use super::system::{System, WorkloadId};
+use crate::system_import::draft::Draft;
+use crate::system_import::fit::graph::NodeId;
+use crate::system_import::fit::scenario::Fit;
+use crate::system_import::traces::Names;
+
+/// A measured share contradicts a weight if it differs by this many standard errors...
+const SIGNIFICANCE: f64 = 4.0;
+
+/// ...plus this much, which routes for a few test users may cause.
+const TOLERANCE: f64 = 0.01;
+
+/// The number of traced calls that each workload served.
+struct Calls(BTreeMap<WorkloadId, u64>);
+
+impl Calls {
+    fn total(&self) -> u64 {
+        self.0.values().sum()
+    }
+
+    fn share(&self, workload: WorkloadId) -> f64 {
+        self.0.get(&workload).copied().unwrap_or_default() as f64 / self.total() as f64
+    }
+
+    fn contradict(&self, route: &Route) -> bool {
+        route.workloads.iter().any(|id| {
+            let declared = route.share(*id);
+            let error = (declared * (1.0 - declared) / self.total() as f64).sqrt();
+            (self.share(*id) - declared).abs() > SIGNIFICANCE * error + TOLERANCE
+        })
+    }
+}
+
+impl System {
+    /// Applies or checks each route, and returns the new services. The workloads must have their nodes.
+    pub(super) fn add_traced_splits(
+        &mut self,
+        draft: &mut Draft,
+        fit: Fit<'_>,
+        names: &Names,
+    ) -> Vec<Pool> {
+        let mut pools = Vec::new();
+        for route in self.routes() {
+            let traced = |id: &WorkloadId| {
+                let node = self.workloads[*id].node.as_ref();
+                fit.graph.nodes.iter().position(|one| Some(&one.id) == node)
+            };
+            let Some(nodes) = route
+                .workloads
+                .iter()
+                .map(traced)
+                .collect::<Option<BTreeSet<_>>>()
+            else {
+                continue;
+            };
+            if route.workloads.len() == 1 {
+                self.handled_routes.push(route.spec);
+                continue;
+            }
+            let calls = self.traced_calls(&route, &nodes, fit, names);
+            let only = nodes.first().filter(|_| nodes.len() == 1);
+            let outcome = if calls.as_ref().is_some_and(|calls| calls.contradict(&route)) {
+                "These differ, so the traces were probably recorded under other rules, and the weights are not simulated."
+            } else if let Some(node) =
+                only.filter(|node| self.may_split(draft, fit, **node, &route))
+            {
+                pools.extend(self.split(draft, fit, *node, &route));
+                "The scenario applies the weights, and assumes that all these workloads behave alike."
+            } else if nodes.len() == route.workloads.len() {
+                "These agree, and the scenario follows the traces."
+            } else {
+                continue;
+            };
+            let comparison = self.comparison(&route, calls.as_ref());
+            self.notes.others.push(format!("{comparison} {outcome}"));
+            self.handled_routes.push(route.spec);
+        }
+        pools
+    }
+
+    /// `None` unless the service name or the pod name of every call tells its workload.
+    fn traced_calls(
+        &self,
+        route: &Route,
+        nodes: &BTreeSet<NodeId>,
+        fit: Fit<'_>,
+        names: &Names,
+    ) -> Option<Calls> {
+        let mut by_instance: BTreeMap<_, u64> = BTreeMap::new();
+        let endpoints = fit.graph.endpoints.iter();
+        for endpoint in endpoints.filter(|one| nodes.contains(&one.node)) {
+            for visit in &endpoint.visits {
+                let key = (endpoint.node, fit.visits[*visit].instance);
+                *by_instance.entry(key).or_default() += 1;
+            }
+        }
+        let mut calls = BTreeMap::new();
+        for ((node, instance), count) in by_instance {
+            let name = |id: &WorkloadId| self.workloads[*id].id.name.as_str();
+            let mut owners = self.workloads_of(&fit.graph.nodes[node].id);
+            if owners.len() > 1 {
+                // The name of a pod is that of its workload, a hyphen and a suffix.
+                let suffix = |id: &WorkloadId| names[instance].strip_prefix(name(id));
+                owners.retain(|id| suffix(id).is_some_and(|rest| rest.starts_with('-')));
+            }
+            let owner = owners.into_iter().max_by_key(|id| name(id).len())?;
+            if route.workloads.contains(&owner) {
+                *calls.entry(owner).or_default() += count;
+            }
+        }
+        (!calls.is_empty()).then_some(Calls(calls))
+    }
+
+    fn workloads_of(&self, node: &str) -> Vec<WorkloadId> {
+        let all = 0..self.workloads.len();
+        (all.filter(|id| self.workloads[*id].node.as_deref() == Some(node))).collect()
+    }
+
+    /// The declared split and the traced one, in two sentences.
+    fn comparison(&self, route: &Route, calls: Option<&Calls>) -> String {
+        let shares = |share: &dyn Fn(WorkloadId) -> f64| {
+            let one = |id: &WorkloadId| format!("{} {:.0} %", self.label(*id), 100.0 * share(*id));
+            let all: Vec<_> = route.workloads.iter().map(one).collect();
+            listed(all.iter().map(String::as_str))
+        };
+        let traced = calls.map_or_else(
+            || "The traces do not name the pods, so they do not show the split.".to_owned(),
+            |calls| {
+                let (total, shares) = (
+                    counted(calls.total(), "call"),
+                    shares(&|id| calls.share(id)),
+                );
+                format!("The traces show {shares} of {total}.")
+            },
+        );
+        let (service, declared) = (&route.service, shares(&|id| route.share(id)));
+        format!("Istio splits the traffic to Service {service} as {declared}. {traced}")
+    }
+
+    /// A fitted capacity belongs to the service as a whole, and a balancer cannot consume a topic.
+    fn may_split(&self, draft: &Draft, fit: Fit<'_>, node: NodeId, route: &Route) -> bool {
+        let node = &fit.graph.nodes[node];
+        let kind = |node: &str| &draft.scenario["nodes"][node]["kind"];
+        let is_subscription =
+            |(from, to): &(String, String)| *to == node.id && kind(from) == "broker";
+        kind(&node.id) == "service"
+            && node.limit.is_none()
+            && self.workloads_of(&node.id).len() == route.workloads.len()
+            && !draft.links().iter().any(is_subscription)
+    }
+
+    /// Replaces a service by a balancer of the same name, so that its callers stay as they are.
+    fn split(
+        &mut self,
+        draft: &mut Draft,
+        fit: Fit<'_>,
+        traced: NodeId,
+        route: &Route,
+    ) -> Vec<Pool> {
+        let node = &fit.graph.nodes[traced];
+        let mut callees = draft.links();
+        callees.retain(|(from, _)| *from == node.id);
+        // The parts of the scenario that belong to a service.
+        let paths = |name: &str| -> Vec<_> {
+            let of_call = |(_, to): &(String, String)| {
+                ["network.links", "calls"].map(|section| format!("{section}.{name}->{to}"))
+            };
+            let calls = callees.iter().flat_map(of_call);
+            calls.chain([format!("nodes.{name}")]).collect()
+        };
+        let (mut pools, mut weights) = (Vec::new(), BTreeMap::new());
+        for id in &route.workloads {
+            let label = self.label(*id);
+            let name = draft.free_name(&label);
+            for (from, to) in paths(&node.id).iter().zip(paths(&name)) {
+                draft.copy(from, &to);
+            }
+            draft.scenario["nodes"][&name]["label"] = json!(shorten(&label));
+            draft.set(&format!("nodes.{name}.replicas"), json!(1), Assumed);
+            // The link to the balancer has the measured latency.
+            let link = format!("network.links.{}->{name}.latency", node.id);
+            draft.set(&link, json!("0s"), Assumed);
+            self.workloads[*id].node = Some(name.clone());
+            self.declare(draft, &name, &[*id], false);
+            weights.insert(
+                name.clone(),
+                route.weights.get(id).copied().unwrap_or_default(),
+            );
+            let share = route.share(*id);
+            pools.push(Pool {
+                name,
+                traced,
+                share,
+            });
+        }
+        for path in paths(&node.id) {
+            draft.remove(&path);
+        }
+        let balancer = json!({ "kind": "balancer", "label": node.label, "to": weights });
+        draft.set(&format!("nodes.{}", node.id), balancer, Declared);
+        pools
+    }
+}
