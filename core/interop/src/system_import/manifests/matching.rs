@@ -50,8 +50,7 @@ impl System {
         let mut pools = self.add_traced_splits(draft, fit, names);
         for (traced, node, found) in nodes {
             if found.is_empty() {
-                let introduction =
-                    "These services and dependencies appear in the traces but match no workload in the manifests";
+                let introduction = "These services and dependencies appear in the traces but match no workload in the manifests";
                 self.notes.list(introduction, &node.label);
             } else if !pools.iter().any(|pool| pool.traced == traced) {
                 self.attach(draft, node, &found);
