@@ -108,6 +108,7 @@
     const { active } = await serviceWorker.ready;
     const files = ["./", `./worker-boot.js?${pageJs.split("/").pop()}`, versioned("products"), `./import-form.js?${tools}`, `./${tools}.js`, `./${tools}_bg.wasm`];
     files.push(versioned("system"), versioned("system-worker"), versioned("import-form"), versioned("system", "css"));
+    files.push(versioned("guidance"), versioned("guidance-worker"), versioned("guidance", "css"), "./study.css");
     const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
     active.postMessage([...files.map((file) => address(file).href), ...loaded]);
   };

@@ -1,4 +1,5 @@
 // Starts the worker. The page says where the program is, so that its JavaScript is read early, and hands over what it has compiled.
+// For the tools binary, `module` is its address.
 let program;
 
 self.onmessage = async ({ data: { address, module, start } }) => {

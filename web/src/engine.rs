@@ -9,8 +9,8 @@ use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Interval;
 use netsplit_core::session::{Documents, Hint, Reading, Request, Response};
-use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
@@ -60,6 +60,8 @@ struct Line {
     /// True once it has said hello; nothing is sent before that.
     greeted: bool,
     lanes: [Lane; LANES],
+    /// The last run that this worker has completed. It may have dropped the recordings of all others.
+    completed: Option<u32>,
     /// Moment of its last message, or of the first question.
     heard: f64,
     /// When the page began to wait for a complete result.
@@ -103,6 +105,7 @@ impl Engine {
             worker: None,
             greeted: false,
             lanes: Default::default(),
+            completed: None,
             heard: now(),
             waiting_since: 0.0,
             tell,
@@ -165,10 +168,11 @@ impl Engine {
         let (heard, failed) = (Rc::downgrade(&self.0), Rc::downgrade(&self.0));
         let hear = move |event| Self::with(&heard, |engine| engine.hear(&event));
         let fail = move || Self::with(&failed, |engine| engine.replace("its worker crashed"));
-        instruct(&worker, "startWorker", hear, fail);
+        instruct(&worker, &program::program("startWorker"), hear, fail);
         let mut line = self.0.borrow_mut();
         line.worker = Some(worker);
         line.greeted = false;
+        line.completed = None;
     }
 
     fn hear(&self, event: &MessageEvent) {
@@ -246,10 +250,10 @@ pub(crate) fn hire() -> Option<Worker> {
     Worker::new_with_options(&program::boot(), &options).ok()
 }
 
-/// Listens to a worker, and gives it the program, whose function `start` begins its work.
+/// Listens to a worker, and gives it a message of [`program`], which starts it.
 pub(crate) fn instruct(
     worker: &Worker,
-    start: &str,
+    program: &JsValue,
     hear: impl FnMut(MessageEvent) + 'static,
     mut fail: impl FnMut() + 'static,
 ) {
@@ -261,7 +265,7 @@ pub(crate) fn instruct(
     });
     worker.set_onerror(Some(fail.into_js_value().unchecked_ref()));
     // A module can be sent to a worker of the same site.
-    let _ = worker.post_message(&program::program(start));
+    let _ = worker.post_message(program);
 }
 
 /// Ends a worker, of which nothing is heard any more.
@@ -273,6 +277,10 @@ pub(crate) fn dismiss(worker: &Worker) {
 
 impl Line {
     fn ask(&mut self, request: Request) {
+        // A view may still show an earlier run. Its request could remain unanswered, and would then block its lane.
+        if request.recording().is_some() && request.recording() != self.completed {
+            return;
+        }
         let lane = lane_of(&request);
         if self.is_free(lane) && self.greeted {
             self.send(request);
@@ -291,7 +299,7 @@ impl Line {
         out.is_none_or(|out| lane == RUNS && is_replaceable(out))
     }
 
-    fn post(&self, message: &wasm_bindgen::JsValue) {
+    fn post(&self, message: &JsValue) {
         if let Some(worker) = &self.worker {
             // Plain data can always be sent.
             let _ = worker.post_message(message);
@@ -342,6 +350,9 @@ impl Line {
             Response::Linked { run, .. } => (LINKS, *run),
             Response::Amended(_) => (INTENTIONS, 0),
         };
+        if matches!(answer, Response::Ran { .. }) {
+            self.completed = Some(run);
+        }
         let is_early = matches!(answer, Response::EarlyFrame(_));
         if lane == RUNS && !is_early {
             // Questions about the run before are void: nobody will answer them.

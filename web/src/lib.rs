@@ -1,19 +1,18 @@
-//! The Netsplit page, its worker, and the interface for other pages: one program with an entry for each.
+//! The Netsplit page and its workers.
 //!
 //! The page holds a design and a cursor ([`state`]); the worker reads, changes and runs it ([`worker`]). The page asks, the
 //! worker answers ([`protocol`], [`engine`]), and views draw what came back. Tools that look into the design ask the [`reader`].
 //! No view knows how any part of a system works: sliders, numbers, verdicts and inspector rows come from what the core declares and reports.
-//! Other pages run scenarios without any of this ([`api`]) and measure published figures ([`references`]).
+//!
+//! This library exports nothing to JavaScript. Both binaries link it, and each contains only the code that its own exports reach.
 
 pub mod address;
-pub mod api;
 pub mod browser;
 pub mod conductor;
 mod dropped;
 pub mod embed;
 pub mod engine;
 pub mod file;
-pub mod guidance;
 pub mod keys;
 pub mod labs;
 pub mod late;
@@ -27,7 +26,6 @@ pub mod program;
 pub mod protocol;
 pub mod reader;
 pub mod reel;
-pub mod references;
 pub mod sampler;
 pub mod scale;
 pub mod scene;
@@ -38,11 +36,9 @@ pub mod view;
 pub mod worker;
 
 use js_sys::futures::spawn_local;
-use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Starts the page, under what was painted before: see [`browser::uncover`]. A worker may have been started already; `import` loads
 /// scripts that few visitors need.
-#[wasm_bindgen(js_name = openPage, skip_typescript)]
 pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
     report_panics();
     late::load_by(import);

@@ -8,10 +8,14 @@ use yew::Callback;
 
 use crate::protocol::{self, Heard};
 use crate::sampler::{Done, Order};
-use crate::{browser, engine};
+use crate::{browser, engine, program};
 
 /// The most samplers at once.
 const MOST: f64 = 4.0;
+
+/// The reason that a task gets if the first sampler cannot start.
+const NOT_LOADED: &str =
+    "the analysis tools could not be downloaded. Check your network connection and try again";
 
 /// Work that samplers share.
 pub trait Task {
@@ -42,6 +46,8 @@ struct Desk {
     idle: Vec<Worker>,
     task: Rc<RefCell<dyn Task>>,
     tell: Callback<()>,
+    /// True until the first sampler has loaded the tools binary. The others start then, so that it is downloaded once.
+    is_loading: bool,
 }
 
 impl Pool {
@@ -52,19 +58,30 @@ impl Pool {
             idle: Vec::new(),
             task,
             tell,
+            is_loading: true,
         }));
-        // A processor is left to the page.
-        let processors = browser::window().navigator().hardware_concurrency();
-        for _ in 0..(processors - 1.0).clamp(1.0, MOST) as u32 {
-            employ(&desk);
-        }
+        employ(&desk);
         Self(desk)
+    }
+
+    /// True while the tools binary is being downloaded and compiled.
+    pub fn is_loading(&self) -> bool {
+        self.0.borrow().is_loading
     }
 }
 
 impl Drop for Pool {
     fn drop(&mut self) {
         self.0.borrow_mut().dismiss();
+    }
+}
+
+/// Starts the samplers after the first.
+fn employ_others(desk: &Rc<RefCell<Desk>>) {
+    // A processor is left to the page.
+    let processors = browser::window().navigator().hardware_concurrency();
+    for _ in 1..(processors - 1.0).clamp(1.0, MOST) as u32 {
+        employ(desk);
     }
 }
 
@@ -79,7 +96,7 @@ fn employ(desk: &Rc<RefCell<Desk>>) {
     let (heard, failed, own) = (Rc::downgrade(desk), Rc::downgrade(desk), sampler.clone());
     let hear = move |event| hear(&heard, &own, &event);
     let fail = move || fail(&failed, "a Web Worker stopped with an error");
-    engine::instruct(&sampler, "startSampler", hear, fail);
+    engine::instruct(&sampler, &program::tools("startSampler"), hear, fail);
     desk.borrow_mut().samplers.push(sampler);
 }
 
@@ -92,7 +109,13 @@ fn hear(desk: &Weak<RefCell<Desk>>, sampler: &Worker, event: &MessageEvent) {
             let brief = known.borrow().task.borrow().brief();
             post(sampler, &brief);
             known.borrow_mut().send(sampler.clone());
+            if std::mem::take(&mut known.borrow_mut().is_loading) {
+                employ_others(&known);
+                let tell = known.borrow().tell.clone();
+                tell.emit(());
+            }
         }
+        Some(Heard::Broken(_)) if known.borrow().is_loading => fail(desk, NOT_LOADED),
         Some(Heard::Broken(why)) => fail(desk, &why),
         Some(Heard::Responses(_)) => {}
         None => {

@@ -5,6 +5,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::protocol::set;
+use crate::{address, browser};
 
 #[wasm_bindgen]
 extern "C" {
@@ -32,9 +33,23 @@ pub fn boot_from_afar(home: &str) -> String {
 
 /// Message that this script waits for: the address of the program's JavaScript, its compiled module, and the function that starts the worker.
 pub fn program(start: &str) -> JsValue {
+    ADDRESS.with(|address| message(address, &wasm_bindgen::module(), start))
+}
+
+/// The same for a function of the tools binary. The message has the address of the module, which the worker downloads.
+pub fn tools(start: &str) -> JsValue {
+    let script = browser::document().query_selector("script[data-tools]");
+    let name = script.ok().flatten();
+    let name = name.and_then(|script| script.get_attribute("data-tools"));
+    let stem = address::base() + &name.unwrap_or_default();
+    let [address, module] = [".js", "_bg.wasm"].map(|suffix| format!("{stem}{suffix}").into());
+    message(&address, &module, start)
+}
+
+fn message(address: &JsValue, module: &JsValue, start: &str) -> JsValue {
     let program = Object::new();
-    ADDRESS.with(|address| set(&program, "address", address));
-    set(&program, "module", &wasm_bindgen::module());
+    set(&program, "address", address);
+    set(&program, "module", module);
     set(&program, "start", &start.into());
     program.into()
 }

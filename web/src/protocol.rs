@@ -93,13 +93,13 @@ fn message(name: &str, value: &JsValue) -> JsValue {
 }
 
 /// Sets a property of an object that was just made.
-pub(crate) fn set(object: &Object, name: &str, value: &JsValue) {
+pub fn set(object: &Object, name: &str, value: &JsValue) {
     // Such an object takes every property.
     let _ = Reflect::set(object, &name.into(), value);
 }
 
 /// A value of the core as plain objects, lists, numbers and text.
-pub(crate) fn plain<T: Serialize + ?Sized>(value: &T) -> JsValue {
+pub fn plain<T: Serialize + ?Sized>(value: &T) -> JsValue {
     // These types hold strings, numbers, lists and options only: they always serialise.
     value
         .serialize(&Serializer::json_compatible())

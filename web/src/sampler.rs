@@ -1,12 +1,12 @@
 //! A worker that runs designs on seeds and keeps nothing but the answers, beside the worker that holds the run of the page.
 //!
 //! It hears the designs first, then one run after the other: whoever waits for a run has no other use for it.
+//! It runs in the tools binary; the page uses only the messages.
 
 use netsplit_core::experiment::TrialNumber;
 use netsplit_core::experiment::seeds::{Answers, Design};
 use netsplit_core::scenario::Document;
 use serde::{Deserialize, Serialize};
-use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::conductor::{AHEAD, Brief, Conductor, Job, Report};
 use crate::protocol::Packed;
@@ -26,8 +26,8 @@ pub struct Draft {
 pub enum Order {
     /// The designs that it will run.
     Plan(Vec<Draft>),
-    /// A run of one of them.
-    Run(Place),
+    /// A run of one of them. With a metric id, it computes only that metric and those of the SLOs.
+    Run(Place, Option<String>),
     /// A trial of an experiment.
     Try(TrialNumber, Packed),
     /// An experiment that it conducts from now on.
@@ -66,7 +66,6 @@ pub struct Sample {
 }
 
 /// Starts the worker: from here on it listens.
-#[wasm_bindgen(js_name = startSampler, skip_typescript)]
 pub fn start_sampler() {
     let mut sampler = Sampler::default();
     worker::serve(move |order| sampler.obey(order));
@@ -87,7 +86,9 @@ impl Sampler {
                 self.designs = drafts.iter().map(planned).collect();
                 return None;
             }
-            Order::Run(place) => Done::Sample(Box::new(run(&self.designs, place))),
+            Order::Run(place, metric) => {
+                Done::Sample(Box::new(run(&self.designs, place, metric.as_deref())))
+            }
             Order::Try(number, trial) => Done::Tried(number, trial.unpack::<Job>()?.run()),
             Order::Begin(brief) => Done::Conducted(self.begin(&brief)),
             Order::Conduct(answers, wanted) => {
@@ -108,9 +109,12 @@ fn planned(draft: &Draft) -> Result<Design, String> {
     design.map_err(|issues| issues.to_string())
 }
 
-fn run(designs: &[Result<Design, String>], place: Place) -> Sample {
+fn run(designs: &[Result<Design, String>], place: Place, metric: Option<&str>) -> Sample {
     let answers = match designs.get(place.design as usize) {
-        Some(Ok(design)) => Ok(design.run(place.seed)),
+        Some(Ok(design)) => Ok(match metric {
+            Some(id) => design.run_for(place.seed, &[id]),
+            None => design.run(place.seed),
+        }),
         Some(Err(refusal)) => Err(refusal.clone()),
         None => Err("the worker did not receive this design".to_owned()),
     };
@@ -131,7 +135,7 @@ mod tests {
             .iter()
             .map(planned)
             .collect();
-        let of = |design| run(&designs, Place { design, seed: 1 }).answers;
+        let of = |design| run(&designs, Place { design, seed: 1 }, None).answers;
         assert!(
             of(0)
                 .unwrap()

@@ -7,7 +7,7 @@ use js_sys::Reflect;
 use netsplit_core::session::{Reply, Session};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use wasm_bindgen::prelude::{Closure, wasm_bindgen};
+use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent, MessagePort};
 
@@ -38,7 +38,6 @@ struct Desk {
 }
 
 /// Starts the worker: from here on it listens.
-#[wasm_bindgen(js_name = startWorker, skip_typescript)]
 pub fn start_worker() {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
     report_panics(scope.clone());
@@ -102,14 +101,14 @@ impl Desk {
 
     /// Lets another slice follow if there is something to do. An idle worker shows its counters to tests and debuggers.
     fn go_on(&mut self) {
-        self.awake = !self.session.is_idle();
-        let counters = if self.awake {
+        let was_awake = std::mem::replace(&mut self.awake, !self.session.is_idle());
+        if self.awake {
             let _ = self.next.post_message(&JsValue::NULL);
-            JsValue::NULL
-        } else {
-            protocol::plain(&self.session.counters())
-        };
-        protocol::set(&self.scope, "idleCounters", &counters);
+        }
+        if self.awake != was_awake {
+            let counters = (!self.awake).then(|| self.session.counters());
+            protocol::set(&self.scope, "idleCounters", &protocol::plain(&counters));
+        }
     }
 
     fn slice(&mut self) {

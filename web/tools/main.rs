@@ -1,6 +1,13 @@
 //! The tools binary.
 
 use netsplit_tools as _;
+use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Does nothing: JavaScript calls the exported functions.
 fn main() {}
+
+/// See [`netsplit_web::sampler`].
+#[wasm_bindgen(js_name = startSampler, skip_typescript)]
+pub fn start_sampler() {
+    netsplit_web::sampler::start_sampler();
+}

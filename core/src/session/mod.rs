@@ -132,6 +132,8 @@ impl Session {
     }
 
     /// Accepts a request. A newer run replaces one that is not done.
+    ///
+    /// [`Response::Ran`] cancels the unanswered requests about earlier runs, and later requests about those runs may be ignored.
     pub fn ask(&mut self, request: Request) {
         if let Request::Figure { id, .. } = &request {
             self.view.figure.clone_from(id);

@@ -19,6 +19,17 @@ export const tests = {
     await afterRun(page, () => button(page, /^undo$/i).click());
   },
 
+  "advice recovers from a failed download": async (world) => {
+    const page = await world.open("?lab=start");
+    await page.route("**/netsplit-tools-*.wasm", (route) => route.abort(), { times: 1 });
+    await button(page, "Advice").click();
+    await dialog(page).getByText("The advisor could not be downloaded").waitFor();
+    await page.keyboard.press("Escape");
+    await button(page, "Advice").click();
+    await dialog(page).locator(".failures > li").first().waitFor();
+    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
+  },
+
   "advice starts from a failed SLO, with its cause and cure": async (world) => {
     const page = await world.open("?lab=start");
     await button(page, "Advice").click();

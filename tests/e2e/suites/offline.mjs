@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { SITE, World, serve } from "../harness.mjs";
-import { afterRun, metrics, slider, state } from "../page.mjs";
+import { afterRun, button, metrics, slider, state } from "../page.mjs";
 
 export const tests = {
   "what was visited opens without a connection, and so does every other lab": async ({ browser }) => {
@@ -33,6 +33,10 @@ export const tests = {
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
       assert.deepEqual(await metrics(page), numbers);
       await afterRun(page, () => slider(page, "rate").press("ArrowRight"));
+      await button(page, "Check 30 seeds").click();
+      await page.locator("[data-compared]").first().waitFor();
+      await button(page, "Advice").click();
+      await page.getByRole("heading", { name: /^Recommendations/ }).waitFor();
       await page.goto(world.address("?lab=quorum"));
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
       assert.equal(await state(page), "ready");

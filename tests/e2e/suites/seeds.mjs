@@ -87,6 +87,30 @@ export const tests = {
     assert.equal(await slider(page, name).getAttribute("aria-valuetext"), chosen);
   },
 
+  "a sweep runs again for another metric": async (world) => {
+    const page = await world.open(`?lab=${LAB}&rate=200/s`);
+    await button(page, "Sweep a control").click();
+    await ended(page);
+    const finished = await card(page).locator(".says").innerText();
+    await card(page).getByLabel("Metric").selectOption("offered");
+    await within(page, "Cancel").waitFor();
+    await ended(page);
+    assert.equal(await card(page).locator(".says").innerText(), finished);
+    assert.match(await card(page).getByLabel("CLI command", { exact: true }).inputValue(), /--metric 'offered'/);
+  },
+
+  "a study says that it is loading, and recovers from a failed download": async (world) => {
+    const page = await world.open(`?lab=${LAB}`);
+    const requested = new Promise((resolve) => page.route("**/netsplit-tools-*.wasm", resolve, { times: 1 }));
+    await button(page, "Check 30 seeds").click();
+    await card(page).getByText("Loading the analysis tools").waitFor();
+    await (await requested).abort();
+    await card(page).getByText("the analysis tools could not be downloaded").waitFor();
+    await within(page, "Run again").click();
+    await card(page).getByText("Finished 30 runs.").waitFor({ timeout: 2 * PATIENCE });
+    world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
+  },
+
   "a sweep has another range and more seeds": async (world) => {
     const page = await world.open(`?lab=${LAB}&rate=200/s`);
     await button(page, "Sweep a control").click();

@@ -13,11 +13,10 @@ use std::collections::VecDeque;
 
 use gloo_timers::callback::Timeout;
 use netsplit_core::session::Documents;
-use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{MessageEvent, Worker};
 
 use crate::protocol::{self, Heard, Packed};
-use crate::{browser, engine, worker};
+use crate::{browser, engine, program, worker};
 use queries::{AnyQuery, Query};
 
 thread_local! {
@@ -41,7 +40,6 @@ struct Asked {
 }
 
 /// Starts the worker: from here on it listens.
-#[wasm_bindgen(js_name = startReader, skip_typescript)]
 pub fn start_reader() {
     let documents = Documents::default();
     worker::serve(move |query: AnyQuery| Some(query.answer(&documents)));
@@ -88,7 +86,8 @@ impl Line {
 
 fn employ() -> Option<Worker> {
     let worker = engine::hire()?;
-    engine::instruct(&worker, "startReader", |event| hear(&event), stand_in);
+    let program = program::program("startReader");
+    engine::instruct(&worker, &program, |event| hear(&event), stand_in);
     Some(worker)
 }
 

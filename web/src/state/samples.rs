@@ -1,6 +1,8 @@
 //! Answers of designs on many seeds, as far as they have come.
 
 use netsplit_core::experiment::seeds::Answers;
+use netsplit_core::experiment::sweep::Limit;
+use netsplit_core::summary::Metric;
 
 use crate::pool::Task;
 use crate::sampler::{Done, Draft, Order, Place};
@@ -21,25 +23,76 @@ pub struct Samples {
     broken: Option<String>,
     /// True if nobody waited for the rest.
     cancelled: bool,
+    /// True if only the first seed computes every metric, and the others only [`Self::metric`].
+    is_for_one_metric: bool,
+    /// Id of the metric that the user has selected.
+    chosen: Option<String>,
 }
 
 impl Samples {
     /// Nothing yet, of designs on the seeds from 1 on: all designs run on the first seed, then all on the second.
     pub fn new(designs: Vec<Draft>, seeds: u32) -> Self {
         let count = designs.len();
-        let all = (1..=seeds).flat_map(|seed| {
-            let design = 0..count as u32;
-            design.map(move |design| Place { design, seed })
-        });
-        let mut waiting: Vec<_> = all.collect();
-        waiting.reverse();
-        Self {
+        let mut samples = Self {
             designs,
-            waiting,
             answers: vec![vec![None; seeds as usize]; count],
             refusals: vec![None; count],
             ..Self::default()
+        };
+        samples.queue_missing_runs();
+        samples
+    }
+
+    /// Queues every run that has no answer.
+    fn queue_missing_runs(&mut self) {
+        let seeds = self.answers.first().map_or(0, Vec::len) as u32;
+        let designs = 0..self.designs() as u32;
+        let all =
+            (1..=seeds).flat_map(|seed| designs.clone().map(move |design| Place { design, seed }));
+        let is_missing =
+            |place: &Place| self.answers[place.design as usize][place.seed as usize - 1].is_none();
+        self.waiting = all.rev().filter(is_missing).collect();
+        self.done = self.all() - self.waiting.len();
+    }
+
+    /// Limits the runs after the first seed to one metric: the given one, or the default of [`Self::metric`].
+    #[must_use]
+    pub fn for_one_metric(self, chosen: Option<String>) -> Self {
+        Self {
+            is_for_one_metric: true,
+            chosen,
+            ..self
         }
+    }
+
+    /// Selects another metric. Runs that did not compute it, and runs in flight, are queued again.
+    pub fn choose_metric(&mut self, id: &str) {
+        self.chosen = Some(id.to_owned());
+        for answers in self
+            .answers
+            .iter_mut()
+            .flat_map(|seeds| seeds.iter_mut().skip(1))
+        {
+            answers.take_if(|answers| answers.metrics.iter().all(|metric| metric.id != id));
+        }
+        self.queue_missing_runs();
+    }
+
+    /// The first design's answer on the first seed, among those that have arrived. It has every metric.
+    pub fn first(&self) -> Option<&Answers> {
+        self.answers
+            .iter()
+            .find_map(|seeds| seeds.first()?.as_ref())
+    }
+
+    /// The metric that was chosen; else the first with an objective, or the first of all.
+    pub fn metric(&self) -> Option<&Metric> {
+        let answers = self.first()?;
+        let find =
+            |wanted: &dyn Fn(&Metric) -> bool| answers.metrics.iter().find(|one| wanted(one));
+        let chosen = find(&|metric| Some(&metric.id) == self.chosen.as_ref());
+        let judged = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
+        chosen.or_else(judged).or(answers.metrics.first())
     }
 
     /// Number of designs.
@@ -87,7 +140,12 @@ impl Task for Samples {
     }
 
     fn next(&mut self, _: bool) -> Option<Order> {
-        self.waiting.pop().map(Order::Run)
+        let place = self.waiting.pop()?;
+        let metric = (self.is_for_one_metric && place.seed > 1).then(|| self.metric());
+        Some(Order::Run(
+            place,
+            metric.flatten().map(|metric| metric.id.clone()),
+        ))
     }
 
     fn take(&mut self, done: Done) {
@@ -143,7 +201,7 @@ impl Task for Samples {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sampler::Sample;
+    use crate::sampler::{Sample, Sampler};
 
     fn draft() -> Draft {
         Draft {
@@ -179,6 +237,38 @@ mod tests {
         assert!(samples.is_over());
         assert_eq!(samples.says(true), "Cancelled after 4 of 6 runs.");
         assert!(samples.says(false).contains("earlier design"));
+    }
+
+    /// Runs all that is queued, and returns the number of runs.
+    fn complete(samples: &mut Samples) -> usize {
+        let mut sampler = Sampler::default();
+        sampler.obey(samples.brief());
+        let mut runs = 0;
+        while let Some(order) = samples.next(true) {
+            samples.take(sampler.obey(order).unwrap());
+            runs += 1;
+        }
+        assert!(samples.is_over());
+        runs
+    }
+
+    #[test]
+    fn a_sweep_computes_one_metric_and_repeats_runs_for_another() {
+        let designs = vec![Draft {
+            scenario: netsplit_core::presets::first().document().text(),
+            set: vec![("rate".to_owned(), "20/s".to_owned())],
+        }];
+        let values = |samples: &Samples, id: &str| -> Vec<_> {
+            samples.of(0).map(|answers| answers.value(id)).collect()
+        };
+        let mut all = Samples::new(designs.clone(), 3);
+        let mut sweep = Samples::new(designs, 3).for_one_metric(Some("p50".to_owned()));
+        assert_eq!((complete(&mut all), complete(&mut sweep)), (3, 3));
+        assert_eq!(values(&sweep, "p50"), values(&all, "p50"));
+        assert_eq!(values(&sweep, "offered")[1..], [None, None]);
+        sweep.choose_metric("offered");
+        assert_eq!(complete(&mut sweep), 2);
+        assert_eq!(values(&sweep, "offered"), values(&all, "offered"));
     }
 
     #[test]

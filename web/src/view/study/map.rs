@@ -6,8 +6,8 @@ use netsplit_core::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
-use super::sweep::{choice, controls, means, metric, metrics, truncations};
-use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight, use_work};
+use super::sweep::{choice, controls, means, metrics, truncations, use_sweep};
+use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight};
 use crate::scene;
 use crate::state::{self, Action, Samples, Topic};
 use crate::view::size::use_size;
@@ -22,7 +22,6 @@ const HEIGHT: f64 = 300.0;
 #[component]
 pub(super) fn Map(props: &StudyCardProps) -> Html {
     let study = &props.study;
-    let chosen = use_state(|| None::<String>);
     let pairs = use_memo(study.number, |_| match &study.topic {
         Topic::Map(names) => state::Pairs::new(&study.design, names),
         _ => None,
@@ -34,14 +33,14 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
         let designs = pairs.map(|pairs| pairs.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), SEEDS)
     };
-    let work = use_work(study.number, runs, current);
+    let (work, choose_metric) = use_sweep(study.number, runs, current);
     let samples = work.task.borrow();
-    let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
+    let first = samples.first();
     let place = use_in_sight(study.number, first.is_some());
     let Some(pairs) = pairs else {
         return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
     };
-    let metric = first.and_then(|first| metric(first, chosen.as_deref()));
+    let metric = samples.metric();
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
     let another = |place: usize| {
         let (dispatch, names) = (props.dispatch.clone(), names.clone());
@@ -57,7 +56,7 @@ pub(super) fn Map(props: &StudyCardProps) -> Html {
                 { choice("X axis", &names[0], controls(props), &another(0)) }
                 { choice("Y axis", &names[1], controls(props), &another(1)) }
                 if let Some((first, metric)) = first.zip(metric) {
-                    { choice("Metric", &metric.id, metrics(first), &Callback::from(move |id| chosen.set(Some(id)))) }
+                    { choice("Metric", &metric.id, metrics(first), &choose_metric) }
                 }
             </div>
             { progress(props, &work, current) }

@@ -118,6 +118,9 @@ fn use_alike_except(props: &StudyCardProps, varied: Vec<(String, String)>) -> bo
 struct Work<T> {
     task: Rc<RefCell<T>>,
     cancel: Callback<()>,
+    /// Starts new samplers after the task has changed.
+    restart: Callback<()>,
+    is_loading: bool,
 }
 
 /// Does the task of a question of that number, until it is over or the scenario is not `current` any more.
@@ -127,9 +130,12 @@ fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: b
     let task = (*task).clone();
     let pool = use_mut_ref(|| None::<Pool>);
     let update = use_force_update();
+    let restarts = use_state(|| 0_u32);
+    // The pool starts after the first render.
+    let is_loading = pool.borrow().as_ref().is_none_or(Pool::is_loading);
     {
         let (task, pool, update) = (Rc::clone(&task), Rc::clone(&pool), update.clone());
-        use_effect_with(number, move |_| {
+        use_effect_with((number, *restarts), move |_| {
             let (own, known) = (Rc::clone(&pool), Rc::clone(&task));
             let tell = Callback::from(move |()| {
                 if known.borrow().is_over() {
@@ -142,6 +148,13 @@ fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: b
             move || drop(pool.take())
         });
     }
+    let restart = {
+        let pool = Rc::clone(&pool);
+        Callback::from(move |()| {
+            drop(pool.take());
+            restarts.set(*restarts + 1);
+        })
+    };
     let cancel = {
         let task = Rc::clone(&task);
         Callback::from(move |()| {
@@ -156,13 +169,17 @@ fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: b
             stop.emit(());
         }
     });
-    Work { task, cancel }
+    Work {
+        task,
+        cancel,
+        restart,
+        is_loading,
+    }
 }
 
 /// State of a task in a sentence, its progress, and a button that ends it or begins anew.
 fn progress<T: Task>(props: &StudyCardProps, work: &Work<T>, current: bool) -> Html {
-    let task = work.task.borrow();
-    let is_over = task.is_over();
+    let is_over = work.task.borrow().is_over();
     let (cancel, dispatch) = (work.cancel.clone(), props.dispatch.clone());
     let topic = props.study.topic.clone();
     let press = Callback::from(move |_: MouseEvent| {
@@ -175,20 +192,26 @@ fn progress<T: Task>(props: &StudyCardProps, work: &Work<T>, current: bool) -> H
     html! {
         <div class="tools">
             <button type="button" onclick={press}>{ if is_over { "Run again" } else { "Cancel" } }</button>
-            { status(&*task, current) }
+            { status(work, current) }
         </div>
     }
 }
 
 /// The progress of a task, and its state in a sentence.
-fn status(task: &dyn Task, current: bool) -> Html {
+fn status<T: Task>(work: &Work<T>, current: bool) -> Html {
+    let task = work.task.borrow();
     let (done, all) = task.runs();
+    let says = if work.is_loading && !task.is_over() {
+        "Loading the analysis tools\u{2026}".to_owned()
+    } else {
+        task.says(current)
+    };
     html! {
         <>
             if !task.is_over() {
                 <progress aria-label="Completed runs" max={all.to_string()} value={done.to_string()} />
             }
-            <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ task.says(current) }</span>
+            <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ says }</span>
         </>
     }
 }

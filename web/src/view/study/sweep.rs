@@ -7,7 +7,7 @@ use netsplit_picture::chart;
 use yew::prelude::*;
 
 use super::{
-    StudyCardProps, choosing, progress, quoted, use_alike, use_in_sight, use_links, use_work,
+    StudyCardProps, Work, choosing, progress, quoted, use_alike, use_in_sight, use_links, use_work,
 };
 use crate::scene;
 use crate::state::{self, Action, Range, Samples, Topic, sliders};
@@ -26,7 +26,6 @@ const HEIGHT: f64 = 230.0;
 pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
-    let chosen = use_state(|| None::<String>);
     let range = match &study.topic {
         Topic::Sweep(range) => range.clone(),
         _ => Range::default(),
@@ -39,14 +38,14 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
         let designs = designs.map(|swept| swept.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), range.seeds())
     };
-    let work = use_work(study.number, runs, current);
+    let (work, choose_metric) = use_sweep(study.number, runs, current);
     let samples = work.task.borrow();
-    let first = (0..samples.designs()).find_map(|design| samples.of(design).next());
+    let first = samples.first();
     let place = use_in_sight(study.number, first.is_some());
     let Some(swept) = &*swept else {
         return html! { <p class="hint" ref={place}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
-    let metric = first.and_then(|first| metric(first, chosen.as_deref()));
+    let metric = samples.metric();
     html! {
         <div ref={place}>
             <div class="tools">
@@ -60,7 +59,7 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
                 { second(props, &swept.control.name) }
                 <Extent range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
                 if let Some((first, metric)) = first.zip(metric) {
-                    { choice("Metric", &metric.id, metrics(first), &Callback::from(move |id| chosen.set(Some(id)))) }
+                    { choice("Metric", &metric.id, metrics(first), &choose_metric) }
                 }
             </div>
             { progress(props, &work, current) }
@@ -77,12 +76,23 @@ pub(super) fn Sweep(props: &StudyCardProps) -> Html {
     }
 }
 
-/// The metric that was chosen; else the first with an objective, or the first of all.
-pub(super) fn metric<'a>(answers: &'a Answers, chosen: Option<&str>) -> Option<&'a Metric> {
-    let find = |wanted: &dyn Fn(&Metric) -> bool| answers.metrics.iter().find(|one| wanted(one));
-    let chosen = find(&|metric| Some(metric.id.as_str()) == chosen);
-    let judged = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
-    chosen.or_else(judged).or(answers.metrics.first())
+/// Runs a sweep for one metric. The callback selects another metric, which later sweeps keep.
+#[hook]
+pub(super) fn use_sweep(
+    number: u32,
+    runs: impl FnOnce() -> Samples,
+    current: bool,
+) -> (Work<Samples>, Callback<String>) {
+    let chosen = use_mut_ref(|| None::<String>);
+    let metric = chosen.borrow().clone();
+    let work = use_work(number, move || runs().for_one_metric(metric), current);
+    let (samples, restart) = (work.task.clone(), work.restart.clone());
+    let choose = Callback::from(move |id: String| {
+        samples.borrow_mut().choose_metric(&id);
+        chosen.replace(Some(id));
+        restart.emit(());
+    });
+    (work, choose)
 }
 
 pub(super) fn metrics(answers: &Answers) -> Vec<(String, String)> {

@@ -53,7 +53,7 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
                     if !trials.is_over() {
                         <button type="button" onclick={work.cancel.reform(|_: MouseEvent| ())}>{ "Cancel" }</button>
                     }
-                    { status(&*trials, current) }
+                    { status(&work, current) }
                 </div>
             }
             if let Some(optimum) = optimum {

@@ -4,12 +4,12 @@
 use js_sys::Float64Array;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::validation::{Figure, Reference, Row, Shown, Topic};
+use netsplit_web::protocol::plain;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::api::thrown;
-use crate::protocol::plain;
 
 /// The references of a topic.
 #[wasm_bindgen(skip_typescript)]

@@ -8,10 +8,9 @@ use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
 use netsplit_core::scenario::{self, Document};
 use netsplit_core::summary::{Line, Summary};
+use netsplit_web::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
-
-use crate::protocol::{plain, set};
 
 /// Names of the options of [`run`].
 const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
