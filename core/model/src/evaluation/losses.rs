@@ -1,5 +1,6 @@
 //! Writes that were confirmed and are gone. Where that can happen, the pattern that may lose them says which.
 
+use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -45,7 +46,7 @@ impl Derived for All {
         let losses = super::all().flat_map(|observer| observer.losses);
         let there = losses.filter(|one| (one.applies)(facts.plan));
         let mut all: Vec<_> = there.flat_map(|one| (one.find)(facts)).collect();
-        all.sort_by_key(|loss| (loss.at, loss.value));
+        sort::by_key(&mut all, |loss| (loss.at, loss.value));
         Self(all)
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use netsplit_base::sort;
 use netsplit_engine::plan::Shape;
 
 /// Result of looking up a target.
@@ -96,7 +97,7 @@ fn in_area(shape: &Shape, area: &str) -> Found {
     }
     processes.retain(|process| shape.multi_zone_monitors.binary_search(process).is_err());
     processes.extend(monitors_in(shape, &[area]));
-    processes.sort_unstable();
+    sort::ascending(&mut processes);
     Found::Processes(processes)
 }
 

@@ -1,6 +1,7 @@
 //! One request as a waterfall: every attempt, and below it what it waited for, in the order of time.
 
 use netsplit_base::panel::Tone;
+use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
@@ -102,13 +103,13 @@ impl Listing<'_> {
         );
         let calls = task.calls.iter().map(|place| &self.journey.calls[*place]);
         parts.extend(calls.map(|call| (call.from, Part::Call(call))));
-        parts.sort_by_key(|(from, _)| *from);
+        sort::by_key(&mut parts, |(from, _)| *from);
         parts.extend(idle(&parts, begun, task.left));
         self.all(parts, depth, Place::Process(task.process));
     }
 
     fn all(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32, place: Place) {
-        parts.sort_by_key(|(from, _)| *from);
+        sort::by_key(&mut parts, |(from, _)| *from);
         for (from, part) in parts {
             match part {
                 Part::Time(_, to) if to == from => {}

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use netsplit_base::sort;
 use netsplit_machines::traffic::LoadBalancer;
 
 use super::params::Cache;
@@ -50,7 +51,7 @@ fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
         let keys = types.map(|one| one.keys).max().unwrap_or(mix.keys);
         ranges.push(mix.first..mix.first + keys);
     }
-    ranges.sort_by_key(|range| Reverse(range.len()));
+    sort::by_key(&mut ranges, |range| Reverse(range.len()));
     ranges
 }
 

@@ -1,5 +1,6 @@
 //! One pool of a caller: its connections to one instance of the callee, or to all of them.
 
+use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Caller, Connection};
 use netsplit_engine::packet::CallId;
@@ -96,7 +97,7 @@ impl Pool {
             None => run.connected_before(),
         });
         let mut had: Vec<_> = had.collect();
-        had.sort_by_key(|own| own.call);
+        sort::by_key(&mut had, |own| own.call);
         self.connections
             .resume(had.iter().map(|own| own.call), run.local_now());
         had

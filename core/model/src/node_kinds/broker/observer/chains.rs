@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_base::sort;
 use netsplit_base::summary::Better;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -103,7 +104,7 @@ fn published_twice(facts: &Facts<'_>) -> usize {
             }
         }
     }
-    repeated.sort_unstable();
+    sort::ascending(&mut repeated);
     repeated.dedup();
     repeated.len()
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use netsplit_base::sort;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Derived, Facts, quantiles};
@@ -54,7 +55,7 @@ fn changes(hints: &Hints) -> Vec<(Instant, i64)> {
         .iter()
         .flat_map(|hint| [(hint.from, 1), (hint.to, -1)]);
     let mut changes: Vec<_> = changes.collect();
-    changes.sort_unstable();
+    sort::ascending(&mut changes);
     changes
 }
 
