@@ -9,8 +9,11 @@ const PROGRAMS = 2;
 self.oninstall = () => self.skipWaiting();
 self.onactivate = (event) => event.waitUntil(self.clients.claim());
 
-/** A page is found whatever its link says. */
-const found = async (request) => (await caches.open(KEPT)).match(request, { ignoreSearch: request.mode === "navigate" });
+/** A page is found whatever its link says. So is the worker script, which boot.js and the program version differently. */
+const found = async (request) => {
+  const ignoreSearch = request.mode === "navigate" || request.url.includes("/worker-boot.js?");
+  return (await caches.open(KEPT)).match(request, { ignoreSearch });
+};
 
 async function keep(request, answer) {
   if (!answer.ok) return;
