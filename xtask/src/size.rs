@@ -17,7 +17,7 @@ struct File {
 
 /// Budget for the gzip bytes that a cold link to the heaviest lab downloads until its sliders work.
 /// It is the measured size plus 10 %, so that a compiler update cannot exceed it. A commit that raises it gives the reason.
-const COLD_LOAD: usize = 2_680_000;
+const COLD_LOAD: usize = 2_560_000;
 
 /// Most bytes of the first painting as they travel: the page of a lab, its style sheets and `boot.js`.
 const PAINT: usize = 45_000;
