@@ -493,185 +493,185 @@ export type Tone =
 
 /** A scenario: a system with its workload, faults and SLOs. */
 export type Scenario = {
-  /** Call policies, keyed by `caller->callee`. A call without an entry uses the defaults. */
+  /** Call policies, such as timeouts and retries, keyed by `caller->callee`. A call that is not listed in `calls` uses the default policies. */
   calls?: Record<string, {
-    /** Number of backup instances. The callee's last instances get requests only while all others are ejected, unhealthy or ruled out by `retry.host`. Range: 0 to 1000. Default: `0`. */
+    /** Number of backup instances, taken from the end of the callee's instance list. A backup instance gets requests only when every regular instance is ejected, unhealthy or excluded by `retry.host`. Range: 0 to 1000. Default: `0`. */
     backups?: number;
     /** Load-balancing algorithm that picks an instance of the callee. Default: `"round-robin"`. */
     balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash";
-    /** Bounded loads for `consistent-hash`: an instance gets at most this multiple of the mean number of outstanding requests, and further requests overflow to other instances. HAProxy's `hash-balance-factor 125` is 1.25. Unbounded if omitted. Range: 1 to 100. */
+    /** Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean per instance. Requests above an instance's load bound go to other instances. A `balance_factor` of 1.25 corresponds to `hash-balance-factor 125` in HAProxy. Unbounded if omitted. Range: 1 to 100. */
     balance_factor?: number | null;
     /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
     breaker?: {
-      /** Whether the breaker counts each attempt, or each call after its last retry. Default: `"attempts"`. */
+      /** Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call. Default: `"attempts"`. */
       counts?: "attempts" | "calls";
       /** Enables the circuit breaker. A disabled circuit breaker lets every call through. Default: `true`. */
       enabled?: boolean;
-      /** Number of failed probes that reopens the breaker. Range: 1 to 100. Default: `1`. */
+      /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
-      /** Failure threshold: the number of consecutive failures that opens the breaker. Ignored if `rate` is set. Range: 1 to 1000. Default: `5`. */
+      /** Failure threshold: the number of consecutive failures that opens the breaker. A circuit breaker with a failure `rate` threshold ignores `failures`. Range: 1 to 1000. Default: `5`. */
       failures?: number;
-      /** Factor by which the open duration grows each time the breaker reopens from half-open. Range: 1 to 100. Default: `1.0`. */
+      /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
-      /** Maximum open duration when `growth` is above 1. Range: 1ms to 86400s. Default: `"3600s"`. */
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
       longest?: string;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
       open?: string;
-      /** Maximum number of probes in flight while the breaker is half-open. Range: 1 to 100. Default: `1`. */
+      /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
       /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
       rate?: {
-        /** Uses a count-based window of this many recent calls, instead of a time-based window. Range: 1 to 100000. */
+        /** Size of a count-based sliding window: the circuit breaker computes the failure rate over this many recent calls instead of a time window. Range: 1 to 100000. */
         calls?: number | null;
         /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
         failures?: string;
-        /** Minimum number of calls in the window before the breaker evaluates the failure rate and the slow call rate. Range: 1 to 100000. Default: `20`. */
+        /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
-        /** Slow call rate threshold: the percentage of slow calls at which the breaker also opens. If set, slow successful calls do not count as failures. Range: 0.1% to 100%. */
+        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. With a slow call rate threshold, a slow but successful call does not count towards the failure rate. Range: 0.1% to 100%. */
         slow?: string | null;
-        /** Duration of the sliding window. Range: 1ms to 3600s. Default: `"10s"`. */
+        /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. Default: `"10s"`. */
         window?: string;
       } | null;
-      /** Slow call threshold: a call that takes longer counts as a failure, even if it succeeds. Off if omitted. Range: 10us to 3600s. */
+      /** Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds. Off if omitted. Range: 10us to 3600s. */
       slow?: string | null;
-      /** Number of successful probes that closes the breaker. Range: 1 to 100. Default: `1`. */
+      /** Number of successful trial calls (probes) that close a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       successes?: number;
     } | null;
-    /** Bulkhead: limits the number of attempts in flight. Off if omitted. */
+    /** Bulkhead: limits concurrent requests to the callee, so that a slow callee cannot occupy all of the caller's threads. Off if omitted. */
     bulkhead?: {
-      /** Maximum number of attempts in flight. Range: 1 to 100000. Default: `10`. */
+      /** Maximum number of concurrent requests that the bulkhead lets through to the callee. Range: 1 to 100000. Default: `10`. */
       permits?: number;
-      /** Maximum number of attempts that wait for a permit. If set to 0, a full bulkhead rejects attempts immediately. Range: 0 to 1000000. Default: `0`. */
+      /** Maximum number of requests that can wait for a free slot in the bulkhead. With a queue size of 0, a full bulkhead rejects requests immediately. Range: 0 to 1000000. Default: `0`. */
       queue?: number;
-      /** Maximum time that an attempt waits for a permit. Range: 10us to 3600s. Default: `"1s"`. */
+      /** Maximum time that a request waits for a free slot in the bulkhead. Range: 10us to 3600s. Default: `"1s"`. */
       wait?: string;
     } | null;
-    /** Cancellation: the callee stops work when the caller abandons an attempt. To stop downstream work too, enable cancellation on each downstream call. Default: `false`. */
+    /** Cancellation: the callee stops processing a request when the caller gives up on it. A cancellation reaches services further downstream only if each call along the way sets `cancel`. Default: `false`. */
     cancel?: boolean;
-    /** Connection pool: every attempt needs a connection. If omitted, connections are free and unlimited. */
+    /** Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool, connections are unlimited and take no time to open. */
     connections?: {
-      /** Idle timeout: connections above the minimum are closed after being unused for this long. Range: 1ms to 86400s. Default: `"600s"`. */
+      /** Idle timeout: how long a connection may stay unused before the pool closes it, down to the minimum pool size. Range: 1ms to 86400s. Default: `"600s"`. */
       idle?: string;
-      /** Number of connections that a replica opens at startup. A replica with a startup probe is not ready until these connections are open. Range: 0 to 10000. Default: `0`. */
+      /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
-      /** Minimum pool size: the number of connections that stay open even when idle. These connections are already open when the run begins. Range: 0 to 10000. Default: `0`. */
+      /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
       least?: number;
-      /** Maximum connection lifetime: an older connection takes no new attempts, and is closed when its attempts have ended. Unlimited if omitted. Range: 1ms to 86400s. */
+      /** Maximum connection lifetime: the age at which the pool stops using a connection and closes it once its requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
       lifetime?: string | null;
-      /** Delay before reconnecting after a refused connection. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate pool of this size for each instance of the callee, and load-balances each attempt. Replicated stores, other callees with a leader, consumer groups, consistent hashing, `reconnect`, `backups`, half-open ejection and retries on the same or an untried instance always have a pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, `reconnect`, `backups` or `eject.half_open` always have one connection pool per instance. Pinning retries to the same or an untried instance (`retry.host`) also gives each instance its own connection pool. Default: `false`. */
       per_instance?: boolean;
-      /** Connection reuse (keep-alive). If false, each connection is closed after one attempt. Default: `true`. */
+      /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
-      /** Maximum pool size. Range: 1 to 10000. Default: `10`. */
+      /** Maximum number of connections in the pool. Range: 1 to 10000. Default: `10`. */
       size?: number;
-      /** Multiplexing: the maximum number of concurrent attempts on one connection, as in HTTP/2. Range: 1 to 1000000. Default: `1`. */
+      /** Multiplexing: the maximum number of concurrent requests on one connection, as in HTTP/2. Range: 1 to 1000000. Default: `1`. */
       streams?: number;
-      /** TLS version. The TLS handshake adds round trips to each new connection. The callee's `connections.work` sets the CPU time of the handshake. Default: `"off"`. */
+      /** The TLS version of the pool's connections. The TLS handshake adds round trips to each new connection. To model the CPU cost of a TLS handshake, set `connections.work` on the server node. Default: `"off"`. */
       tls?: "off" | "tls-1.2" | "tls-1.3";
-      /** Acquisition timeout: the maximum time that an attempt waits for a connection. Range: 10us to 3600s. Default: `"30s"`. */
+      /** Acquisition timeout: the maximum time that a request waits for a free connection from the pool. Range: 10us to 3600s. Default: `"30s"`. */
       wait?: string;
     } | null;
-    /** Deadline for the whole call, including retries. No deadline if omitted. Range: 10us to 3600s. */
+    /** Deadline for the whole call, including retries. By default, a call has no deadline. Range: 10us to 3600s. */
     deadline?: string | null;
-    /** Service discovery: gets the callee's instances from a registry. If omitted, the caller uses a static list of all instances, including those that are down. */
+    /** Service discovery: the caller looks up the callee's instances in a service registry. Without service discovery, the caller uses a static list of all instances, including those that are down. */
     discovery?: {
-      /** Interval at which the caller refreshes its list of instances. Range: 1ms to 86400s. Default: `"10s"`. */
+      /** How often the caller fetches the callee's instances from the service registry. Range: 1ms to 86400s. Default: `"10s"`. */
       refresh?: string;
-      /** The registry that the callee registers with. */
+      /** The service registry in which the caller looks up the callee's instances. */
       registry: string;
     } | null;
-    /** DNS caching: the caller finds the callee's instances or primary through DNS. If omitted, it sees changes at once. */
+    /** DNS caching: the caller keeps using the callee's old addresses until its cached DNS record expires. Without DNS caching, the caller learns of a failover or a new instance immediately. */
     dns?: {
       /** Time to live (TTL) of a DNS record. Range: 1ms to 86400s. Default: `"30s"`. */
       ttl?: string;
     } | null;
-    /** Outlier detection: stops using instances of the callee that keep failing. Off if omitted. */
+    /** Outlier detection: temporarily removes instances that keep failing from load balancing. Off if omitted. */
     eject?: {
       /** Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage. Default: `true`. */
       always_one?: boolean;
       /** Number of consecutive failures after which an instance is ejected from load balancing. Range: 1 to 1000. Default: `5`. */
       failures?: number;
-      /** After its ejection, an instance gets a single trial request, and returns only if that succeeds. Default: `false`. */
+      /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
       half_open?: boolean;
-      /** Sweep interval: ejections end only at multiples of this interval, and each interval that an instance stays in service shortens its next ejection by one step. If omitted, ejections end on time, and the ejection time never decreases. Range: 1ms to 3600s. */
+      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each time outlier detection finds an instance healthy, the instance's next ejection becomes shorter by one base ejection time. Without a sweep interval, an instance returns as soon as its ejection ends, and its ejection time never shrinks. Range: 1ms to 3600s. */
       interval?: string | null;
-      /** Base ejection time: how long an instance's first ejection lasts. Its second ejection lasts twice as long, and so on. Range: 1ms to 3600s. Default: `"30s"`. */
+      /** Base ejection time: how long a failing instance is removed from load balancing the first time. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
       lasts?: string;
-      /** Maximum ejection time. Range: 1ms to 86400s. Default: `"300s"`. */
+      /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
       longest?: string;
-      /** Maximum percentage of instances ejected at once, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
+      /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
       most?: string;
-      /** The failure types that count towards an ejection. Any other outcome counts as a success. */
+      /** The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is not listed in `on` as a success. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
-      /** Panic threshold: ejections are ignored while less than this percentage of the instances is in service. With 0%, calls fail immediately once every instance is ejected. If omitted, the last instance is never ejected. Range: 0% to 100%. */
+      /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
       panic?: string | null;
-      /** Failure window: a success resets an instance's failure count only if its last failure is at least this old. With 0, only consecutive failures count. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Failure window: the time that must pass after an instance's last failure before a success resets its failure count. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
       window?: string;
     } | null;
     /** Fallback: the response that the caller uses when the call fails or the circuit breaker rejects the call. Default: `"none"`. */
     fallback?: "none" | "static";
-    /** Active health checks: stops using instances of the callee that fail periodic checks. Off if omitted. */
+    /** Active health checks: the caller probes each instance of the callee periodically and stops sending requests to unhealthy instances. Off if omitted. */
     health_check?: {
-      /** The type of check. Default: `"tcp"`. */
+      /** Whether the health check opens a TCP connection or sends an HTTP request. Default: `"tcp"`. */
       check?: "tcp" | "http";
-      /** Timeout of one check, separate from the call's `timeout`. If omitted, it equals the interval. Range: 100us to 3600s. */
+      /** Timeout of one health check, independent of the `timeout` for regular requests. By default, the health check timeout equals the interval between checks. Range: 100us to 3600s. */
       check_timeout?: string | null;
-      /** The callee's handler that an HTTP check runs. If omitted, the check needs a thread but does no work. */
+      /** The name of the handler that an HTTP health check runs on the callee. Without an endpoint, an HTTP health check waits for a free thread and then returns immediately. */
       endpoint?: string | null;
-      /** Unhealthy threshold: the number of consecutive failed checks that mark an instance down. Range: 1 to 1000. Default: `3`. */
+      /** Unhealthy threshold: the number of consecutive failed health checks after which an instance is marked unhealthy. Range: 1 to 1000. Default: `3`. */
       fall?: number;
-      /** Time from the end of one check to the start of the next. Range: 1ms to 3600s. Default: `"2s"`. */
+      /** Time from the end of one health check to the start of the next. Range: 1ms to 3600s. Default: `"2s"`. */
       interval?: string;
-      /** Panic threshold: while less than this percentage of the instances is up, the caller ignores the checks and uses all instances (fails open). Envoy's default is 50%, and 0% disables panic mode. Range: 0% to 100%. Default: `"0%"`. */
+      /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to all instances (fails open). A panic threshold of 0% disables panic mode; Envoy's default is 50%. Range: 0% to 100%. Default: `"0%"`. */
       panic?: string;
-      /** Healthy threshold: the number of consecutive passed checks that mark an instance up. Range: 1 to 1000. Default: `2`. */
+      /** Healthy threshold: the number of consecutive successful health checks after which an instance is marked healthy. Range: 1 to 1000. Default: `2`. */
       rise?: number;
     } | null;
-    /** Hedged requests: sends a second attempt while the first is still in flight. Off if omitted. */
+    /** Hedged requests: if a response is slow, the caller sends a duplicate request and uses whichever response arrives first. Off if omitted. */
     hedge?: {
       /** Hedge delay: how long the caller waits for a response before it sends a second attempt. Range: 10us to 3600s. Default: `"50ms"`. */
       after?: string;
       /** Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
       budget?: string;
-      /** Uses this latency percentile of the last 200 attempts as the hedge delay. Until 20 attempts have finished, the fixed delay `after` is used. Range: 0% to 100%. */
+      /** Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency of 20 attempts, it uses the fixed hedge delay (`after`). Range: 0% to 100%. */
       quantile?: string | null;
-      /** Tied requests: when one attempt starts executing, the other attempt is removed from its queue or is never sent. Default: `false`. */
+      /** Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled. Default: `false`. */
       tied?: boolean;
     } | null;
-    /** A rate limit or adaptive concurrency limit at the caller. Off if omitted. */
+    /** A client-side rate limit or adaptive concurrency limit on this call. Off if omitted. */
     limit?: {
-      /** Bucket size: the largest burst after an idle period. Range: 1 to 1000000. Default: `10`. */
+      /** Token bucket size: the largest burst of requests that is admitted after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
       by: "token-bucket";
-      /** Refill rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
-      /** Maximum wait for a token. A request that would wait longer is rejected immediately. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
       wait?: string;
     } | {
       by: "leaky-bucket";
-      /** Maximum number of waiting requests. Further requests are rejected. Range: 0 to 1000000. Default: `100`. */
+      /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
-      /** Drain rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
     } | {
       by: "fixed-window";
-      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-log";
-      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-window";
-      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "aimd";
@@ -681,7 +681,7 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "gradient";
@@ -691,360 +691,360 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "throttle";
-      /** Throttling starts when the caller's request count exceeds this multiple of the number of requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
+      /** The caller starts to throttle itself when its requests exceed this multiple of the requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
-      /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
+      /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     } | null;
-    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. To pass the deadline further, enable propagation on each downstream call. Default: `false`. */
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `propagate`. Default: `false`. */
     propagate?: boolean;
-    /** Reconnection with backoff, as in gRPC: skips instances whose connection is broken. Off if omitted. */
+    /** Reconnection with backoff, as in gRPC: the caller avoids an instance with a broken connection until it has reconnected. Off if omitted. */
     reconnect?: {
-      /** Delay between the first failed connection attempt and the next. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Initial reconnection backoff: the delay after the first failed connection attempt. Range: 1ms to 3600s. Default: `"1s"`. */
       base?: string;
-      /** Maximum delay between connection attempts, before jitter. Range: 1ms to 86400s. Default: `"120s"`. */
+      /** Maximum delay between reconnection attempts, before jitter is added. Range: 1ms to 86400s. Default: `"120s"`. */
       cap?: string;
       /** Backoff multiplier applied to the delay after each failed connection attempt. Range: 1 to 100. Default: `1.6`. */
       factor?: number;
-      /** Jitter: each delay after the first varies by up to this percentage in either direction. Range: 0% to 100%. Default: `"20%"`. */
+      /** Jitter: the maximum percentage by which each reconnection delay, except the first, is randomly lengthened or shortened. Range: 0% to 100%. Default: `"20%"`. */
       jitter?: string;
       /** Connect timeout: how long a connection attempt waits for a response. Range: 1ms to 3600s. Default: `"20s"`. */
       timeout?: string;
     } | null;
-    /** Size of a request on the wire. Range: 0B to 1GB. Default: `"1KB"`. */
+    /** Size of one request in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. Default: `"1KB"`. */
     request_size?: string;
-    /** Size of a response on the wire. Range: 0B to 1GB. Default: `"1KB"`. */
+    /** Size of one response in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. Default: `"1KB"`. */
     response_size?: string;
     /** The retry policy. */
     retry?: {
       /** Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted. */
       active?: {
-        /** Number of concurrent retries that are always allowed, regardless of the percentage limit. Range: 0 to 100000. Default: `3`. */
+        /** Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`share`). Range: 0 to 100000. Default: `3`. */
         minimum?: number;
-        /** Maximum retries in flight, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
+        /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
         share?: string;
       } | null;
-      /** Maximum number of attempts, including the first. 1 disables retries. Range: 1 to 100. Default: `1`. */
+      /** Maximum number of attempts per call, including the first. A value of 1 disables retries. Range: 1 to 100. Default: `1`. */
       attempts?: number;
-      /** Backoff: how the delay between attempts grows. Default: `"none"`. */
+      /** Backoff strategy: how the delay between retries grows. Default: `"none"`. */
       backoff?: "none" | "exponential";
       /** Delay before the first retry. Range: 100us to 3600s. Default: `"100ms"`. */
       base?: string;
       /** Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted. */
       budget?: {
-        /** Retries per second that are allowed regardless of the call rate. Range: 0 to 100000. Default: `10`. */
+        /** Number of retries per second that the retry budget always allows, even when there are few calls. Range: 0 to 100000. Default: `10`. */
         minimum?: number;
         /** Retry budget: the maximum number of retries, as a percentage of recent calls. Range: 0% to 100%. Default: `"20%"`. */
         ratio?: string;
-        /** Time window over which calls and retries are counted. Range: 10ms to 3600s. Default: `"10s"`. */
+        /** Time window over which the retry budget counts calls and retries. Range: 10ms to 3600s. Default: `"10s"`. */
         window?: string;
       } | null;
-      /** Maximum delay between attempts. Range: 100us to 3600s. Default: `"10s"`. */
+      /** Maximum backoff delay between retries. Range: 100us to 3600s. Default: `"10s"`. */
       cap?: string;
-      /** Backoff multiplier applied to the delay after each attempt. Range: 1 to 100. Default: `2.0`. */
+      /** Exponential backoff multiplier: each retry delay is this many times the previous delay. Range: 1 to 100. Default: `2.0`. */
       factor?: number;
-      /** The instance of the callee that a retry goes to. Default: `"other"`. */
+      /** Which instance of the callee receives a retry. Default: `"other"`. */
       host?: "other" | "any" | "same" | "untried";
-      /** Retries only idempotent requests: reads, and writes to stores that deduplicate. Other writes are retried only if the failure proves that they had no effect. Default: `false`. */
+      /** Retries only idempotent requests: reads, and writes to stores that deduplicate. With `idempotent_only`, a non-idempotent write is retried only if the failed attempt is known to have had no effect. Default: `false`. */
       idempotent_only?: boolean;
       /** Jitter: randomises delays so that callers that failed together do not retry together. Default: `"none"`. */
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
-      /** The failures to retry. The default is all transient failures. */
+      /** The failure types that trigger a retry. By default, the caller retries all transient failures. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
-      /** Honours Retry-After: if a rate-limiting callee asks for a delay, the caller waits at least that long before retrying. Default: `true`. */
+      /** Honours the Retry-After header: the caller waits at least as long as a rate limiter asks before it retries. Default: `true`. */
       retry_after?: boolean;
-      /** Retry throttling with tokens, as in gRPC. Off if omitted. */
+      /** Retry throttling, as in gRPC: failures drain a token bucket, and retries stop while the bucket is at most half full. Off if omitted. */
       tokens?: {
-        /** Capacity of the retry token bucket. The bucket starts full. Range: 1 to 1000. Default: `10`. */
+        /** Capacity of the retry token bucket, which is full at the start of the run. Range: 1 to 1000. Default: `10`. */
         most?: number;
-        /** Number of retry tokens that each successful call earns back. Range: 0.001 to 1000. Default: `0.1`. */
+        /** Number of tokens that each successful call adds to the retry token bucket. Range: 0.001 to 1000. Default: `0.1`. */
         ratio?: number;
       } | null;
     };
-    /** Timeout of one attempt. If omitted, the caller waits indefinitely. Range: 10us to 3600s. */
+    /** How long the caller waits for the response to one attempt. Without a timeout, the caller waits indefinitely. Range: 10us to 3600s. */
     timeout?: string | null;
-    /** Relative weights of the callee's instances for `weighted` load balancing, in order, each from 0.001 to 1,000. Instances beyond the end of the list have weight 1. */
+    /** Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be between 0.001 and 1,000. An instance without an entry in `weights` has weight 1. */
     weights?: number[];
   }>;
-  /** Statements about the lab that are tested over many seeds. */
+  /** Statements about the lab's results, which are tested over many runs with different random seeds. */
   claims?: {
-    /** An SLO that must pass for at least the percentage of seeds given by `share`. */
+    /** An SLO that the lab is claimed to meet, in at least the percentage of seeded runs given by `share`. */
     holds?: string | null;
-    /** Ids of the metrics or verdicts that must be better with the settings in `set` than with the baseline settings in `than`, on the same seed. The claim also fails if a headline metric that is not in `price` gets clearly worse. */
+    /** Ids of the metrics or verdicts that the settings in `set` must improve, compared with the baseline in `than`. Each comparison runs the changed design and the baseline with the same seed. A claimed improvement fails if a headline metric gets clearly worse, unless that metric is listed as an accepted trade-off in `price`. */
     improves?: string[];
-    /** Ids of the metrics that the improvement may make worse. */
+    /** Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement. */
     price?: string[];
-    /** The claim as a plain-language sentence. */
+    /** The statement about the lab that this claim tests, as a plain-language sentence. */
     says: string;
-    /** Number of seeds to test. Range: 1 to 10000. Default: `100`. */
+    /** Number of runs, each with a different random seed, over which the claim is tested. Range: 1 to 10000. Default: `100`. */
     seeds?: number;
     /** Settings to apply before the claim is tested, keyed by control name or parameter path. */
     set?: Record<string, unknown>;
-    /** Percentage of seeds for which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
+    /** Percentage of the seeded runs in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     share?: string;
-    /** Settings of the baseline for `improves`. The default is the unchanged scenario. */
+    /** The baseline settings against which an `improves` claim is compared. By default, the baseline is the unchanged scenario. */
     than?: Record<string, unknown>;
-    /** An SLO that must fail for the default seed and for at least the percentage of seeds given by `share`. */
+    /** An SLO that the lab is claimed to miss, with the default seed and in at least the percentage of seeded runs given by `share`. */
     violates?: string | null;
   }[];
-  /** The sliders, switches and choices that the page shows first. */
+  /** The sliders, switches and choices that the page offers for changing this scenario. */
   controls?: {
     /** Paths of additional parameters that the control sets to the same value. */
     also?: string[];
     /** Name of another control whose value is the upper bound of this control. */
     at_most?: string | null;
-    /** Initial value of the control. Used if the control has a `template`, or if its parameter exists only while the `when` condition holds. With a template, this value also sets the unit. */
+    /** Initial value of the control. A control normally starts at its parameter's value, and needs its own default only with a `template` or a `when` condition. For a control with a `template`, the default value also determines the slider's unit. */
     default?: unknown;
-    /** Lower end of the slider. Users can type in a lower value, down to the parameter's minimum. */
+    /** Lowest value on the slider. Users can type a value below the slider's range, down to the parameter's minimum. */
     from?: unknown;
-    /** One sentence that explains the control's effect. Default: `""`. */
+    /** Help text for the control: one sentence that explains its effect. Default: `""`. */
     help?: string;
-    /** The label that the page shows. */
+    /** The label that the page shows beside the control. */
     label: string;
-    /** Labels to show instead of values, keyed by value. They override the default labels, such as `unbounded` for `none`. */
+    /** Display labels for particular values of the control, keyed by value. A label given here overrides the built-in label for that value, such as `unbounded` for `none`. */
     labels?: Record<string, string>;
-    /** Name of the control in links and in `--set`. Do not rename a control after the lab is published. */
+    /** The name that identifies this control in shared links and in the `--set` flag. Renaming a control breaks existing links to its lab. */
     name: string;
-    /** The options to choose from. The first is the default. */
+    /** The named options that the control offers, each of which sets a group of parameters. The control starts with its first option selected. */
     options?: {
-      /** Name of the option in links and on the page. */
+      /** Name of this control option, as shown on the page and used in shared links. */
       name: string;
-      /** The parameter values that the option sets, keyed by parameter path. */
+      /** The parameter values that this control option sets, keyed by parameter path. */
       set?: Record<string, unknown>;
     }[];
-    /** Path of the parameter to edit. */
+    /** Path of the scenario parameter that the control changes. */
     path?: string | null;
-    /** The standard slider that this control replaces, so that the page shows one slider instead of two. */
+    /** The built-in slider (latency, packet loss, error rate or load) that the page hides in favour of this control. */
     replaces?: "latency" | "loss" | "errors" | "load" | null;
-    /** Step size of the slider. If omitted, the slider uses round numbers. */
+    /** Step size of the slider. Without a step size, the slider snaps to round numbers. */
     step?: unknown;
-    /** A string to insert the value into, such as `exp({})`. `{*3}` inserts the value multiplied by 3. */
+    /** A template that turns the control's value into the parameter's value: in `exp({})`, the control's value replaces `{}`. In a template, `{*3}` stands for the control's value multiplied by 3. */
     template?: string | null;
-    /** Upper end of the slider. Users can type in a higher value, up to the parameter's maximum. */
+    /** Highest value on the slider. Users can type a value above the slider's range, up to the parameter's maximum. */
     to?: unknown;
-    /** Condition for showing the control: required parameter values, keyed by path. If any parameter has a different value, the control is hidden and cannot be set. */
+    /** Shows the control only while the listed parameters have the given values, keyed by parameter path. A control whose `when` condition is not met is hidden and cannot be set. */
     when?: Record<string, unknown>;
   }[];
-  /** Cool-down period: requests that arrive within this time of the end of the run are not measured, because they may not finish. Range: 0s to 86400s. Default: `"1s"`. */
+  /** Cool-down period: the time at the end of the run whose requests are excluded from the metrics, because they may not finish. Range: 0s to 86400s. Default: `"1s"`. */
   cool_down?: string;
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string;
-  /** The lab family under which the gallery lists this scenario. Default: `"own"`. */
+  /** The category under which the lab gallery lists this scenario. Default: `"own"`. */
   family?: string;
   /** The faults to inject. */
   faults?: ({
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "crash";
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Whether only the process fails or its whole host fails. After a process crash, connections are refused. After a host failure, requests get no response. Default: `"process"`. */
+    /** Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers fail fast. After a host failure, requests get no response, so callers wait until they time out. Default: `"process"`. */
     scope?: "process" | "host";
-    /** The instances to crash: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db when the fault starts. */
+    /** The instances to crash: a node name, one instance (`db/2`), a zone (`zone:eu/a`), a region (`region:eu`) or a leader (`leader:db`). The target `leader:db` means the replica that leads the node `db` when the fault starts. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Boot time: how long an instance is down. Range: 1us to 3600s. Default: `"2s"`. */
+    /** Boot time: how long a restarted instance stays down. Range: 1us to 3600s. Default: `"2s"`. */
     boot?: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "restart";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** The instances to restart. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
     /** Boot time of a replacement instance. Range: 1us to 3600s. Default: `"2s"`. */
     boot?: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
-    /** Error rate of the new version of a service: the percentage of its requests that fail. Range: 0% to 100%. Default: `"0%"`. */
+    /** Error rate of the newly deployed version: the percentage of its requests that fail. Range: 0% to 100%. Default: `"0%"`. */
     errors?: string;
     fault: "rollout";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Minimum number of instances that must keep serving during the update. Range: 0 to 1000. Default: `1`. */
+    /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
     serve?: number;
-    /** Multiplier for the processing time of the new version of a service. Range: 0.01 to 10000. Default: `1.0`. */
+    /** How many times longer the newly deployed version takes to process a request than the old version. Range: 0.01 to 10000. Default: `1.0`. */
     slowdown?: number;
     /** The instances to replace. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "flush";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** The cache to flush. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "outages";
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. All instances recover when the fault ends. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Any instance that is still down recovers when the outage period ends. Range: 0s to 86400s. */
     lasts?: string | null;
     /** Mean time to failure (MTTF) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"99s"`. */
     mttf?: string;
     /** Mean time to repair (MTTR) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"1s"`. */
     mttr?: string;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Whether only the process fails or its whole host fails. After a process crash, connections are refused. After a host failure, requests get no response. Default: `"process"`. */
+    /** Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers fail fast. After a host failure, requests get no response, so callers wait until they time out. Default: `"process"`. */
     scope?: "process" | "host";
-    /** The instances that fail: a node, an instance such as `db/2`, `zone:eu/a`, `region:eu`, or `leader:db` for the leader of db when the fault starts. */
+    /** The instances that fail: a node name, one instance (`db/2`), a zone (`zone:eu/a`), a region (`region:eu`) or a leader (`leader:db`). The target `leader:db` means the replica that leads the node `db` when the fault starts. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Mean duration of one fault, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
+    /** Mean duration of each random fault that chaos testing injects, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
     each?: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
-    /** Mean time between faults on one instance, exponentially distributed. Range: 10ms to 86400s. Default: `"10s"`. */
+    /** Mean time between the random faults that chaos testing injects into one instance, exponentially distributed. Range: 10ms to 86400s. Default: `"10s"`. */
     every?: string;
     fault: "chaos";
-    /** The types of fault to choose from. */
+    /** The fault types from which chaos testing picks at random. */
     kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut")[];
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. When this duration is over, all injected faults end. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the chaos test ends, every fault that it injected ends too. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Random seed from which the faults are generated. This seed is independent of the run's seed, so every run gets the same faults. Range: 0 to 1000000. Default: `1`. */
+    /** Random seed from which chaos testing generates its faults. The chaos seed is independent of the run's seed, so runs with different seeds get the same faults. Range: 0 to 1000000. Default: `1`. */
     seed?: number;
-    /** The targets: nodes, instances such as `db/2`, `zone:eu/a` or `region:eu`. */
+    /** Where chaos testing injects faults: node names, instances (`db/2`), zones (`zone:eu/a`) or regions (`region:eu`). */
     targets: string[];
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "pause";
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** The instances to pause. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
-    /** Multiplier for the processing time of work that starts during the fault. Range: 0.01 to 10000. Default: `10.0`. */
+    /** Slowdown factor: how many times longer the instances take to process work that starts during the fault. Range: 0.01 to 10000. Default: `10.0`. */
     factor?: number;
     fault: "slow";
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** The instances to slow down. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "cut";
-    /** Targets on one side of the partition. `leader:db+1` means the current leader of db and the next replica. */
+    /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` means the current leader of the node `db` together with the next replica. */
     from: string[];
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
-    /** Targets on the other side. Defaults to all other nodes. */
+    /** The nodes, instances, zones or regions on the other side of the network partition from `from`. By default, the `from` side is partitioned from all other nodes. */
     to?: string[] | null;
   } | {
     /** One-way latency added to each message. Range: 0s to 3600s. Default: `"100ms"`. */
     add?: string;
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "latency";
-    /** Targets on one side of the affected links. Defaults to all nodes. */
+    /** The nodes, instances, zones or regions at one end of the links that get extra latency. By default, the latency is added to the links of all nodes. */
     from?: string[] | null;
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Targets on the other side. Defaults to all other nodes. */
+    /** The nodes, instances, zones or regions at the other end of the links that get extra latency. By default, the latency is added between the `from` nodes and all other nodes. */
     to?: string[] | null;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "loss";
-    /** Targets on one side of the affected links. Defaults to all nodes. */
+    /** The nodes, instances, zones or regions at one end of the links that lose packets. By default, the packet loss affects the links of all nodes. */
     from?: string[] | null;
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** Applies the packet loss in one direction only: to messages sent from the `from` side to the `to` side. Default: `false`. */
     one_way?: boolean;
-    /** Packet loss rate during the fault. A link that already has a higher loss rate keeps that rate. Range: 0% to 100%. Default: `"10%"`. */
+    /** Packet loss rate during the fault. The fault never lowers the packet loss rate of a link that already loses more. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
-    /** Targets on the other side. Defaults to all other nodes. */
+    /** The nodes, instances, zones or regions at the other end of the links that lose packets. By default, packets are lost between the `from` nodes and all other nodes. */
     to?: string[] | null;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "errors";
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
     /** The instances that return errors. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** If true, the offset sets the clock back instead of forward. Default: `false`. */
+    /** If true, the skewed clock is behind the true time by `offset` instead of ahead of it. Default: `false`. */
     behind?: boolean;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "clock";
-    /** Duration of the fault. If omitted, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Clock offset. The clock is ahead unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
+    /** How far the skewed clock is from the true time. The skewed clock is ahead of the true time unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
     offset?: string;
-    /** Clock drift as a speed factor: at 1 the clock is accurate, and at 1.1 it gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
+    /** Clock drift, as the clock's speed relative to true time. A clock with rate 1 is accurate, and a clock with rate 1.1 gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
     rate?: number;
     /** The instances whose clocks are skewed. */
     target: string;
   } | {
-    /** Start time of the fault. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
-    /** Set to false to switch the fault off without removing it. Default: `true`. */
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "set";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. An unnamed fault is addressed by its zero-based index. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
-    /** Path of the parameter, such as `nodes.app.concurrency`. */
+    /** Path of the parameter that the fault changes, such as `nodes.app.concurrency`. */
     path: string;
     value: unknown;
   })[];
@@ -1054,162 +1054,162 @@ export type Scenario = {
     errors?: string;
     /** One-way latency added to every message on every link. Range: 0s to 60s. Default: `"0s"`. */
     latency?: string;
-    /** Load multiplier: scales the request rate of every open-loop workload and the number of users of every closed-loop workload. Range: 0.01 to 1000. Default: `1.0`. */
+    /** Load multiplier: scales the traffic of every client. The load multiplier applies to the request rate of an open-loop workload and to the number of users of a closed-loop workload. Range: 0.01 to 1000. Default: `1.0`. */
     load?: number;
-    /** Probability that a message is lost, on every link. Stream (TCP-like) links retransmit a lost message after a delay. Range: 0% to 100%. Default: `"0%"`. */
+    /** Packet loss rate on every network link. A stream (TCP-like) link retransmits a lost message after a delay. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
   };
-  /** Id of the lab, if the scenario is a lab. */
+  /** The lab's id, if this scenario is a lab. */
   id?: string | null;
   /** Network latency, packet loss and bandwidth. */
   network?: {
     /** Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted. Range: 1B to 1000GB. */
     bandwidth?: string | null;
-    /** Percentage of datagrams that are delivered twice. Range: 0% to 100%. Default: `"0%"`. */
+    /** Percentage of messages on datagram (UDP-like) links that are delivered twice. Range: 0% to 100%. Default: `"0%"`. */
     duplicate?: string;
     /** One-way latency between hosts in the same zone. Default: `"500us"`. */
     latency?: string;
-    /** Overrides for the links between two nodes, keyed by `caller->callee`. Each override applies in both directions. */
+    /** Network settings for the link between two specific nodes, keyed by `caller->callee`. A link's settings apply to messages in both directions. */
     links?: Record<string, {
-      /** Bandwidth in one direction, in bytes per second. If omitted, the network's bandwidth applies. Range: 1B to 1000GB. */
+      /** Bandwidth of this link in each direction, in bytes per second. Defaults to `network.bandwidth`. Range: 1B to 1000GB. */
       bandwidth?: string | null;
-      /** Extra one-way delay for each message type. Use the type names from the event log, such as `write` or `vote`. The delay models processing or disk time at the sender. */
+      /** Extra one-way delay on this link for specific message types. Message types are named as in the event log, such as `write` or `vote`. A delay for one message type models processing or disk time at the sender. */
       kinds?: Record<string, string>;
-      /** One-way latency. If omitted, the network's latency for the zones of the two nodes applies. */
+      /** One-way latency of this link. By default, a link's latency depends on the zones of its two nodes, as set in `network`. */
       latency?: string | null;
-      /** Packet loss rate. If omitted, the network's rate applies. Range: 0% to 100%. */
+      /** Packet loss rate of this link. Defaults to `network.loss`. Range: 0% to 100%. */
       loss?: string | null;
       /** Whether messages use a stream (like TCP) or datagrams (like UDP). Default: `"stream"`. */
       transport?: "stream" | "datagram";
     }>;
     /** Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram (UDP-like) link, a lost message never arrives. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
-    /** One-way latency between pairs of regions, keyed like `eu~us`. */
+    /** One-way latency between specific pairs of regions, keyed by a region pair such as `eu~us`. */
     regions?: Record<string, string>;
-    /** Percentage of datagrams that are delayed, so that later ones arrive first. Range: 0% to 100%. Default: `"0%"`. */
+    /** Percentage of messages on datagram (UDP-like) links that are delayed so that they arrive out of order. Range: 0% to 100%. Default: `"0%"`. */
     reorder?: string;
-    /** Extra delay of a reordered datagram. Range: 0s to 3600s. Default: `"10ms"`. */
+    /** Extra delay added to each datagram that the network delivers out of order. Range: 0s to 3600s. Default: `"10ms"`. */
     reorder_by?: string;
-    /** Initial retransmission timeout of a stream (TCP-like) link. The timeout doubles after each loss. Range: 1ms to 60s. Default: `"200ms"`. */
+    /** Initial retransmission timeout of a stream (TCP-like) link. The retransmission timeout doubles each time the same message is lost. Range: 1ms to 60s. Default: `"200ms"`. */
     retransmit?: string;
-    /** Default one-way latency for any pair of regions that `regions` does not list. Default: `"40ms"`. */
+    /** One-way latency between any two regions that have no entry in `regions`. Default: `"40ms"`. */
     wide?: string;
     /** One-way latency between zones in the same region. Default: `"1ms"`. */
     zones?: string;
   };
-  /** The nodes of the system, by name. */
+  /** The nodes of the system, such as clients, services and stores, keyed by name. */
   nodes: Record<string, {
     kind: "client";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** The client's zone, written as `region/zone`. Default: `"home/a"`. */
+    /** The client's availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
     kind: "balancer";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$20"`. */
     price?: string;
-    /** Number of replicas. Range: 1 to 200. Default: `1`. */
+    /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
-    /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request picks a pool at random. If empty, the balancer has one backend, named by its entry in `calls`. */
+    /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a random pool, in proportion to the weights. If no pools are listed, the balancer forwards to its only callee in `calls`. */
     to?: Record<string, number>;
-    /** Availability zones, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Authentication: the service verifies the credentials of each request before its handler runs, and rejects forged requests with HTTP 401. If omitted, the service trusts every caller. */
+    /** Authentication: the service verifies each request's credentials and rejects forged requests with HTTP 401. Without authentication, the service trusts every caller. */
     authenticate?: {
-      /** Processing time to verify the credentials of one request, genuine or forged. Verification occupies a thread. Default: `"1ms"`. */
+      /** Time that the service takes to verify the credentials of one request. Verifying credentials occupies a thread, even for a forged request. Default: `"1ms"`. */
       work?: string;
     } | null;
     /** Horizontal autoscaling by CPU or thread utilisation, like the Kubernetes Horizontal Pod Autoscaler (HPA). Off if omitted. */
     autoscale?: {
-      /** Stabilisation windows and rate limits. If omitted, a step scales up to at most twice the replica count or 4 replicas, whichever is more, and scaling down waits 5 minutes. */
+      /** The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up at most doubles the replica count or raises it to 4, whichever is more. By default, the autoscaler waits 5 minutes before it scales down. */
       behavior?: {
-        /** Rules for scaling down. By default: after a stabilisation window of 5 minutes, by any number of replicas. */
+        /** The autoscaler's rules for scaling down. By default, the autoscaler may remove any number of replicas after a stabilisation window of 5 minutes. */
         down?: {
-          /** Policy: the maximum change per period, as a percentage of the replicas at the start of the period. Range: 1% to 10000%. */
+          /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
           percent?: string | null;
-          /** The period over which `pods` and `percent` limit the change. Range: 100ms to 1800s. Default: `"15s"`. */
+          /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. Default: `"15s"`. */
           period?: string;
-          /** Policy: the maximum number of replicas to add or remove per period. Range: 1 to 1000. */
+          /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
           pods?: number | null;
-          /** Selects between the `pods` and `percent` policies (selectPolicy). Default: `"max"`. */
+          /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
           select?: "max" | "min" | "disabled";
-          /** Tolerance in this direction. If omitted, the autoscaler's `tolerance`. Range: 0% to 100%. */
+          /** How far utilisation may differ from the target before the autoscaler scales up (under `up`) or down (under `down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
           tolerance?: string | null;
-          /** Stabilisation window: scaling up uses the lowest recommendation within this time, and scaling down the highest. Defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
+          /** Stabilisation window: how long the autoscaler must keep recommending a change before it scales up (under `up`) or down (under `down`). The autoscaler scales up to the lowest replica count recommended during the window, and down to the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
           window?: string | null;
         };
-        /** Rules for scaling up. By default: immediately, by 4 replicas or 100% per 15 s, whichever is more. */
+        /** The autoscaler's rules for scaling up. By default, the autoscaler may add 4 replicas or double the replica count every 15 s, whichever adds more. */
         up?: {
-          /** Policy: the maximum change per period, as a percentage of the replicas at the start of the period. Range: 1% to 10000%. */
+          /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
           percent?: string | null;
-          /** The period over which `pods` and `percent` limit the change. Range: 100ms to 1800s. Default: `"15s"`. */
+          /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. Default: `"15s"`. */
           period?: string;
-          /** Policy: the maximum number of replicas to add or remove per period. Range: 1 to 1000. */
+          /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
           pods?: number | null;
-          /** Selects between the `pods` and `percent` policies (selectPolicy). Default: `"max"`. */
+          /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
           select?: "max" | "min" | "disabled";
-          /** Tolerance in this direction. If omitted, the autoscaler's `tolerance`. Range: 0% to 100%. */
+          /** How far utilisation may differ from the target before the autoscaler scales up (under `up`) or down (under `down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
           tolerance?: string | null;
-          /** Stabilisation window: scaling up uses the lowest recommendation within this time, and scaling down the highest. Defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
+          /** Stabilisation window: how long the autoscaler must keep recommending a change before it scales up (under `up`) or down (under `down`). The autoscaler scales up to the lowest replica count recommended during the window, and down to the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
           window?: string | null;
         };
       } | null;
-      /** Maximum number of replicas. Range: 1 to 1000. Default: `10`. */
+      /** Maximum number of replicas that the autoscaler may run. Range: 1 to 1000. Default: `10`. */
       max?: number;
-      /** Minimum number of replicas. Range: 1 to 1000. Default: `1`. */
+      /** Minimum number of replicas that the autoscaler keeps. Range: 1 to 1000. Default: `1`. */
       min?: number;
-      /** Interval between decisions. Each decision uses the mean utilisation since the previous one. Range: 100ms to 3600s. Default: `"15s"`. */
+      /** Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous decision. Range: 100ms to 3600s. Default: `"15s"`. */
       period?: string;
-      /** Target utilisation: CPU usage as a percentage of `cpu.request`, or without `cpu`, the percentage of busy threads. Range: 1% to 10000%. Default: `"80%"`. */
+      /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. Default: `"80%"`. */
       target?: string;
-      /** Tolerance: no scaling occurs while utilisation is within this percentage of the target. Range: 0% to 100%. Default: `"10%"`. */
+      /** The autoscaler does not scale while utilisation differs from the target by no more than this percentage. Range: 0% to 100%. Default: `"10%"`. */
       tolerance?: string;
     } | null;
-    /** Threads per instance: the maximum number of requests in service at once. A request keeps its thread while it waits for a call. Range: 1 to 100000. Default: `16`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request keeps its thread while it waits for a downstream call to return. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Cores and CPU limit of each replica, which its threads share. If omitted, every thread has a core of its own. */
+    /** The CPU cores and CPU limit of each replica, shared by all its threads. Without `cpu` settings, every thread has its own core. */
     cpu?: {
-      /** Number of CPU cores. The default is 4, or more if `request` or `limit` needs more. Range: 1 to 1024. */
+      /** Number of CPU cores per replica. By default, a replica has 4 cores, or enough cores to cover a larger CPU `request` or `limit`. Range: 1 to 1024. */
       cores?: number | null;
-      /** CPU limit in cores (CFS quota). Once the threads together have used `limit` times `period`, the replica is throttled: it is paused until the next period. Unlimited if omitted. Range: 0.001 to 1024. */
+      /** CPU limit per replica, in cores (CFS quota). A replica that uses up its CPU quota (`limit` times `period`) is throttled until the next period begins. Unlimited if omitted. Range: 0.001 to 1024. */
       limit?: number | null;
-      /** CFS period: the interval at which the CPU quota is refilled. Range: 1ms to 1s. Default: `"100ms"`. */
+      /** CFS period: the interval at which the Linux scheduler refills a replica's CPU quota. Range: 1ms to 1s. Default: `"100ms"`. */
       period?: string;
-      /** CPU request in cores: 0.2 is Kubernetes' 200m. An autoscaler measures usage against it; it does not change the speed of work. Defaults to `limit`, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
+      /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
     } | null;
-    /** The steps that handle a request. A request uses the handler named after its request type, or else the handler for its operation (`read`, `write`), or else the `any` handler. An event uses the handler named after its topic, or else the handler for writes. A call with an `endpoint` uses the handler of that name. */
+    /** The service's request handlers, each a named list of steps. A request runs the handler named after its request type, or else after its operation (`read` or `write`), or else the handler `any`. An event runs the handler named after its topic or, if there is none, the handler that a write request would run. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
       work: string;
     } | {
@@ -1228,129 +1228,129 @@ export type Scenario = {
       wait: string;
     } | {
       branch: {
-        /** The steps to run. */
+        /** The steps to run if the handler takes this branch. */
         do: Step[];
-        /** The probability of this arm is its weight divided by the sum of all weights. Range: 0 to 1000000000000. Default: `1.0`. */
+        /** Relative weight of this branch: the handler takes it with a probability of its weight divided by the sum of all weights. Range: 0 to 1000000000000. Default: `1.0`. */
         weight?: number;
       }[];
     } | {
       poison: string;
     } | {
-      /** Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to false if they give the full response, as a failover to another region does. Default: `true`. */
+      /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps give a full response, such as a failover to another region. Default: `true`. */
       degraded?: boolean;
-      /** The steps that run if a step in `try` fails. If the list is empty, the failure is ignored. */
+      /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
       else?: Step[];
-      /** The steps to try. */
+      /** The steps to attempt first; if one of them fails, the `else` steps run. */
       try: Step[];
     } | {
-      /** The cache to use. */
+      /** The cache in which this step looks up the request's key (cache-aside). */
       cached: string;
-      /** The steps that run on a cache miss or a write. The result of a read is stored in the cache. */
+      /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
       load: Step[];
-      /** What a read does if its cache lookup fails. A failure to store or invalidate an entry is always ignored. Default: `"load"`. */
+      /** How a read proceeds if its cache lookup fails. The handler always ignores a failure to store or invalidate a cache entry. Default: `"load"`. */
       on_error?: "load" | "fail";
-      /** What a write does to the cached value. Default: `"invalidate"`. */
+      /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
       on_write?: "invalidate" | "event" | "update" | "nothing";
     } | {
-      /** Number of parallel calls. Range: 1 to 1000. Default: `10`. */
+      /** Number of parallel calls in the fan-out. Range: 1 to 1000. Default: `10`. */
       calls?: number;
-      /** The node to call. */
+      /** The node to which this step sends many parallel calls (scatter-gather). */
       fan_out: string;
-      /** Number of responses that the handler needs before it continues. If omitted or larger than `calls`, all responses are needed. A partial result counts as a fallback. Range: 0 to 1000. */
+      /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
       need?: number | null;
-      /** How long the handler waits for all responses. After this time, it continues as soon as it has `need` responses. If omitted, the handler continues as soon as it has `need` responses. Range: 10us to 3600s. */
+      /** How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
       within?: string | null;
     } | {
-      /** The steps to run. The lock is released afterwards, even if a step fails. The lock is not released after a crash or an expired deadline. */
+      /** The steps to run while the lock is held. The handler releases the lock after the locked steps, even if one of them fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
       do: Step[];
-      /** The lock service. */
+      /** The lock service from which this step acquires the lock for the request's key. */
       locked: string;
     } | {
       /** The database that runs the transaction. */
       at: string;
-      /** Name of the transaction, as the database declares it. */
+      /** Name of the transaction to run, from the database's `transactions`. */
       transaction: string;
     } | {
-      /** Waits for the broker to acknowledge the event. If no acknowledgement arrives, the handler fails. Default: `true`. */
+      /** Makes the handler wait until the broker acknowledges the published event. The handler fails if it waits for the broker's acknowledgement and none arrives. Default: `true`. */
       confirmed?: boolean;
-      /** The topic to publish to. */
+      /** The topic to which this step publishes an event. */
       publish: string;
-      /** The broker that hosts the topic. */
+      /** The broker to which this step publishes the event. */
       to: string;
-      /** Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must come from the same broker. Default: `false`. */
+      /** Publishes the new event and acknowledges the consumed event in one atomic transaction, as in Kafka transactions. A transactional publish must go to the same broker that delivered the consumed event. Default: `false`. */
       transactional?: boolean;
     } | {
-      /** The service, or a load balancer in front of it. */
+      /** The service to call, or a load balancer in front of that service. */
       call: string;
-      /** The name of the callee's handler. */
+      /** The name of the handler to run in the called service. */
       endpoint: string;
     } | {
-      /** Maximum number of iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
+      /** Maximum number of loop iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
       concurrency?: number;
-      /** The steps of one iteration. */
+      /** The steps to run in each iteration of the loop. */
       do: Step[];
-      /** Number of iterations. Range: 0 to 10000. */
+      /** Number of times that the handler runs the steps in `do`. Range: 0 to 10000. */
       repeat: number;
     } | {
-      /** The step lists. */
+      /** Lists of steps that the handler runs concurrently, waiting for all of them to finish. */
       parallel: Step[][];
     } | {
-      /** The step lists. */
+      /** Lists of steps that the handler starts in the background, without waiting for their results. */
       async: Step[][];
     } | {
-      /** How strongly this step's duration follows the client request's other steps that set `correlation`, in any service (Gaussian copula). At 100%, all these steps sample the same percentile of their distributions. Range: 0% to 100%. */
+      /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
       correlation: string;
       /** Processing time of this handler step. */
       work: string;
     } | {
-      /** How strongly this step's duration follows the client request's other steps that set `correlation`, in any service (Gaussian copula). At 100%, all these steps sample the same percentile of their distributions. Range: 0% to 100%. */
+      /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
       correlation: string;
       /** Time for which this step holds the thread without using the CPU. */
       wait: string;
     })[]>;
     kind: "service";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Liveness probe: a replica that fails it is killed and restarted, immediately the first time and then with exponential backoff (CrashLoopBackOff). `startup` sets the backoff, which by default doubles from 10 s up to 300 s. Off if omitted. */
+    /** Liveness probe: a replica that fails this health check is killed and restarted. The first restart after a failed liveness probe is immediate, and later restarts back off exponentially (CrashLoopBackOff). The restart backoff is set under `startup`, and by default doubles from 10 s up to 300 s. Off if omitted. */
     liveness?: {
-      /** The type of check. Default: `"http"`. */
+      /** Whether the probe opens a TCP connection or sends an HTTP request. Default: `"http"`. */
       check?: "tcp" | "http";
-      /** Initial delay: the time from the start of a replica to its first probe. It does not apply to the replicas that are running when the run begins. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If omitted, the probe needs a thread but does no work. */
+      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. Without an endpoint, an HTTP probe waits for a free thread and then returns immediately. */
       endpoint?: string | null;
       /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
       failures?: number;
       /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
-      /** Success threshold: the number of consecutive passed probes after which the replica is ready. Must be 1 for a liveness probe. Range: 1 to 10000. Default: `1`. */
+      /** Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a liveness probe must be 1. Range: 1 to 10000. Default: `1`. */
       successes?: number;
-      /** Timeout of one probe, including its time in the queue. Range: 100us to 3600s. Default: `"1s"`. */
+      /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
       timeout?: string;
     } | null;
-    /** Out-of-memory kill: a replica crashes and restarts when it holds too many requests. Off if omitted. */
+    /** Out-of-memory kill: a replica crashes and restarts when its running and queued requests exceed a limit. Off if omitted. */
     out_of_memory?: {
-      /** Maximum number of requests that fit in the memory of a replica, whether in service or queued. Range: 1 to 10000000. Default: `1000`. */
+      /** Maximum number of running and queued requests that a replica can hold before it runs out of memory. Range: 1 to 10000000. Default: `1000`. */
       requests?: number;
     } | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
@@ -1358,145 +1358,145 @@ export type Scenario = {
     };
     /** Readiness probe: callers send no requests to a replica that is not ready. Off if omitted. */
     readiness?: {
-      /** The type of check. Default: `"http"`. */
+      /** Whether the probe opens a TCP connection or sends an HTTP request. Default: `"http"`. */
       check?: "tcp" | "http";
-      /** Initial delay: the time from the start of a replica to its first probe. It does not apply to the replicas that are running when the run begins. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If omitted, the probe needs a thread but does no work. */
+      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. Without an endpoint, an HTTP probe waits for a free thread and then returns immediately. */
       endpoint?: string | null;
       /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
       failures?: number;
       /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
-      /** Success threshold: the number of consecutive passed probes after which the replica is ready. Must be 1 for a liveness probe. Range: 1 to 10000. Default: `1`. */
+      /** Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a liveness probe must be 1. Range: 1 to 10000. Default: `1`. */
       successes?: number;
-      /** Timeout of one probe, including its time in the queue. Range: 100us to 3600s. Default: `"1s"`. */
+      /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
       timeout?: string;
     } | null;
-    /** Heartbeats that each replica sends to a service registry (for callers with `discovery`) or to a broker (to join a consumer group). Off if omitted. */
+    /** Registers each replica, by periodic heartbeats, with a service registry or with a broker's consumer group. Off if omitted. */
     registers?: {
-      /** Name of the registry or broker. */
+      /** The service registry or broker to which each replica sends heartbeats. */
       at: string;
-      /** Heartbeat interval. Range: 1ms to 3600s. Default: `"3s"`. */
+      /** Interval between the heartbeats that each replica sends. Range: 1ms to 3600s. Default: `"3s"`. */
       every?: string;
     } | null;
-    /** Number of replicas at the start of the run. A `set` fault or `autoscale` can change it during the run. Range: 1 to 1000. Default: `1`. */
+    /** Number of service replicas at the start of the run. Autoscaling or a `set` fault can change the number of replicas during the run. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
-    /** Deployment strategy for `rollout` faults. If omitted, a rollout replaces the replicas in place. */
+    /** The deployment strategy that the service follows when a `rollout` fault deploys a new version. Without a deployment strategy, a rollout stops each replica and restarts it with the new version. */
     rollout?: {
-      /** Automatic rollback based on the new version's error rate. If omitted, a canary uses the defaults, and other strategies never roll back. */
+      /** Automatic rollback based on the new version's error rate. If `analysis` is omitted, only a canary release rolls back automatically, using the default thresholds. */
       analysis?: {
-        /** Number of checks that must pass. Range: 1 to 1000. Default: `1`. */
+        /** Number of error rate checks that the new version must pass during a rollout. Range: 1 to 1000. Default: `1`. */
         checks?: number;
-        /** Interval between checks. Range: 100ms to 3600s. Default: `"10s"`. */
+        /** Interval between checks of the new version's error rate. Range: 100ms to 3600s. Default: `"10s"`. */
         interval?: string;
-        /** Rollback threshold: a check fails if more than this percentage of attempts failed. Timeouts and rejections count as failures. Range: 0% to 100%. Default: `"5%"`. */
+        /** Rollback threshold: the rollout is rolled back if the new version's error rate exceeds this percentage. The new version's error rate includes timeouts and rejected requests. Range: 0% to 100%. Default: `"5%"`. */
         max_error_rate?: string;
-        /** Minimum number of attempts for a check. With fewer, the check is repeated after the next interval. Range: 1 to 1000000. Default: `1`. */
+        /** Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the new version has received too few requests, the check is postponed by one interval. Range: 1 to 1000000. Default: `1`. */
         min_requests?: number;
       } | null;
-      /** Canary: the number of replicas that run the new version until the analysis has passed. If omitted, 1. Range: 1 to 1000. */
+      /** Number of canary replicas, which run the new version until its error rate has been checked. Defaults to 1. Range: 1 to 1000. */
       canary?: number | null;
-      /** Rolling and canary: the number of extra replicas during the rollout (maxSurge). If omitted, 25%, rounded up. Range: 0 to 1000. */
+      /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). The default surge is 25% of the replicas, rounded up. Range: 0 to 1000. */
       max_surge?: number | null;
-      /** Rolling and canary: the number of replicas that may be unavailable (maxUnavailable). If omitted, 25%, rounded down. Range: 0 to 1000. */
+      /** Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in Kubernetes). By default, 25% of the replicas, rounded down, may be unavailable. Range: 0 to 1000. */
       max_unavailable?: number | null;
       /** Deployment strategy. Default: `"rolling"`. */
       strategy?: "rolling" | "recreate" | "blue-green" | "canary";
     } | null;
-    /** Graceful shutdown of a replica that scaling or a rollout removes. If omitted, the replica is killed at once. */
+    /** Graceful shutdown: a replica finishes its in-flight requests before a scale-down or a rollout removes it. Without graceful shutdown, a removed replica is killed immediately. */
     shutdown?: {
-      /** The preStop delay: the time for which the replica still accepts requests after it was deregistered. Range: 0s to 3600s. Default: `"0s"`. */
+      /** How long a terminating replica keeps accepting requests after it is removed from load balancing (the Kubernetes preStop delay). Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** Termination grace period, including the delay. A replica that still has requests in flight after this time is killed. Range: 0s to 3600s. Default: `"30s"`. */
+      /** Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that still has requests in flight at the end of the grace period is killed. Range: 0s to 3600s. Default: `"30s"`. */
       grace?: string;
     } | null;
-    /** Startup time and startup probe of a replica that starts during the run. If omitted, a replica is ready immediately. */
+    /** The boot time and startup probe of replicas that start during the run. Without `startup` settings, a new replica is ready to serve requests immediately. */
     startup?: {
-      /** Restart backoff: the delay before the second consecutive restart. The delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
+      /** Restart backoff: the delay before a replica that keeps failing is restarted for the second time. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       back_off?: string;
-      /** Initial delay: the time from the end of the boot to the first probe. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Initial delay: the time between a replica finishing its boot and its first startup probe. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** Failure threshold: the number of failed probes after which the replica is restarted. Range: 1 to 10000. Default: `3`. */
+      /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. Default: `3`. */
       failures?: number;
-      /** Maximum delay before a restart. Range: 0s to 86400s. Default: `"300s"`. */
+      /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
       longest?: string;
-      /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
+      /** Interval between startup probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
-      /** Boot time of a replica. The replica starts to open connections after it has booted. Default: `"2s"`. */
+      /** Boot time of a replica. A replica opens its pooled connections only after it has booted. Default: `"2s"`. */
       takes?: string;
     } | null;
-    /** Contention: service time grows with the number of concurrent requests. Off if omitted. */
+    /** Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted. */
     strain?: {
-      /** Linear slowdown: each additional concurrent request increases the service time by this fraction. Range: 0 to 100. Default: `0.02`. */
+      /** Linear slowdown: the fraction by which each additional concurrent request increases a replica's processing time. Range: 0 to 100. Default: `0.02`. */
       linear?: number;
-      /** Quadratic slowdown (coherence cost): the service time increases by this fraction times the square of the number of other concurrent requests. Range: 0 to 100. Default: `0.0`. */
+      /** Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction `quadratic` × n². Range: 0 to 100. Default: `0.0`. */
       quadratic?: number;
     } | null;
-    /** Warm-up: a newly started replica is slower for a while. Off if omitted. */
+    /** Warm-up: a newly started replica processes requests more slowly at first, for example because its caches are cold. Off if omitted. */
     warm_up?: {
-      /** Slowdown factor: at the start of the warm-up, the service time is multiplied by this value. Range: 1 to 1000. Default: `3.0`. */
+      /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
       factor?: number;
-      /** Duration of the warm-up. Range: 1ms to 3600s. Default: `"10s"`. */
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
       lasts?: string;
     } | null;
-    /** Availability zones, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** The service time of applying a replicated write on a follower or another leader. Defaults to `write`. */
+    /** Time that a follower or another leader takes to apply a replicated write. Defaults to `write`. */
     apply?: string | null;
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `32`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** The time that the disk takes to make writes durable. Default: `"1ms"`. */
+    /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
     fsync?: string;
     kind: "store";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** The service time of a read. Default: `"1ms"`. */
+    /** Time that the store takes to process one read. Default: `"1ms"`. */
     read?: string;
-    /** The replication mode and its settings. */
+    /** How the store is replicated, such as leader-follower, quorum or Raft replication. */
     replication?: {
       /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
       durability?: "fsync" | "memory";
-      /** Idempotency keys, which deduplicate retried writes. If unset, every attempt is executed. */
+      /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes every retry again. */
       idempotency?: {
-        /** Stores the first response with the idempotency key and returns that response to retries. If disabled, a retry fails with a conflict error. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the retry of a completed write fails with a conflict error. Default: `true`. */
         answers?: boolean;
-        /** Stores each idempotency key on disk, atomically with its write. If disabled, the keys are held in memory and lost in a crash. Default: `true`. */
+        /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
         lasts?: string;
-        /** How to handle a retry that arrives while another attempt with the same key is committing. Default: `"wait"`. */
+        /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
       } | null;
       mode: "single";
@@ -1505,7 +1505,7 @@ export type Scenario = {
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
       check_quorum?: boolean;
-      /** With `lease` reads, the clock drift that the lease tolerates: the ratio of the fastest clock's rate to the slowest clock's rate. The lease lasts `election_timeout` divided by this bound. Range: 1 to 100. Default: `1.1`. */
+      /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. Default: `1.1`. */
       drift_bound?: number;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -1513,117 +1513,117 @@ export type Scenario = {
       election_timeout?: string;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
-      /** Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch. Range: 1 to 10000. Default: `256`. */
+      /** Pipelining limit: the maximum number of unacknowledged log entries per follower. Log entries above the pipelining limit wait at the leader and are later sent as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
       /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
       learners?: boolean;
-      /** Voting members, by replica number. The default is all replicas. Changing the list during a run starts a membership change. */
+      /** The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member. Changing `members` during a run starts a Raft membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
       mode: "raft";
-      /** Pre-vote: a replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader. Default: `false`. */
+      /** Pre-vote: a Raft replica starts an election only after checking that a majority would vote for it. Pre-vote keeps a replica that returns from a network partition from deposing a healthy leader. Default: `false`. */
       pre_vote?: boolean;
-      /** Read mode: which replicas serve reads, and with which guarantee. Default: `"read-index"`. */
+      /** Read mode: which Raft replicas serve reads, and how consistent those reads are. Default: `"read-index"`. */
       reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Log compaction: the number of entries between snapshots. If the store has more keys than this, the snapshot interval equals the number of keys. If omitted, no snapshots are taken. Range: 10 to 1000000. */
+      /** Log compaction: the number of log entries between snapshots. Raft always waits for at least as many log entries between snapshots as the store has keys. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** Reconfiguration method for membership changes. Default: `"joint"`. */
+      /** How Raft changes its membership: by joint consensus, one server at a time, or directly. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
     } | {
-      /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. If unset, anti-entropy is off. Range: 1ms to 3600s. */
+      /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
-      /** Number of dedicated coordinators, which store no data. If set to 0, the replicas coordinate requests. The entries of `zones` are assigned to the replicas first, then to the coordinators. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated coordinator nodes, which forward requests to the replicas but store no data. With 0 dedicated coordinators, the replicas coordinate requests themselves. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal dependencies: each write records the versions that its user has read or written, including transitive dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff: the interval at which a spare node tries to deliver its hints (writes held for an unreachable replica) to that replica. If unset, hints are never delivered. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to deliver the writes that it holds for an unreachable replica. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
-      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards W and R. Requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
+      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       mode: "quorum";
-      /** Replica timeout: how long a coordinator waits for a replica before it uses a spare instead. Range: 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
-      /** Read quorum (R): the number of replicas that must respond to a read. R must not exceed the replication factor N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
+      /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
-      /** A write first reads the current version from R replicas, so that clock skew cannot reorder writes. The read takes an extra round trip. Default: `false`. */
+      /** Makes each write first read the current version from a read quorum, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
       read_before_write?: boolean;
-      /** Read repair: after a read, sends the newest version to replicas that returned an older version. Default: `true`. */
+      /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. The guarantees hold even if W + R does not exceed N. Default: `false`. */
+      /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N). Default: `false`. */
       sessions?: boolean;
-      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. If set to 0, quorums are strict. The entries of `zones` are assigned to the replicas first, then to the spares. Range: 0 to 9. Default: `0`. */
+      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0 spare nodes, the store uses strict quorums. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the spare nodes. Range: 0 to 9. Default: `0`. */
       spares?: number;
       /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
       timeout?: string;
-      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. W must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
+      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. The write quorum must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
       write?: number;
-      /** Blocking write-back: a read returns a value only after W replicas have stored that value. The write-back can take an extra round trip. Default: `false`. */
+      /** Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value. Blocking read repair can add a round trip to a read. Default: `false`. */
       write_back?: boolean;
     } | {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each heartbeat, so a bound shorter than the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers check their lag only at each heartbeat, so a staleness bound below the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
       bound?: string;
-      /** Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader keeps accepting writes while the new leader also accepts them (split brain). Default: `false`. */
+      /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string;
-      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the leader fails. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Log entries that the leader has not yet sent are lost in a failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "leader-follower";
-      /** Which replicas may serve reads. Other replicas redirect reads to the leader. Default: `"leader"`. */
+      /** Which replicas may serve reads. A follower that may not serve a read redirects it to the leader. Default: `"leader"`. */
       reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
+      /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** With `bounded` reads, how many acknowledged writes a follower may be missing and still serve reads. Unlimited if omitted. Once a follower reaches this limit, further writes block until the follower catches up or has been unresponsive for `bound`. Range: 0 to 1000000. */
+      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is missing the maximum number of writes, the leader blocks new writes until that follower catches up or has been unresponsive for the staleness bound. Range: 0 to 1000000. */
       versions?: number | null;
-      /** With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects the read to the leader. Range: 0s to 60s. Default: `"0s"`. */
+      /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
-      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. The dependencies are all writes that were already visible at the originating replica. Default: `false`. */
+      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. A write depends on all writes that were already visible at the replica that accepted it. Default: `false`. */
       causal?: boolean;
-      /** Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write. Default: `"last-write-wins"`. */
+      /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
-      /** The data type of each key. Default: `"register"`. */
+      /** The type of value stored under each key: a register, a counter or a set. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal dependencies: each write records the versions that its user has read or written, including transitive dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
-      /** Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
+      /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "multi-leader";
-      /** The number of replicas. Each accepts writes. Range: 1 to 9. Default: `3`. */
+      /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user has seen. Also enables hybrid logical clocks. Default: `false`. */
+      /** Provides the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has seen. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
-      /** With `sessions`, how long a read waits for a missing version before it fails. Range: 0s to 60s. Default: `"1s"`. */
+      /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. Default: `"1s"`. */
       wait?: string;
     } | {
-      /** Maximum random wait before a preempted proposer retries. Without backoff, competing proposers can livelock. Range: 0s to 60s. Default: `"100ms"`. */
+      /** Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing proposers can keep preempting each other (livelock). Range: 0s to 60s. Default: `"100ms"`. */
       backoff?: string;
-      /** Maximum number of requests per log slot. Range: 1 to 10000. Default: `64`. */
+      /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       mode: "paxos";
-      /** Number of dedicated, non-voting proposers. If set to 0, the acceptors also act as proposers. Zones are assigned to the replicas first, then to the proposers. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated Paxos proposers, which do not vote. With 0 dedicated proposers, the acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
-      /** Number of acceptors, which vote on values and store the data. Range: 1 to 9. Default: `3`. */
+      /** Number of Paxos acceptors, which vote on proposed values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Time that a proposer waits for a majority before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
+      /** How long a Paxos proposer waits for a majority of acceptors to respond before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
       timeout?: string;
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
-      /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The default is a majority. Range: 1 to 9. */
+      /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write quorum defaults to a majority of the replicas. Range: 1 to 9. */
       commit_quorum?: number | null;
-      /** Election quorum: the number of promises that a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. The default is the smallest election quorum that meets this condition. Range: 1 to 9. */
+      /** Election quorum: the number of replicas whose Paxos promise a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -1637,409 +1637,409 @@ export type Scenario = {
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
     };
-    /** The service time of a write, excluding fsync. Default: `"1ms"`. */
+    /** Time that the store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
-    /** Availability zones, each written `region/zone`. Instances are assigned to the zones round-robin. By default, the failover monitor spans the replicas' zones and fails only if a majority of those zones fail. To put the monitor in a specific zone, list one zone per replica, then that zone. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the replicas' zones fail. To give the failover monitor its own zone, add one extra zone after the replicas' zones. */
     zones?: string[];
   } | {
-    /** The number of active shards, counted from the start of `shards`. By default, all shards are active. With range partitioning and explicit split points, the default is one shard per key range. Range: 1 to 50. */
+    /** Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router uses all shards. With range partitioning and explicit split points, the number of active shards defaults to the number of key ranges. Range: 1 to 50. */
     active?: number | null;
-    /** Migration bandwidth in bytes per second. Keys are transferred one at a time. Unlimited if unset. Range: 1KB to 1000GB. */
+    /** Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted. Range: 1KB to 1000GB. */
     bandwidth?: string | null;
-    /** Split points for range partitioning: the first key of each active shard's range, omitting the first shard. If the list is empty, all ranges have the same size. */
+    /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. */
     borders?: number[];
-    /** Bounded loads: the maximum number of keys per shard on the ring, as a multiple of the mean. Unbounded if unset. Range: 1 to 100. */
+    /** Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard. Unbounded if omitted. Range: 1 to 100. */
     bound?: number | null;
     /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
     by?: "modulo" | "ring" | "range" | "region";
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** The offset from the first key of a cross-shard transaction to its second key, modulo the number of keys. The default is half of `keys`. Range: 1 to 99999. */
+    /** Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`. The default distance is half the number of keys. Range: 1 to 99999. */
     distance?: number | null;
-    /** Scatter-gather: request types, such as searches, that query every shard that owns keys. */
+    /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
-    /** The time that the router's disk takes to log a migration or a commit. Default: `"1ms"`. */
+    /** Time that the router takes to write a key migration or a commit to its log on disk (fsync). Default: `"1ms"`. */
     fsync?: string;
-    /** The size of one key's data. This size and `bandwidth` determine how long requests wait while their key is being migrated. Range: 1B to 10GB. Default: `"1MB"`. */
+    /** Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key wait meanwhile. Range: 1B to 10GB. Default: `"1MB"`. */
     key_size?: string;
-    /** The number of keys, numbered from 0. A request for any other key fails as not found. Range: 1 to 100000. Default: `1000`. */
+    /** Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key outside the router's key range fails as not found. Range: 1 to 100000. Default: `1000`. */
     keys?: number;
     kind: "router";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Range scans: request types that read adjacent keys. With range partitioning, a scan queries one shard. With any other strategy, it queries every shard. */
+    /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
     neighbours?: string[];
-    /** Migration rate: the number of key migrations started per second. `bandwidth` can lower this rate further. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Migration rate: the number of keys per second that the router starts to move during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
     pace?: string;
-    /** Cross-shard transactions: request types that read or write two keys atomically. The router locks both keys until the shards respond, so set a timeout on the router's calls to the shards. Shards must support compare-and-set and have no other callers. */
+    /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. Cross-shard transactions need shards that support compare-and-set and that only this router calls. */
     pairs?: string[];
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Virtual nodes per shard on the hash ring. More virtual nodes spread keys more evenly. Range: 1 to 1000. Default: `100`. */
+    /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. Default: `100`. */
     points?: number;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** Number of replicas. All forward requests and share one routing table. The first replica migrates keys, and resharding pauses while any replica is unreachable. Range: 1 to 50. Default: `1`. */
+    /** Number of router replicas. All router replicas forward requests using one shared routing table. Only the first router replica migrates keys between shards. Resharding pauses while any router replica is unreachable. Range: 1 to 50. Default: `1`. */
     replicas?: number;
-    /** The stores or databases that act as shards, in order. */
+    /** The ordered list of stores or databases that the router uses as shards. */
     shards: string[];
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Maximum number of entries per instance. The least recently used (LRU) entry is evicted first. Range: 1 to 1000000. Default: `10000`. */
+    /** Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry. Range: 1 to 1000000. Default: `10000`. */
     capacity?: number;
-    /** Request coalescing (single flight): one request loads a missing value, and the other requests wait for its result. Default: `false`. */
+    /** Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for the result. Default: `false`. */
     coalesce?: boolean;
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Flush delay: how long a write-behind cache holds a write before it sends it to the store. Range: 100us to 3600s. Default: `"1s"`. */
     delay?: string;
-    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). Higher values reload earlier; 0 disables early refresh, and 1 is typical. Range: 0 to 100. Default: `0.0`. */
+    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh, and 1 is typical. Range: 0 to 100. Default: `0.0`. */
     eagerness?: number;
-    /** In-process cache: each replica of the one service that uses it has an instance in its own memory. Lookups do not use the network, and a replica that restarts loses its entries. It must be cache-aside. Default: `false`. */
+    /** In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing `store`. Default: `false`. */
     in_process?: boolean;
     /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. Default: `"0%"`. */
     jitter?: string;
     kind: "cache";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** How long coalesced requests wait for a missing value before another request takes over loading it. Range: 100us to 3600s. Default: `"1s"`. */
+    /** Load lease: how long coalesced requests wait for a missing value before another request takes over loading it. Range: 100us to 3600s. Default: `"1s"`. */
     lease?: string;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of instances. Range: 1 to 200. Default: `1`. */
+    /** Number of cache instances. Range: 1 to 200. Default: `1`. */
     replicas?: number;
-    /** Sharding: callers pick each key's instance by consistent hashing, so every key is cached once. If false, the instances are independent caches, such as local caches or a CDN, and a write or invalidation reaches only one of them. Default: `true`. */
+    /** Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is an independent cache, as in a CDN. A write or invalidation reaches only one instance of an unsharded cache. Default: `true`. */
     sharded?: boolean;
-    /** The backing store, which the cache reads and writes itself (read-through). If omitted, the cache is cache-aside: callers load missing values with the `cached` step. */
+    /** The backing store, which the cache reads and writes itself (read-through). Without a backing store, callers load missing values themselves with the `cached` step (cache-aside). */
     store?: string | null;
-    /** Time to live (TTL) of an entry. If set to `null`, entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
+    /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
     ttl?: string | null;
-    /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. A restart or flush still empties the cache. Default: `false`. */
+    /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed again after a restart or a flush. Default: `false`. */
     warm?: boolean;
-    /** Service time per request. Default: `"200us"`. */
+    /** Service time of a cache lookup or write. Default: `"200us"`. */
     work?: string;
-    /** Write policy for the backing store. Default: `"through"`. */
+    /** How the cache passes writes to its backing store: write-through, write-behind or write-around. Default: `"through"`. */
     write?: "through" | "behind" | "around";
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. Only publish requests need a thread. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A broker uses threads only for publish requests, not for deliveries. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
+    /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
-    /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling this option disables log cleanup. Default: `false`. */
+    /** Idempotent producer: the broker detects a retried publish request and stores the event once. With an idempotent producer, the broker never removes consumed events from its log. Default: `false`. */
     idempotent?: boolean;
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
     keeps?: "disk" | "memory";
     kind: "broker";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Replicates the log from a leader to followers. If omitted, the broker is a single instance. */
+    /** Replicates the broker's log from a leader to followers. Without replication, the broker is a single instance. */
     replicated?: {
       /** Producer acks: the replicas that must store an event before the broker acknowledges it. Default: `"all"`. */
       acknowledge?: "none" | "leader" | "all";
-      /** Interval between the controller's health probes, and between the heartbeats that an idle leader sends. Range: 1ms to 60s. Default: `"500ms"`. */
+      /** Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers. Range: 1ms to 60s. Default: `"500ms"`. */
       heartbeat?: string;
-      /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks the lag at intervals of half this time. Range: 10ms to 3600s. Default: `"30s"`. */
+      /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers at intervals of half the maximum replication lag. Range: 10ms to 3600s. Default: `"30s"`. */
       lag?: string;
       /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
       minimum?: number;
-      /** Replication factor, including the leader. A separate controller elects the leader. Range: 2 to 7. Default: `3`. */
+      /** Replication factor: the number of broker replicas, including the leader. A separate controller process elects the leader replica. Range: 2 to 7. Default: `3`. */
       replicas?: number;
       /** Failover timeout: the controller replaces a leader that has not responded for this long. Range: 2ms to 3600s. Default: `"6s"`. */
       timeout?: string;
-      /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. Events that the new leader has not replicated are lost. Default: `false`. */
+      /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
       unclean?: boolean;
-      /** Zones, as `region/zone`, assigned to the replicas round-robin; the default is the broker's zone. To put the controller in a specific zone, list one zone per replica, then that zone. Otherwise, the controller spans the replicas' zones and fails only if a majority of those zones fail. */
+      /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To give the controller that elects the leader its own zone, add one extra zone at the end of the list. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
       zones?: string[];
     } | null;
-    /** The topics, by name. Topic names are unique across brokers. */
+    /** The broker's topics, keyed by name. Two brokers cannot use the same topic name. */
     topics: Record<string, {
       /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
       acknowledge?: "before" | "after";
-      /** Maximum number of delivery attempts before an event moves to the dead-letter queue; unlimited if omitted. Range: 1 to 10000. */
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
       deliveries?: number | null;
-      /** Delivery order: a partitioned log or an unordered queue. Default: `"log"`. */
+      /** Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue. Default: `"log"`. */
       delivery?: "log" | "queue";
-      /** Consumer group: each partition is assigned to one instance of the subscriber. The subscriber must set `registers` to this broker so that its instances send heartbeats. Without a consumer group, any instance may receive any event. */
+      /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
       group?: {
-        /** Maximum poll interval (`max.poll.interval.ms`): a consumer that takes longer than this to process an event leaves the group, and rejoins when it has finished. Its events are redelivered. Unlimited if omitted. Range: 1ms to 86400s. */
+        /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. The broker redelivers a removed consumer's events. A removed consumer rejoins the group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
         max_poll_interval?: string | null;
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
         rebalance?: "all" | "moved";
-        /** Fetch mode: long polling or short polling. Default: `"at once"`. */
+        /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
         sends?: "at once" | "when asked";
-        /** Session timeout: the time after a consumer's last heartbeat until its partitions are reassigned. Range: 1ms to 86400s. Default: `"10s"`. */
+        /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
         session?: string;
-        /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Otherwise a restart causes a rebalance, which waits until the old session has expired. Default: `false`. */
+        /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
-      /** For a log, the number of partitions. For a queue, the maximum number of in-flight messages per subscriber. Range: 1 to 10000. Default: `8`. */
+      /** Number of partitions of a log topic. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
       parallel?: number;
-      /** Redelivery delay for an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
+      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Retention period: events older than this are deleted, even if they were not consumed. If omitted, retention is unlimited. Range: 1ms to 31536000s. */
+      /** Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted. Range: 1ms to 31536000s. */
       retention?: string | null;
-      /** The subscribing services. Each subscriber receives every event, independently of the others. */
+      /** The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers. */
       to: string[];
     }>;
-    /** Service time to accept an event. Default: `"100us"`. */
+    /** Time that the broker takes to process one published event. Default: `"100us"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `32`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
+    /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "table";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Transactional outbox: writes an event in the same transaction as each row. If omitted, the table publishes no events. */
+    /** Transactional outbox: writes an event in the same transaction as each row. Without an outbox, the table publishes no events. */
     outbox?: {
-      /** Change data capture (CDC): the relay tails the database's write-ahead log. If omitted, the relay polls the outbox table. */
+      /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
       capture?: {
-        /** Checkpoint interval, in events. After a crash, the events since the last checkpoint are published again. Range: 1 to 1000000. Default: `100`. */
+        /** Number of events after which the change data capture (CDC) relay saves its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
-      /** How often the relay polls the outbox. The relay also waits this long before retrying a failed publish. Range: 100us to 3600s. Default: `"100ms"`. */
+      /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish after one polling interval. Range: 100us to 3600s. Default: `"100ms"`. */
       poll?: string;
-      /** The topic to publish to. */
+      /** The topic to which the relay publishes the outbox's events. */
       publish: string;
-      /** The broker that hosts the topic. */
+      /** The broker that hosts the outbox's topic. */
       to: string;
     } | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Service time of a read. Default: `"1ms"`. */
+    /** Time that the table takes to process one read. Default: `"1ms"`. */
     read?: string;
-    /** Service time of a write, excluding the fsync. Default: `"1ms"`. */
+    /** Time that the table takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `32`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Confirmation topic: the ledger makes a reservation only after it has received events from both this topic and the `takes` topic. Applies when `rule` is `state`. */
+    /** A confirmation topic, such as payment approvals: the ledger reserves stock or funds only after events from both this topic and `takes` have arrived. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
     confirms?: string | null;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Time to flush changes to disk. Changes that arrive during a flush are batched into the next flush (group commit). Default: `"1ms"`. */
+    /** Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "ledger";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Percentage of orders that are rejected, for example as out of stock. Range: 0% to 100%. Default: `"0%"`. */
+    /** Percentage of orders that the ledger rejects, for example because an item is out of stock. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** The topics whose events release the reservation. Used with `takes`. */
+    /** The topics whose events make the ledger release the stock or funds that a `takes` event reserved. */
     returns?: string[];
-    /** How late, early and duplicate events are handled. Default: `"trust"`. */
+    /** How the ledger handles events that arrive twice or out of order. Default: `"trust"`. */
     rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
-    /** The states that an order can be in. The first entry is the initial state. */
+    /** The states that an order can be in. Every order starts in the first state of the list. */
     states?: string[];
-    /** The topic whose events make the ledger reserve stock or funds. This is a shorthand for defining `states` and `transitions`. */
+    /** The topic whose events make the ledger reserve stock or funds. Naming this topic is a shorthand for a simple order state machine, and replaces `states` and `transitions`. */
     takes?: string | null;
-    /** Events that the ledger publishes about its changes. The default is none. */
+    /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
     tells?: {
-      /** Polling and retry interval of the outbox relay. Range: 100us to 3600s. Default: `"10ms"`. */
+      /** How often the ledger's outbox relay polls for unpublished events and retries failed publishes. Range: 100us to 3600s. Default: `"10ms"`. */
       poll?: string;
-      /** Topic to which the ledger publishes an event for each rejected order. If omitted, these events are not published. */
+      /** Topic to which the ledger publishes an event for each rejected order. By default, the ledger does not publish rejections. */
       refused?: string | null;
-      /** Topic to which the ledger publishes an event for each released reservation. If omitted, these events are not published. */
+      /** Topic to which the ledger publishes an event for each released reservation. By default, the ledger does not publish releases. */
       returned?: string | null;
-      /** Topic to which the ledger publishes an event for each reservation. If omitted, these events are not published. */
+      /** Topic to which the ledger publishes an event for each reservation. By default, the ledger does not publish reservations. */
       taken?: string | null;
-      /** Broker that hosts the topics. */
+      /** The broker to which the ledger publishes its events. */
       to: string;
     } | null;
-    /** The order's state transitions, each triggered by an event. */
+    /** The transitions of the order state machine, each triggered by an event. */
     transitions?: {
-      /** Side effect of the transition. Default: `"nothing"`. */
+      /** Whether this state transition reserves stock or funds, releases them, or does neither. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";
-      /** Guard: the states in which the transition is allowed. */
+      /** The order states from which this transition is allowed. */
       from: string[];
-      /** The state after the transition. The order enters this state even if its reservation is rejected. */
+      /** The state that the order enters after this transition. An order changes state even if the ledger refuses to reserve stock or funds for it. */
       into: string;
-      /** Topic of the event. */
+      /** The topic whose events trigger this state transition. */
       on: string;
     }[];
-    /** Processing time per event. Default: `"5ms"`. */
+    /** Time that the ledger takes to process one event. Default: `"5ms"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
     kind: "limiter";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** The rate limiting algorithm, which is either bucket-based or window-based. */
+    /** The rate limiting algorithm, such as a token bucket or a sliding window. */
     limit?: {
-      /** Bucket size: the largest burst after an idle period. Range: 1 to 1000000. Default: `10`. */
+      /** Token bucket size: the largest burst of requests that is admitted after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
       by: "token-bucket";
-      /** Refill rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
-      /** Maximum wait for a token. A request that would wait longer is rejected immediately. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
       wait?: string;
     } | {
       by: "leaky-bucket";
-      /** Maximum number of waiting requests. Further requests are rejected. Range: 0 to 1000000. Default: `100`. */
+      /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
-      /** Drain rate, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
+      /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
     } | {
       by: "fixed-window";
-      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-log";
-      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "sliding-window";
-      /** Maximum number of requests per window. Range: 1 to 10000000. Default: `100`. */
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
-      /** Length of the window. Range: 1ms to 86400s. Default: `"1s"`. */
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
       by: "aimd";
@@ -2049,7 +2049,7 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "gradient";
@@ -2059,105 +2059,105 @@ export type Scenario = {
       max?: number;
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
-      /** Latency threshold: a call that takes longer than this counts as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
       by: "throttle";
-      /** Throttling starts when the caller's request count exceeds this multiple of the number of requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
+      /** The caller starts to throttle itself when its requests exceed this multiple of the requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
-      /** Time window over which requests and responses are counted. Range: 100ms to 3600s. Default: `"120s"`. */
+      /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     };
-    /** Applies the limit to each key separately, for example per customer. Default: `false`. */
+    /** Applies the rate limit to each request key separately, for example per customer. Default: `false`. */
     per_key?: boolean;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Service time per request. Default: `"200us"`. */
+    /** Time that the rate limiter takes to process one request. Default: `"200us"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Amount of each debit or credit, in dollars. Range: 1 to 1000000. Default: `100`. */
     amount?: number;
     /** Runs all steps of a saga, and their compensations, in parallel instead of in sequence. Default: `false`. */
     at_once?: boolean;
-    /** Maximum number of attempts per command to a participant, or per 2PC prepare request, before the transaction is compensated or aborted. Saga steps at a service or database use the call's retry policy instead. Range: 1 to 100. Default: `5`. */
+    /** Maximum number of times that the orchestrator sends a saga command or a 2PC prepare request to a participant. When the attempts run out, the orchestrator compensates the saga or aborts the transaction. A saga step that calls a service or a database follows that call's retry policy instead of `attempts`. Range: 1 to 100. Default: `5`. */
     attempts?: number;
-    /** Maximum number of attempts per compensation before the saga is abandoned. The default is unlimited. Range: 1 to 1000. */
+    /** Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted. Range: 1 to 1000. */
     compensations?: number | null;
-    /** Threads per instance: the maximum number of requests in service at once. A request holds its thread until its transaction ends. Range: 1 to 100000. Default: `256`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request holds its thread until its transaction ends. Range: 1 to 100000. Default: `256`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Alias of `replicas`. Range: 1 to 7. Default: `1`. */
+    /** Number of orchestrator or coordinator replicas; an alias of `replicas`. Range: 1 to 7. Default: `1`. */
     copies?: number;
     /** Time to flush the transaction log to disk. Default: `"1ms"`. */
     fsync?: string;
     kind: "orchestrator";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Saga deadline: the time after which an unfinished saga is compensated. The default is no deadline. Range: 1ms to 86400s. */
+    /** Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has no deadline. Range: 1ms to 86400s. */
     limit?: string | null;
-    /** Maximum timeout of an attempt. The timeout doubles with each retry until it reaches this value. Range: 1ms to 3600s. Default: `"30s"`. */
+    /** Maximum timeout of an attempt at a step. The timeout doubles with each retry until it reaches this value. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
-    /** Protocol that makes the steps atomic. Default: `"saga"`. */
+    /** The distributed transaction protocol: a saga, or a variant of two-phase commit (2PC). Default: `"saga"`. */
     protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader continues every transaction. The default is `copies`. Range: 1 to 7. */
+    /** Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader resumes all open transactions after a failover. Defaults to `copies`. Range: 1 to 7. */
     replicas?: number | null;
-    /** Participants across which the accounts are sharded by modulo hashing (2PC only). A step that names any of these shards is routed to the shard that owns the step's account. The request's key selects the account of the first step, and later steps use random accounts. */
+    /** The participant nodes over which accounts are sharded by modulo hashing, for two-phase commit (2PC) only. A transaction step addressed to any of the `shards` goes to the shard that owns the step's account. In a sharded transaction, the request's key selects the account of the first step, and the other steps use random accounts. */
     shards?: string[];
-    /** The steps of each transaction, in order: `{"debit": node}` withdraws the amount, `{"credit": node}` deposits it, and `{"action": node}` moves no money; these three name a participant. `{"call": node}` calls a service, and `{"transaction": name, "at": node}` runs a database transaction. */
+    /** The steps of each distributed transaction, in order. The steps `{"debit": node}` and `{"credit": node}` withdraw and deposit money at a participant node. The step `{"action": node}` runs at a participant node but moves no money. The step `{"call": node}` calls a service, and `{"transaction": name, "at": node}` runs a database transaction. */
     steps: ({
       debit: string;
     } | {
@@ -2165,153 +2165,153 @@ export type Scenario = {
     } | {
       action: string;
     } | {
-      /** The service that performs the step, or a load balancer in front of it. */
+      /** The service that performs this saga step, or a load balancer in front of that service. */
       call: string;
-      /** The service that compensates (undoes) the step. If omitted, the step has no compensation. */
+      /** The service that compensates (undoes) this saga step. If `compensate` is omitted, the step is not undone when the saga rolls back. */
       compensate?: string | null;
-      /** The handler that runs the compensation, in the service that `compensate` names. By default it is the handler for the client's request. */
+      /** The name of the handler that undoes this saga step in the `compensate` service. By default, the compensation runs the handler that matches the client's request type. */
       compensate_endpoint?: string | null;
-      /** The service's handler that performs the step. By default it is the handler for the client's request. */
+      /** The name of the service handler that performs this saga step. By default, the step runs the handler that matches the client's request type. */
       endpoint?: string | null;
-      /** The callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it never started, and rejects a step that arrives after its compensation. Default: `true`. */
+      /** Idempotent step: the callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it never started, and rejects a step that arrives after its compensation. Default: `true`. */
       idempotent?: boolean;
     } | {
-      /** The database. */
+      /** The database that runs the transaction. A saga step may also name a router in front of databases. */
       at: string;
-      /** The compensating transaction, in the same database (sagas only). If omitted, the step has no compensation. */
+      /** The compensating transaction that undoes this saga step in the same database (sagas only). If `compensate` is omitted, the step is not undone when the saga rolls back. */
       compensate?: string | null;
-      /** The transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step that never committed is skipped, and a step that arrives after its compensation is rejected. Default: `true`. */
+      /** Idempotent step: the transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step that never committed is skipped, and a step that arrives after its compensation is rejected. Default: `true`. */
       idempotent?: boolean;
-      /** The name of the transaction. */
+      /** The name of the database transaction that performs the step. */
       transaction: string;
     })[];
-    /** Timeout of the first attempt at a step. The timeout doubles with each retry, and up to 50 % jitter is added. A call's own timeout or deadline takes precedence. Range: 1ms to 3600s. Default: `"1s"`. */
+    /** How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, plus up to 50 % jitter. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout. Range: 1ms to 3600s. Default: `"1s"`. */
     timeout?: string;
-    /** Processing time before a transaction starts. Default: `"1ms"`. */
+    /** The orchestrator's processing time before each transaction starts. Default: `"1ms"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Number of accounts. A request's key modulo this number selects its account. Range: 1 to 100000. Default: `100`. */
+    /** Number of accounts that the participant holds. A request with key k operates on account k modulo `accounts`. Range: 1 to 100000. Default: `100`. */
     accounts?: number;
     /** Initial balance of each account, in dollars. A debit that would overdraw the account is rejected. Range: 0 to 1000000000. Default: `1000000`. */
     balance?: number;
-    /** A service to which the participant sends a write request before voting. If the call fails, the participant votes no. An abort does not undo the call. Not supported for sagas. */
+    /** A service that the participant calls with a write request before it votes in two-phase commit (2PC). If its call to the service fails, the participant votes to abort. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
     call?: string | null;
-    /** Time to flush the participant's log to its local disk. Ignored if `store` is set. Default: `"1ms"`. */
+    /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. Default: `"1ms"`. */
     fsync?: string;
     kind: "participant";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
-    /** Percentage of steps that the participant rejects, regardless of the account balance. Range: 0% to 100%. Default: `"0%"`. */
+    /** Percentage of transaction steps that the participant rejects even if the account has enough money. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** A remote store that holds the participant's log, in place of the local disk. Votes and commits wait for the store, and recovery reads from it. A failed call to the store is retried after the coordinator's timeout. If the call has no timeout of its own and the store's host has failed, the call waits forever. Not supported for sagas. */
+    /** A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after the coordinator's timeout. Without a timeout, a call to a remote store whose host has failed waits forever. Saga participants cannot keep their log in a remote store. */
     store?: string | null;
-    /** Processing time per command, before the disk write. Default: `"1ms"`. */
+    /** The participant's processing time per command, before the disk write. Default: `"1ms"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Service time of applying a replicated write or commit on a follower. Defaults to `write`. */
+    /** Time that a follower takes to apply a replicated write or commit. Defaults to `write`. */
     apply?: string | null;
-    /** Invariants that every row must satisfy at the end of the run. Use them to check operations that span several transactions. Rows with an unfinished request are skipped. */
+    /** Invariants that every row must satisfy at the end of the run. These end-of-run invariants suit operations that span several transactions, such as sagas. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. */
     at_rest?: string[];
-    /** Threads per instance: the maximum number of requests in service at once. A transaction that waits for a lock keeps its thread. Range: 1 to 100000. Default: `100`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction that waits for a lock keeps its thread. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** How long a transaction waits for a lock before it checks for a deadlock. With 0, deadlocks are detected immediately. PostgreSQL's default is 1 s. Range: 0s to 3600s. Default: `"0s"`. */
+    /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. Default: `"0s"`. */
     deadlock_timeout?: string;
-    /** Fencing tokens: the database aborts a transaction if its distributed lock has since been granted to another holder. Default: `false`. */
+    /** Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller. Default: `false`. */
     fencing?: boolean;
-    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
+    /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
-    /** Idempotency keys, which deduplicate retried writes and transactions. If omitted, every attempt is executed. */
+    /** Idempotency keys, which deduplicate retried writes and transactions. Without idempotency keys, the database executes every retry again. */
     idempotency?: {
-      /** Stores the first response with the idempotency key and returns that response to retries. If disabled, a retry fails with a conflict error. Default: `true`. */
+      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the retry of a completed write fails with a conflict error. Default: `true`. */
       answers?: boolean;
-      /** Stores each idempotency key on disk, atomically with its write. If disabled, the keys are held in memory and lost in a crash. Default: `true`. */
+      /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
       durable?: boolean;
       /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
       lasts?: string;
-      /** How to handle a retry that arrives while another attempt with the same key is committing. Default: `"wait"`. */
+      /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
       overlap?: "wait" | "refuse" | "ignore";
     } | null;
     /** Transaction isolation level. Default: `"serializable"`. */
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
     kind: "database";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Transactional outbox: every commit includes an event, which the primary then publishes. If omitted, the database publishes no events. */
+    /** Transactional outbox: the database stores an event with every commit, and its primary then publishes the event to a broker. Without an outbox, the database publishes no events. */
     outbox?: {
-      /** Change data capture (CDC): the relay tails the database's write-ahead log. If omitted, the relay polls the outbox table. */
+      /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
       capture?: {
-        /** Checkpoint interval, in events. After a crash, the events since the last checkpoint are published again. Range: 1 to 1000000. Default: `100`. */
+        /** Number of events after which the change data capture (CDC) relay saves its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
-      /** How often the relay polls the outbox. The relay also waits this long before retrying a failed publish. Range: 100us to 3600s. Default: `"100ms"`. */
+      /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish after one polling interval. Range: 100us to 3600s. Default: `"100ms"`. */
       poll?: string;
-      /** The topic to publish to. */
+      /** The topic to which the relay publishes the outbox's events. */
       publish: string;
-      /** The broker that hosts the topic. */
+      /** The broker that hosts the outbox's topic. */
       to: string;
     } | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Service time of a plain read. Default: `"1ms"`. */
+    /** Service time of a key-value read outside a transaction. Default: `"1ms"`. */
     read?: string;
-    /** The replication mode and its settings, as for a store. Transactions, idempotency keys and an outbox need a single-leader mode. */
+    /** How the database is replicated, with the same modes and settings as a key-value store. Transactions, idempotency keys and an outbox need the replication mode `single`, `leader-follower`, `raft` or `multi-paxos`. */
     replication?: {
       /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
       durability?: "fsync" | "memory";
-      /** Idempotency keys, which deduplicate retried writes. If unset, every attempt is executed. */
+      /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes every retry again. */
       idempotency?: {
-        /** Stores the first response with the idempotency key and returns that response to retries. If disabled, a retry fails with a conflict error. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the retry of a completed write fails with a conflict error. Default: `true`. */
         answers?: boolean;
-        /** Stores each idempotency key on disk, atomically with its write. If disabled, the keys are held in memory and lost in a crash. Default: `true`. */
+        /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
         lasts?: string;
-        /** How to handle a retry that arrives while another attempt with the same key is committing. Default: `"wait"`. */
+        /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
       } | null;
       mode: "single";
@@ -2320,7 +2320,7 @@ export type Scenario = {
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
       check_quorum?: boolean;
-      /** With `lease` reads, the clock drift that the lease tolerates: the ratio of the fastest clock's rate to the slowest clock's rate. The lease lasts `election_timeout` divided by this bound. Range: 1 to 100. Default: `1.1`. */
+      /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. Default: `1.1`. */
       drift_bound?: number;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -2328,117 +2328,117 @@ export type Scenario = {
       election_timeout?: string;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
-      /** Pipelining limit: the maximum number of unacknowledged entries per follower. Further entries wait and are sent as a batch. Range: 1 to 10000. Default: `256`. */
+      /** Pipelining limit: the maximum number of unacknowledged log entries per follower. Log entries above the pipelining limit wait at the leader and are later sent as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
       /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
       learners?: boolean;
-      /** Voting members, by replica number. The default is all replicas. Changing the list during a run starts a membership change. */
+      /** The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member. Changing `members` during a run starts a Raft membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
       mode: "raft";
-      /** Pre-vote: a replica increases its term only if a majority would vote for it, so a partitioned replica cannot depose the leader. Default: `false`. */
+      /** Pre-vote: a Raft replica starts an election only after checking that a majority would vote for it. Pre-vote keeps a replica that returns from a network partition from deposing a healthy leader. Default: `false`. */
       pre_vote?: boolean;
-      /** Read mode: which replicas serve reads, and with which guarantee. Default: `"read-index"`. */
+      /** Read mode: which Raft replicas serve reads, and how consistent those reads are. Default: `"read-index"`. */
       reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Log compaction: the number of entries between snapshots. If the store has more keys than this, the snapshot interval equals the number of keys. If omitted, no snapshots are taken. Range: 10 to 1000000. */
+      /** Log compaction: the number of log entries between snapshots. Raft always waits for at least as many log entries between snapshots as the store has keys. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** Reconfiguration method for membership changes. Default: `"joint"`. */
+      /** How Raft changes its membership: by joint consensus, one server at a time, or directly. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
     } | {
-      /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. If unset, anti-entropy is off. Range: 1ms to 3600s. */
+      /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
-      /** Number of dedicated coordinators, which store no data. If set to 0, the replicas coordinate requests. The entries of `zones` are assigned to the replicas first, then to the coordinators. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated coordinator nodes, which forward requests to the replicas but store no data. With 0 dedicated coordinators, the replicas coordinate requests themselves. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal dependencies: each write records the versions that its user has read or written, including transitive dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff: the interval at which a spare node tries to deliver its hints (writes held for an unreachable replica) to that replica. If unset, hints are never delivered. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to deliver the writes that it holds for an unreachable replica. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
-      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards W and R. Requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
+      /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       mode: "quorum";
-      /** Replica timeout: how long a coordinator waits for a replica before it uses a spare instead. Range: 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
-      /** Read quorum (R): the number of replicas that must respond to a read. R must not exceed the replication factor N. If W + R > N, every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
+      /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
-      /** A write first reads the current version from R replicas, so that clock skew cannot reorder writes. The read takes an extra round trip. Default: `false`. */
+      /** Makes each write first read the current version from a read quorum, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
       read_before_write?: boolean;
-      /** Read repair: after a read, sends the newest version to replicas that returned an older version. Default: `true`. */
+      /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. The guarantees hold even if W + R does not exceed N. Default: `false`. */
+      /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N). Default: `false`. */
       sessions?: boolean;
-      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. If set to 0, quorums are strict. The entries of `zones` are assigned to the replicas first, then to the spares. Range: 0 to 9. Default: `0`. */
+      /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0 spare nodes, the store uses strict quorums. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the spare nodes. Range: 0 to 9. Default: `0`. */
       spares?: number;
       /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
       timeout?: string;
-      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. W must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
+      /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. The write quorum must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
       write?: number;
-      /** Blocking write-back: a read returns a value only after W replicas have stored that value. The write-back can take an extra round trip. Default: `false`. */
+      /** Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value. Blocking read repair can add a round trip to a read. Default: `false`. */
       write_back?: boolean;
     } | {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: with `bounded` reads, how far a follower may lag and still serve reads. Followers check their lag at each heartbeat, so a bound shorter than the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers check their lag only at each heartbeat, so a staleness bound below the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
       bound?: string;
-      /** Leader lease: a leader steps down if it has not heard from the monitor for `timeout`. Without a lease, a partitioned leader keeps accepting writes while the new leader also accepts them (split brain). Default: `false`. */
+      /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string;
-      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Held entries are lost if the leader fails. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Log entries that the leader has not yet sent are lost in a failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "leader-follower";
-      /** Which replicas may serve reads. Other replicas redirect reads to the leader. Default: `"leader"`. */
+      /** Which replicas may serve reads. A follower that may not serve a read redirects it to the leader. Default: `"leader"`. */
       reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Failover timeout: how long the leader may be unresponsive before the monitor promotes the reachable replica with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
+      /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** With `bounded` reads, how many acknowledged writes a follower may be missing and still serve reads. Unlimited if omitted. Once a follower reaches this limit, further writes block until the follower catches up or has been unresponsive for `bound`. Range: 0 to 1000000. */
+      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is missing the maximum number of writes, the leader blocks new writes until that follower catches up or has been unresponsive for the staleness bound. Range: 0 to 1000000. */
       versions?: number | null;
-      /** With `own-writes` or `causal` reads, how long a follower waits to catch up with the user's session before it redirects the read to the leader. Range: 0s to 60s. Default: `"0s"`. */
+      /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
-      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. The dependencies are all writes that were already visible at the originating replica. Default: `false`. */
+      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. A write depends on all writes that were already visible at the replica that accepted it. Default: `false`. */
       causal?: boolean;
-      /** Conflict resolution. Two writes of a key conflict if they are concurrent: neither replica had seen the other's write. Default: `"last-write-wins"`. */
+      /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
-      /** The data type of each key. Default: `"register"`. */
+      /** The type of value stored under each key: a register, a counter or a set. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal dependencies: each write records the versions that its user has read or written, including transitive dependencies. After a user reads that write, the user's later reads wait for those versions. Tracking dependencies provides all four session guarantees. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
-      /** Hybrid logical clocks: each timestamp exceeds all timestamps that its replica has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
+      /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "multi-leader";
-      /** The number of replicas. Each accepts writes. Range: 1 to 9. Default: `3`. */
+      /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Session guarantees (read-your-writes and monotonic reads) at any replica: a read waits for the latest version that its user has seen. Also enables hybrid logical clocks. Default: `false`. */
+      /** Provides the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has seen. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
-      /** With `sessions`, how long a read waits for a missing version before it fails. Range: 0s to 60s. Default: `"1s"`. */
+      /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. Default: `"1s"`. */
       wait?: string;
     } | {
-      /** Maximum random wait before a preempted proposer retries. Without backoff, competing proposers can livelock. Range: 0s to 60s. Default: `"100ms"`. */
+      /** Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing proposers can keep preempting each other (livelock). Range: 0s to 60s. Default: `"100ms"`. */
       backoff?: string;
-      /** Maximum number of requests per log slot. Range: 1 to 10000. Default: `64`. */
+      /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       mode: "paxos";
-      /** Number of dedicated, non-voting proposers. If set to 0, the acceptors also act as proposers. Zones are assigned to the replicas first, then to the proposers. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated Paxos proposers, which do not vote. With 0 dedicated proposers, the acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
-      /** Number of acceptors, which vote on values and store the data. Range: 1 to 9. Default: `3`. */
+      /** Number of Paxos acceptors, which vote on proposed values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Time that a proposer waits for a majority before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
+      /** How long a Paxos proposer waits for a majority of acceptors to respond before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
       timeout?: string;
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
-      /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The default is a majority. Range: 1 to 9. */
+      /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write quorum defaults to a majority of the replicas. Range: 1 to 9. */
       commit_quorum?: number | null;
-      /** Election quorum: the number of promises that a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. The default is the smallest election quorum that meets this condition. Range: 1 to 9. */
+      /** Election quorum: the number of replicas whose Paxos promise a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -2452,13 +2452,13 @@ export type Scenario = {
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
     };
-    /** Number of rows. A request's key modulo this number selects its row. Range: 1 to 100000. Default: `1`. */
+    /** Number of rows in the database. A request's key modulo this number selects its row. Range: 1 to 100000. Default: `1`. */
     rows?: number;
-    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. Violations are reported, but the database does not prevent them. */
+    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. */
     rules?: string[];
-    /** Service time of a statement. Default: `"200us"`. */
+    /** Service time of one statement in a transaction. Default: `"200us"`. */
     statement?: string;
-    /** The available transactions, by name, each as a list of statements. */
+    /** The transactions that the database can run, each defined by a name and a list of statements. */
     transactions?: Record<string, ({
       read: string[];
     } | {
@@ -2466,385 +2466,385 @@ export type Scenario = {
     } | {
       write: Record<string, string>;
     } | {
-      /** Time spent with the transaction open, such as application think time. */
+      /** Time that the application spends between statements while the transaction stays open. */
       work: string;
     })[]>;
-    /** The columns that transactions operate on, each with its initial integer value. */
+    /** The columns of each database row, with their initial integer values. */
     values?: Record<string, number>;
-    /** Service time of a plain write, excluding the fsync. Default: `"1ms"`. */
+    /** Service time of a key-value write outside a transaction, excluding the fsync. Default: `"1ms"`. */
     write?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. Zones also determine the placement of the failover monitor, as they do for a store. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the replicas' zones fail. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Time to flush a lock grant to a replica's disk. A single instance keeps its locks in memory. Default: `"1ms"`. */
+    /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. Default: `"1ms"`. */
     fsync?: string;
     kind: "locks";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Lease duration, measured by the lock service's clock. A lock that is not released within this time expires, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
+    /** Lease duration, measured by the lock service's clock. A lock expires when its lease ends, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
     lease?: string;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of replicas. With several, a Raft leader grants each lock after a majority has logged it. A new leader keeps the held locks and restarts their leases. Range: 1 to 9. Default: `1`. */
+    /** Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its replicas have logged the grant. After a failover, all locks stay with their holders and their leases start again. Range: 1 to 9. Default: `1`. */
     replicas?: number;
-    /** Processing time per request. Default: `"200us"`. */
+    /** Time that the lock service takes to process one request. Default: `"200us"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Injected bug: the percentage of events that are applied twice to the balance. The stored events remain correct. Range: 0% to 100%. Default: `"0%"`. */
+    /** Injected bug: the percentage of events that the event store wrongly applies twice to an entity's balance. The injected bug corrupts only the balances, not the stored events. Range: 0% to 100%. Default: `"0%"`. */
     bug?: string;
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `32`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Duration of an fsync. Writes that arrive during an fsync are batched into the next fsync (group commit). Default: `"1ms"`. */
+    /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     kind: "event-store";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Service time of a read. Default: `"1ms"`. */
+    /** Time that the event store takes to process one read. Default: `"1ms"`. */
     read?: string;
-    /** Time to replay one event after a restart. The store serves no requests until the replay ends. Range: 0s to 1s. Default: `"100us"`. */
+    /** Time to replay one event after a restart. A restarted event store serves no requests until it has replayed its log. Range: 0s to 1s. Default: `"100us"`. */
     replay?: string;
-    /** Time to write one entity to a snapshot, or to load it after a restart. Appends wait while a snapshot is written. Range: 0s to 1s. Default: `"20us"`. */
+    /** Time per entity that the event store takes to write or load a snapshot. The event store appends no events while it writes a snapshot. Range: 0s to 1s. Default: `"20us"`. */
     save?: string;
-    /** Snapshot interval, in events. A snapshot holds the state of all entities. If omitted, no snapshots are written. Range: 1 to 1000000. */
+    /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshots` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
     snapshots?: number | null;
     /** Which snapshots the event store may load after a restart. Default: `"same-code"`. */
     trusts?: "same-code" | "any";
-    /** Service time of a write, excluding the fsync. Default: `"1ms"`. */
+    /** Time that the event store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Time to apply one event. An instance applies events sequentially, without using a request thread. Default: `"100us"`. */
+    /** Time that the projection takes to apply one event. Each projection instance applies events one at a time, without occupying a request thread. Default: `"100us"`. */
     apply?: string;
-    /** Maximum number of events fetched per poll. Range: 1 to 100000. Default: `100`. */
+    /** Maximum number of events that the projection fetches in one poll. Range: 1 to 100000. Default: `100`. */
     batch?: number;
-    /** Time of the checkpoint, measured from the start of the run. At the first poll after this time, the projection saves its state and log offset. If a crash or a `flush` fault erases the state, the rebuild replays only the events after the checkpoint. If omitted, a rebuild replays the whole log. Range: 0s to 86400s. */
+    /** Time after the start of the run at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint the first time that it polls the event store after the configured time. A projection that loses its state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the whole event log. Range: 0s to 86400s. */
     checkpoint?: string | null;
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `32`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** The event store to read from. */
+    /** The event store whose events the projection applies. */
     follows: string;
     /** Where the projection stores its state. Default: `"disk"`. */
     keeps?: "disk" | "memory";
     kind: "projection";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Polling interval once the projection has caught up. Range: 100us to 3600s. Default: `"100ms"`. */
+    /** How often a projection that has caught up polls the event store for new events. Range: 100us to 3600s. Default: `"100ms"`. */
     poll?: string;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Service time of a read. Default: `"1ms"`. */
+    /** Time that the projection takes to process one read. Default: `"1ms"`. */
     read?: string;
-    /** Number of instances. Each instance reads the log independently. Range: 1 to 1000. Default: `1`. */
+    /** Number of projection instances. Each projection instance reads the event log independently. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
-    /** Timeout of a poll, after which the poll is repeated. Range: 100us to 3600s. Default: `"1s"`. */
+    /** How long the projection waits for the event store to respond before it polls again. Range: 100us to 3600s. Default: `"1s"`. */
     timeout?: string;
-    /** Availability zones, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** The failure detector. */
+    /** The failure detector with which the members monitor each other. */
     detector?: {
       by: "timeout";
-      /** Time without a heartbeat after which a member is suspected. Range: 1ms to 3600s. Default: `"3s"`. */
+      /** Heartbeat timeout: the time without a heartbeat after which a member is suspected. Range: 1ms to 3600s. Default: `"3s"`. */
       timeout?: string;
     } | {
       by: "phi";
-      /** Minimum standard deviation assumed for heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
+      /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
-      /** Suspicion threshold. At phi 1, a member is suspected once its heartbeat is so late that only 1 in 10 heartbeats would be later. At phi 3 this is 1 in 1,000, and at phi 8 it is 1 in 100 million. Range: 0.1 to 100. Default: `8.0`. */
+      /** Suspicion threshold of the phi accrual failure detector: a higher value gives fewer false alarms but slower detection. A cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
-      /** Number of heartbeat intervals in the sliding window. Range: 2 to 10000. Default: `100`. */
+      /** Number of heartbeat intervals in the sliding window from which the detector estimates their distribution. Range: 2 to 10000. Default: `100`. */
       window?: number;
     } | {
       by: "probe";
-      /** Failure threshold: consecutive failed probes after which a member is suspected. Range: 1 to 1000. Default: `3`. */
+      /** Failure threshold: the number of consecutive failed probes after which a cluster member is suspected of failure. Range: 1 to 1000. Default: `3`. */
       failures?: number;
-      /** Success threshold: consecutive successful probes that clear the suspicion. Range: 1 to 1000. Default: `1`. */
+      /** Success threshold: the number of consecutive successful probes after which a suspected member counts as healthy again. Range: 1 to 1000. Default: `1`. */
       successes?: number;
-      /** Probe timeout. It must not exceed the probe interval. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** How long a cluster member waits for the response to a probe. The probe timeout must not exceed the probe interval. Range: 1ms to 3600s. Default: `"500ms"`. */
       timeout?: string;
     } | {
       by: "swim";
-      /** Number of members asked to send an indirect ping. Range: 0 to 100. Default: `3`. */
+      /** Number of cluster members that are asked to ping a peer that did not respond to a direct ping (indirect probing). Range: 0 to 100. Default: `3`. */
       helpers?: number;
-      /** Pings members round-robin, reshuffling the order for each round. Otherwise each target is chosen at random. Default: `true`. */
+      /** Makes each cluster member ping its peers round-robin, in a new random order each round. Without round-robin probing, each SWIM ping goes to a random peer. Default: `true`. */
       in_turn?: boolean;
-      /** Timeout of a direct ping, after which other members are asked to ping the target. The timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
+      /** How long a cluster member waits for the response to a direct ping before it asks other members to ping the same peer. The ping timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
       timeout?: string;
     };
-    /** Suspicion timeout: how long a member is suspected before it is declared failed. A message from the member clears the suspicion. Range: 0s to 3600s. Default: `"0s"`. */
+    /** Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as healthy again as soon as a message from it arrives. Range: 0s to 3600s. Default: `"0s"`. */
     grace?: string;
-    /** Interval between heartbeats or probes. Range: 1ms to 3600s. Default: `"1s"`. */
+    /** Interval between the heartbeats or probes that each cluster member sends. Range: 1ms to 3600s. Default: `"1s"`. */
     interval?: string;
     kind: "cluster";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of members. Range: 2 to 100. Default: `5`. */
+    /** Number of cluster members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
-    /** Synchronizes heartbeats and probes: each member's first interval begins when the member starts. Otherwise, each member's timer has a random offset. Default: `false`. */
+    /** Synchronizes the cluster members, so that members that start together send their heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     together?: boolean;
-    /** Service time of a request. Default: `"1ms"`. */
+    /** Service time of a request at the cluster's leader. Default: `"1ms"`. */
     work?: string;
-    /** Availability zones, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests in service at once. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** The maximum number of connections per instance, and the overhead of accepting a connection. If omitted, connections are unlimited and have no overhead. */
+    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
     connections?: {
-      /** Maximum number of open connections, idle or in use (`max_connections`). Further connections are refused. Range: 1 to 1000000. Default: `100`. */
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Processing time to open one connection. Opening a connection occupies a server thread for this time. Default: `"5ms"`. */
+      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
       work?: string;
     } | null;
     kind: "registry";
-    /** The label in the architecture diagram. Defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Position of the node in the architecture diagram. Automatic if omitted. */
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
-      /** Column, from the left. Range: 0 to 100. */
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
       x: number;
-      /** Row, from the top. Range: 0 to 100. */
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
-    /** The order in which queued requests are served (queue discipline), and when they are dropped (load shedding). */
+    /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
-      /** Load shedding with `CoDel`: rejects requests while queueing delay stays too high. Off if omitted. */
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
-        /** How long the queueing delay may exceed the target before requests are rejected. Range: 100us to 600s. Default: `"100ms"`. */
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
         interval?: string;
-        /** Target queueing delay. Range: 10us to 60s. Default: `"5ms"`. */
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Time to live (TTL): how long an instance stays registered after its last heartbeat. Range: 1ms to 86400s. Default: `"10s"`. */
+    /** Time to live (TTL): how long a service instance stays in the registry after its last heartbeat. Range: 1ms to 86400s. Default: `"10s"`. */
     ttl?: string;
-    /** Service time of a request. Default: `"200us"`. */
+    /** Time that the service registry takes to process one request. Default: `"200us"`. */
     work?: string;
     /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Availability zones, to use instead of `zone`. Instances are assigned to the zones round-robin. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   }>;
   /** SLOs (service level objectives) that the run must meet. */
   objectives?: {
-    /** The SLO, such as `availability >= 99.9%` or `p99 <= 250ms`, or the name of a verdict. */
+    /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
     want: string;
   }[];
-  /** The source of each value in an imported scenario, keyed by parameter path. An entry also covers the values that the scenario sets below that path. Default values always count as assumed. */
+  /** Records whether each value of an imported scenario was measured, declared or assumed, keyed by parameter path. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked as assumed rather than measured or declared. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
-  /** Request types that clients can send and services can handle separately, by name. */
+  /** Named request types, such as `checkout` or `search`, each of which can have its own handler in a service. */
   requests?: Record<string, {
-    /** Whether the request reads or writes. Default: `"read"`. */
+    /** Whether requests of this type are reads or writes. Default: `"read"`. */
     does?: "read" | "write";
-    /** Marks these requests as forged: their sender has no valid credentials. A service with `authenticate` rejects them, and every other node handles them like genuine requests. Default: `false`. */
+    /** Marks requests of this type as forged, meaning that they carry no valid credentials. Only a service with `authenticate` rejects forged requests; all other nodes execute them. Default: `false`. */
     forged?: boolean;
-    /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
+    /** Number of distinct keys that requests of this type access. Range: 1 to 1000000. Default: `1000`. */
     keys?: number;
-    /** Priority in a priority queue. Higher values are served first. Range: 0 to 9. Default: `0`. */
+    /** Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first. Range: 0 to 9. Default: `0`. */
     priority?: number;
-    /** Relative weight of this type among a client's requests. Range: 0 to 1000000. Default: `1.0`. */
+    /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
     share?: number;
-    /** Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+    /** Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
     skew?: number;
-    /** Cost of one stale read, such as a refund to a customer who was charged an old price. Range: $0 to $1000000. Default: `"$0"`. */
+    /** Cost in dollars of one stale read, such as a refund to a customer who was charged an outdated price. Range: $0 to $1000000. Default: `"$0"`. */
     stale_cost?: string;
   }>;
   /** The explanation that the page shows with the lab. */
   story?: {
-    /** The lab's introduction: the pattern, what goes wrong and what to look at. Default: `""`. */
+    /** The lab's introduction, which explains the pattern, the failure that the lab demonstrates and where to look. Default: `""`. */
     claim?: string;
-    /** Notable events, marked on the timeline. */
+    /** Notable events that the lab marks on its timeline. */
     cues?: {
-      /** Time of the event. Range: 0s to 86400s. */
+      /** Simulated time at which this event is marked on the timeline. Range: 0s to 86400s. */
       at: string;
-      /** Duration of the event. Playback slows down so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
+      /** Duration of the event that is marked on the timeline. Playback slows down during a short marked event, so that it stays on screen for a few seconds. Range: 0s to 86400s. */
       lasts?: string | null;
-      /** A short description of the event. */
+      /** The caption that the timeline shows for this event. */
       says: string;
     }[];
-    /** Names of the one to three controls that an embed shows. */
+    /** Names of up to three controls to show when the lab is embedded in another page. */
     embed_controls?: string[];
-    /** The figure that is shown first, such as `consensus` or `queue:app`; `diagram` is the architecture diagram. Default: `"diagram"`. */
+    /** The visualisation that the lab opens with, such as `consensus`, `queue:app` or `diagram` (the architecture diagram). Default: `"diagram"`. */
     figure?: string;
-    /** Search terms: synonyms, abbreviations and product names. */
+    /** Extra search terms that find this lab in the gallery, such as synonyms, abbreviations and product names. */
     keywords?: string[];
     /** Aspects of real systems that the lab does not model. */
     not_modelled?: string[];
-    /** The simulated time at which the lab opens. The default is half a second after the first cue. Range: 0s to 86400s. */
+    /** The simulated time that the timeline shows when the lab opens. By default, a lab opens half a second after the first event marked on its timeline. Range: 0s to 86400s. */
     opens_at?: string | null;
     /** The source material that the lab is based on. Default: `""`. */
     source?: string;
-    /** A comparison table from the lab's source, shown beside measured values. */
+    /** A table that compares designs, showing statements from the lab's source material beside the simulator's measurements. */
     table?: {
-      /** The properties to compare. */
+      /** The table's columns: the properties on which the designs are compared. */
       columns: {
-        /** Id of the metric that measures the property. */
+        /** Id of the metric whose measured value appears in this table column. */
         metric: string;
-        /** The column title, as in the source. */
+        /** The column heading, copied from the lab's source material. */
         name: string;
       }[];
-      /** The designs to compare. */
+      /** The table's rows: the designs that are compared. */
       rows: {
-        /** The measured value for each column, with the default seed. */
+        /** The values that the simulator measures for this design with the default seed, one per table column. */
         measured: string[];
-        /** The design's name in the source. */
+        /** The name that the lab's source material gives to the design in this table row. */
         name: string;
-        /** What the source says about this design, with one entry per column. */
+        /** The statements that the lab's source material makes about this design, one per table column. */
         says: string[];
-        /** The settings that select this design, by control name or path. */
+        /** The settings that produce the design in this table row, keyed by control name or parameter path. */
         set?: Record<string, unknown>;
       }[];
     } | null;
-    /** Ids of the metrics to show as tiles, the most important first. An embed shows the first three. */
+    /** Ids of the metrics that the lab shows as summary tiles, most important first. A lab that is embedded in another page shows only its first three tiles. */
     tiles?: string[];
-    /** Suggested experiments, in the order shown. */
+    /** The experiments that the lab suggests to the user, in display order. */
     tries?: (string | {
       /** The answer to the experiment's question, revealed after the user runs the experiment. Default: `""`. */
       answer?: string;
-      /** The simulated time to move the timeline cursor to. Opening a verdict's evidence overrides this time. Range: 0s to 86400s. */
+      /** The simulated time to which the timeline jumps when the user runs this experiment. If the experiment opens the evidence for a failed check, the timeline jumps to that evidence instead. Range: 0s to 86400s. */
       at?: string | null;
-      /** The figure to switch to. If omitted, the current figure stays open. */
+      /** The visualisation that the page opens when the user runs this experiment. By default, running an experiment keeps the current visualisation open. */
       figure?: string | null;
-      /** What to try and what to look at. */
+      /** The text of a suggested experiment, which tells the user what to change and what to observe. */
       says: string;
-      /** Settings to apply, by control name or path. */
+      /** The settings that this experiment applies, keyed by control name or parameter path. */
       set?: Record<string, unknown>;
-      /** Parts of the page to open or highlight. The experiment must change each listed metric. The experiment must also change each listed verdict, unless that verdict has evidence to show. */
+      /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the value of every metric listed in `shows`. A verdict listed in `shows` must either change in the experiment or have evidence to display. */
       shows?: ({
         metric: string;
       } | {
@@ -2855,81 +2855,81 @@ export type Scenario = {
         select: string;
       })[];
     })[];
-    /** What to watch during playback. Default: `""`. */
+    /** A hint that tells the user what to watch while the simulation plays. Default: `""`. */
     watch?: string;
   };
   /** Title of the scenario. Default: `"Untitled"`. */
   title?: string;
   /** Version of the scenario format. Range: 1 to 1. */
   v: number;
-  /** Warm-up period: requests that arrive within this time of the start of the run are not measured. Range: 0s to 86400s. Default: `"0s"`. */
+  /** Warm-up period: the time at the start of the run whose requests are excluded from the metrics. Range: 0s to 86400s. Default: `"0s"`. */
   warm_up?: string;
-  /** The workload of each client, by client name. */
+  /** The traffic that each client sends, keyed by client name. */
   workload: Record<string, {
-    /** The arrival process: evenly spaced or Poisson. Default: `"poisson"`. */
+    /** The arrival process: whether requests arrive at even intervals or at random (Poisson). Default: `"poisson"`. */
     arrivals?: "constant" | "poisson";
     loop: "open";
-    /** The read/write mix and the key distribution. */
+    /** The workload's request mix: its request types, read/write ratio and key distribution. */
     mix?: {
-      /** The first key of this client's key range, for all request types. Set different first keys to give clients separate key ranges. Range: 0 to 1000000. Default: `0`. */
+      /** The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start the second client's key range after the end of the first client's range. Range: 0 to 1000000. Default: `0`. */
       first?: number;
-      /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
+      /** Number of distinct keys that this client's requests access. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
-      /** Percentage of requests that are reads. The rest are writes. Range: 0% to 100%. Default: `"80%"`. */
+      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. Default: `"80%"`. */
       reads?: string;
-      /** The request types that the client sends, in proportion to their weights. If empty, it sends plain reads and writes. */
+      /** The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
-      /** Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+      /** Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
     };
-    /** Changes the request rate linearly to a new value. */
+    /** A load ramp: the request rate changes linearly to a new value over a period of time. */
     ramp?: {
-      /** Start of the ramp. Range: 0s to 86400s. Default: `"0s"`. */
+      /** Time at which the request rate starts to ramp. Range: 0s to 86400s. Default: `"0s"`. */
       at?: string;
-      /** Duration of the ramp. Range: 1ms to 86400s. Default: `"10s"`. */
+      /** Time that the ramp takes to reach its final request rate. Range: 1ms to 86400s. Default: `"10s"`. */
       over?: string;
       /** Request rate at the end of the ramp and afterwards. Range: 0.001/s to 1000000/s. Default: `"300/s"`. */
       to?: string;
     } | null;
     /** Request rate. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
     rate?: string;
-    /** A traffic spike: a different request rate for a limited time. */
+    /** A traffic spike: a temporary change in the request rate. */
     spike?: {
-      /** Start of the spike. Range: 0s to 86400s. Default: `"10s"`. */
+      /** Time at which the traffic spike starts. Range: 0s to 86400s. Default: `"10s"`. */
       at?: string;
-      /** Duration of the spike. Range: 1ms to 86400s. Default: `"5s"`. */
+      /** Duration of the traffic spike. Range: 1ms to 86400s. Default: `"5s"`. */
       lasts?: string;
-      /** Rate during the spike. Range: 0.001/s to 1000000/s. Default: `"500/s"`. */
+      /** Request rate during the traffic spike. Range: 0.001/s to 1000000/s. Default: `"500/s"`. */
       rate?: string;
     } | null;
-    /** The node that receives the requests. */
+    /** The node to which this client sends its requests. */
     to: string;
-    /** Number of returning users. Each request comes from a randomly chosen user. If omitted, each request comes from a new user with no session history. Range: 1 to 100000. */
+    /** Number of distinct users who send this workload's requests. Each request comes from a randomly chosen user. If `users` is omitted, each request comes from a new user with no session history. Range: 1 to 100000. */
     users?: number | null;
   } | {
-    /** A sequence of operations that each user repeats. If empty, operations are drawn from `mix`. */
+    /** A user journey: the sequence of reads and writes that each user repeats. Without a journey, each user picks operations at random according to `mix`. */
     journey?: ("read" | "write")[];
     loop: "closed";
-    /** The read/write mix and the key distribution. */
+    /** The workload's request mix: its request types, read/write ratio and key distribution. */
     mix?: {
-      /** The first key of this client's key range, for all request types. Set different first keys to give clients separate key ranges. Range: 0 to 1000000. Default: `0`. */
+      /** The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start the second client's key range after the end of the first client's range. Range: 0 to 1000000. Default: `0`. */
       first?: number;
-      /** Number of distinct keys. Range: 1 to 1000000. Default: `1000`. */
+      /** Number of distinct keys that this client's requests access. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
-      /** Percentage of requests that are reads. The rest are writes. Range: 0% to 100%. Default: `"80%"`. */
+      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. Default: `"80%"`. */
       reads?: string;
-      /** The request types that the client sends, in proportion to their weights. If empty, it sends plain reads and writes. */
+      /** The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
-      /** Key skew as a Zipf exponent: 0 is uniform, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+      /** Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
     };
     /** Number of requests that each user sends. Unlimited if omitted. Range: 1 to 1000000000. */
     requests?: number | null;
     /** Think time: the pause between a response and the user's next request. Default: `"100ms"`. */
     think?: string;
-    /** The node that receives the requests. */
+    /** The node to which this client sends its requests. */
     to: string;
-    /** Read-your-writes tokens: each read carries a token for the user's last acknowledged write, and a projection waits until it has applied that write. Other nodes ignore the token. Default: `false`. */
+    /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until it has applied the write in the read's token. Only projections honour read-your-writes tokens; all other nodes ignore them. Default: `false`. */
     tokens?: boolean;
     /** Number of concurrent users. Range: 1 to 100000. Default: `10`. */
     users?: number;
@@ -2955,82 +2955,82 @@ export type Step = {
   wait: string;
 } | {
   branch: {
-    /** The steps to run. */
+    /** The steps to run if the handler takes this branch. */
     do: Step[];
-    /** The probability of this arm is its weight divided by the sum of all weights. Range: 0 to 1000000000000. Default: `1.0`. */
+    /** Relative weight of this branch: the handler takes it with a probability of its weight divided by the sum of all weights. Range: 0 to 1000000000000. Default: `1.0`. */
     weight?: number;
   }[];
 } | {
   poison: string;
 } | {
-  /** Whether the `else` steps give a degraded response, which counts as a fallback and not towards goodput. Set it to false if they give the full response, as a failover to another region does. Default: `true`. */
+  /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps give a full response, such as a failover to another region. Default: `true`. */
   degraded?: boolean;
-  /** The steps that run if a step in `try` fails. If the list is empty, the failure is ignored. */
+  /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
   else?: Step[];
-  /** The steps to try. */
+  /** The steps to attempt first; if one of them fails, the `else` steps run. */
   try: Step[];
 } | {
-  /** The cache to use. */
+  /** The cache in which this step looks up the request's key (cache-aside). */
   cached: string;
-  /** The steps that run on a cache miss or a write. The result of a read is stored in the cache. */
+  /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
   load: Step[];
-  /** What a read does if its cache lookup fails. A failure to store or invalidate an entry is always ignored. Default: `"load"`. */
+  /** How a read proceeds if its cache lookup fails. The handler always ignores a failure to store or invalidate a cache entry. Default: `"load"`. */
   on_error?: "load" | "fail";
-  /** What a write does to the cached value. Default: `"invalidate"`. */
+  /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
   on_write?: "invalidate" | "event" | "update" | "nothing";
 } | {
-  /** Number of parallel calls. Range: 1 to 1000. Default: `10`. */
+  /** Number of parallel calls in the fan-out. Range: 1 to 1000. Default: `10`. */
   calls?: number;
-  /** The node to call. */
+  /** The node to which this step sends many parallel calls (scatter-gather). */
   fan_out: string;
-  /** Number of responses that the handler needs before it continues. If omitted or larger than `calls`, all responses are needed. A partial result counts as a fallback. Range: 0 to 1000. */
+  /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
   need?: number | null;
-  /** How long the handler waits for all responses. After this time, it continues as soon as it has `need` responses. If omitted, the handler continues as soon as it has `need` responses. Range: 10us to 3600s. */
+  /** How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
   within?: string | null;
 } | {
-  /** The steps to run. The lock is released afterwards, even if a step fails. The lock is not released after a crash or an expired deadline. */
+  /** The steps to run while the lock is held. The handler releases the lock after the locked steps, even if one of them fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
   do: Step[];
-  /** The lock service. */
+  /** The lock service from which this step acquires the lock for the request's key. */
   locked: string;
 } | {
   /** The database that runs the transaction. */
   at: string;
-  /** Name of the transaction, as the database declares it. */
+  /** Name of the transaction to run, from the database's `transactions`. */
   transaction: string;
 } | {
-  /** Waits for the broker to acknowledge the event. If no acknowledgement arrives, the handler fails. Default: `true`. */
+  /** Makes the handler wait until the broker acknowledges the published event. The handler fails if it waits for the broker's acknowledgement and none arrives. Default: `true`. */
   confirmed?: boolean;
-  /** The topic to publish to. */
+  /** The topic to which this step publishes an event. */
   publish: string;
-  /** The broker that hosts the topic. */
+  /** The broker to which this step publishes the event. */
   to: string;
-  /** Publishes atomically with the acknowledgement of the consumed event, as a Kafka transaction does. The consumed event must come from the same broker. Default: `false`. */
+  /** Publishes the new event and acknowledges the consumed event in one atomic transaction, as in Kafka transactions. A transactional publish must go to the same broker that delivered the consumed event. Default: `false`. */
   transactional?: boolean;
 } | {
-  /** The service, or a load balancer in front of it. */
+  /** The service to call, or a load balancer in front of that service. */
   call: string;
-  /** The name of the callee's handler. */
+  /** The name of the handler to run in the called service. */
   endpoint: string;
 } | {
-  /** Maximum number of iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
+  /** Maximum number of loop iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
   concurrency?: number;
-  /** The steps of one iteration. */
+  /** The steps to run in each iteration of the loop. */
   do: Step[];
-  /** Number of iterations. Range: 0 to 10000. */
+  /** Number of times that the handler runs the steps in `do`. Range: 0 to 10000. */
   repeat: number;
 } | {
-  /** The step lists. */
+  /** Lists of steps that the handler runs concurrently, waiting for all of them to finish. */
   parallel: Step[][];
 } | {
-  /** The step lists. */
+  /** Lists of steps that the handler starts in the background, without waiting for their results. */
   async: Step[][];
 } | {
-  /** How strongly this step's duration follows the client request's other steps that set `correlation`, in any service (Gaussian copula). At 100%, all these steps sample the same percentile of their distributions. Range: 0% to 100%. */
+  /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
   correlation: string;
   /** Processing time of this handler step. */
   work: string;
 } | {
-  /** How strongly this step's duration follows the client request's other steps that set `correlation`, in any service (Gaussian copula). At 100%, all these steps sample the same percentile of their distributions. Range: 0% to 100%. */
+  /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
   correlation: string;
   /** Time for which this step holds the thread without using the CPU. */
   wait: string;

@@ -227,7 +227,7 @@ fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
         &service(&json!([{ "fail": { "500": "100%" } }])),
     );
     for (every, says) in [
-        (2, "100 % of runs fail"),
+        (2, "100 % of runs with other seeds fail"),
         (1, "The analysis is inconclusive: 8 of 8"),
     ] {
         let want = Some("availability >= 99%".to_owned());

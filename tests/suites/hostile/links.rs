@@ -67,7 +67,7 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
     (
         "lab=start&nodes.app=2",
         "nodes.app",
-        &["a group; nodes.app has"],
+        &["a group of parameters; nodes.app has"],
     ),
     (
         "lab=start&seed=-1",

@@ -68,7 +68,10 @@ fn what_is_no_type_is_refused() {
         "{said}"
     );
     let said = refused(fine, &json!(["never"]));
-    assert!(said.contains("found that every `share` is 0"), "{said}");
+    assert!(
+        said.contains("with a `share` above 0, found none"),
+        "{said}"
+    );
     let said = refused("p99 of quik <= 1s", &json!(["quick"]));
     assert!(
         said.contains("`requests` (never, quick, slow), found \"quik\""),

@@ -36,11 +36,14 @@ fn envoy_timeouts_and_limits_outside_routes_are_reported() {
         "request_timeout",
         "stream_idle_timeout",
         "max_stream_duration",
-        "healthy_panic_threshold",
         "max_concurrent_streams",
     ] {
         assert_note(&found, &format!("{key}: not modelled"));
     }
+    assert_note(
+        &found,
+        "healthy_panic_threshold: the panic threshold is not modelled",
+    );
     assert!(!found.notes.concat().contains("request_headers_timeout"));
 }
 

@@ -66,7 +66,7 @@ fn quorums_that_do_not_meet_are_refused_with_what_is_allowed() {
         (
             json!({ "commit_quorum": 2, "election_quorum": 3 }),
             "election_quorum",
-            "election quorum of at least 4, found 3",
+            "expected an election quorum of at least 4, found 3",
         ),
         (
             json!({ "commit_quorum": 6 }),
