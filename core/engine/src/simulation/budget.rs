@@ -25,6 +25,10 @@ const LETTER: u64 = 1000;
 const STEP_CALL: u64 = 300;
 /// A record on the disk of a machine, and what the machine keeps because of it.
 const RECORD: u64 = 200;
+/// A session's version vector, with its index entry.
+const VERSION_VECTOR: u64 = 320;
+/// A payload that carries a version vector, with its index entry.
+const VERSIONED_PAYLOAD: u64 = 40;
 
 impl Simulation {
     /// Number of protocol messages that are in flight or held at a link.
@@ -48,7 +52,10 @@ impl Simulation {
 
     #[doc(hidden)]
     pub fn memory(&self) -> u64 {
+        let (vectors, payloads) = self.clients.versions.counts();
         self.recorder.memory()
+            + vectors * VERSION_VECTOR
+            + payloads * VERSIONED_PAYLOAD
             + self.tasks.len() as u64 * TASK
             + self.calls.len() as u64 * CALL
             + self.saga_steps.len() * STEP_CALL

@@ -18,6 +18,10 @@ impl<T: Clone + Ord> Interned<T> {
         })
     }
 
+    pub(crate) fn count(&self) -> u64 {
+        self.values.len() as u64
+    }
+
     pub(crate) fn get(&self, handle: u32) -> Option<&T> {
         self.values.get(handle.checked_sub(1)? as usize)
     }

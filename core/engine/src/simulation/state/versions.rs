@@ -43,6 +43,11 @@ impl Versions {
         }
     }
 
+    /// The numbers of stored version vectors and payloads. Both only grow.
+    pub(crate) fn counts(&self) -> (u64, u64) {
+        (self.vectors.count(), self.payloads.count())
+    }
+
     #[inline]
     pub(crate) fn is_enabled(&self) -> bool {
         self.is_enabled
