@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 /// Common words of routes, methods and database commands, in lowercase and singular.
-const COMMON: &str = include_str!("common_words.txt");
+const COMMON: &str = include_str!("api_words.txt");
 
 /// The shortest part of a compound such as `orderservice`. Shorter parts would spell too many personal names.
 const MIN_PART: usize = 4;
