@@ -79,7 +79,7 @@ declare! {
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;
         /// Failure threshold: the number of failed startup probes after which a replica is restarted.
         failures: u32 = 3, in 1.0..=10_000.0;
-        /// Initial restart backoff (CrashLoopBackOff): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles
+        /// Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles
         /// with each further restart.
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
         /// Maximum restart backoff: the longest delay before a failing replica is restarted.
