@@ -58,7 +58,7 @@ impl Import {
         kept.retain(|path| is_configured(existing, &before, path));
         if !kept.is_empty() {
             notes.push(format!(
-                "These settings were not imported, so they keep their current values in the scenario: {}.",
+                "The import does not set these settings, so they keep their values from the scenario: {}.",
                 kept.join(", ")
             ));
         }
