@@ -95,8 +95,9 @@ fn window(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
     let (high, low) = (print(bar.bottom() + 1.0), print(bar.bottom() + 3.0));
     let data = format!("M{from} {high}V{low}H{to}V{high}");
     (window.0 < window.1 && !whole).then(|| {
-        Element::path("p-window", data)
-            .titled("Measurement window: only requests that arrive in this time range count.")
+        Element::path("p-window", data).titled(
+            "Measurement window: metrics include only requests that arrive in this time range.",
+        )
     })
 }
 

@@ -184,7 +184,9 @@ impl Checking for Search {
         let stage = if self.finding().is_some() {
             format!("Found a failure in run {runs}")
         } else if self.shrinks() {
-            format!("Found a failure in run {runs}; shrinking it to a minimal scenario")
+            format!(
+                "Found a failure in run {runs}; shrinking the failing scenario to a minimal reproduction"
+            )
         } else {
             without_finding(self)
         };
@@ -253,7 +255,7 @@ impl Checking for Inquest {
             self.says().trim_end_matches('.').to_owned()
         } else {
             format!(
-                "Branch points measured so far: {known}, with {} runs each",
+                "Branch points (times from which the run continues with new seeds) measured so far: {known}, with {} runs each",
                 EXTENT.lucks
             )
         };

@@ -104,7 +104,7 @@ pub const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "1 to 9",
-        says: "Move the keyboard focus to the lab's control with that number",
+        says: "Focus the lab's first to ninth control, according to the digit pressed",
         finds: |press| press.number().map(Command::Control),
     },
     Binding {

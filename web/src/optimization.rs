@@ -95,7 +95,10 @@ impl Reporting for Optimization {
         let (runs, is_over) = (self.optimizer.runs(), self.optimizer.is_over());
         let stage = match self.optimizer.phase() {
             _ if is_over => format!("Finished. Designs: {}, runs: {runs}", self.designs),
-            Phase::Screening => "Screening the cheapest designs on shared seeds".to_owned(),
+            Phase::Screening => {
+                "Screening the cheapest designs, using the same random seeds for each design"
+                    .to_owned()
+            }
             Phase::Confirmation => "Confirming the best design on fresh seeds".to_owned(),
             _ => format!("Running each design once ({} in all)", self.designs),
         };

@@ -118,7 +118,7 @@ fn shard(text: &str) -> Result<Shard, String> {
     let numbers = numbers.and_then(|(part, of)| Some((part.parse().ok()?, of.parse().ok()?)));
     let shard = numbers.map(|(part, of)| Shard { part, of });
     let shard = shard.filter(|shard| (1..=shard.of).contains(&shard.part));
-    shard.ok_or_else(|| "expected I/N with I from 1 to N, such as 2/4".to_owned())
+    shard.ok_or_else(|| "expected I/N (shard I of N) with I from 1 to N, such as 2/4".to_owned())
 }
 
 #[cfg(test)]

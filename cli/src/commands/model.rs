@@ -104,7 +104,7 @@ fn lines(report: &FitReport) -> Vec<String> {
     section("Calls to untraced dependencies", calls(&report.leaf_calls));
     section("Workloads", workloads(report));
     section(
-        "Addresses found in the manifests (possible calls)",
+        "Addresses found in the manifests (each may indicate a call between services)",
         indented(&report.addresses),
     );
     section(

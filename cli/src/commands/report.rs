@@ -112,7 +112,8 @@ fn text(report: &StressReport, entries: &[Entry<'_>], is_markdown: bool) -> Stri
             Some(link) if link.len() <= READABLE => format!("Run: {link}"),
             Some(_) => "This run's URL is too long to print; use --markdown or --json.".to_owned(),
             None => {
-                "The scenario is too large for a shareable URL; use --json to get it.".to_owned()
+                "The scenario is too large for a shareable URL; use --json to get the scenario."
+                    .to_owned()
             }
         };
         section(&title, &entry.lines(), Some(link));

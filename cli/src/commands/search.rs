@@ -94,7 +94,7 @@ fn nothing(search: &Search) -> String {
     let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
         0 => String::new(),
         runs => format!(
-            "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked without data, and a recovery SLO also needs a fault and enough time after it.\n",
+            "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked if the run produced no data for it; a recovery SLO also needs an injected fault and enough time after the fault to observe recovery.\n",
             count(runs),
             count(search.tried())
         ),

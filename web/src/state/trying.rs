@@ -81,7 +81,7 @@ impl State {
         let mut known = summary.charts.iter().map(|chart| &chart.id);
         if !known.any(|known| known == id) {
             let says = format!(
-                "The link opens the chart \"{}\", but this run has no such chart.",
+                "The link refers to the chart \"{}\", but this run has no such chart.",
                 shorten(id)
             );
             self.problems.change().push(says);
@@ -103,7 +103,7 @@ impl State {
         let is_wanted = objectives.any(|objective| objective.want == id);
         if verdict.is_none() && !is_wanted {
             let problem = format!(
-                "The link opens the verdict \"{id}\", but this run has no such verdict or SLO."
+                "The link refers to the verdict \"{id}\", but this run has no such verdict or SLO."
             );
             return self.problems.change().push(problem);
         }

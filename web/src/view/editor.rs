@@ -123,7 +123,7 @@ fn selected(props: &EditorProps) -> Html {
     if let Selection::Call(_) = selection {
         return html! {
             <div class="row">
-                <span class="hint">{ "A node that you add now is inserted between the caller and the callee of this call." }</span>
+                <span class="hint">{ "The next node that you add will be inserted between the caller and the callee of the selected call." }</span>
                 <button type="button" onclick={props.send(Edit::Remove(part))}>{ "Remove the call" }</button>
             </div>
         };

@@ -161,7 +161,7 @@ fn sought(index: &labs::Index, wanted: &str, props: &GalleryProps) -> Html {
     html! {
         <>
             if is_near {
-                <p class="nothing">{ "No lab matches your search exactly. The labs below match similarly spelled words." }</p>
+                <p class="nothing">{ "No lab matches your search exactly. The labs below match words spelled similarly to your search terms." }</p>
             }
             { group("Results".to_owned(), found, props) }
         </>

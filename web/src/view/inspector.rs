@@ -86,7 +86,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             <div class="row">
                 <h2 id="selected">{ label.as_deref().unwrap_or(name) }</h2>
                 if label.as_deref().is_some_and(|label| label != name) {
-                    <code title="Name in scenario files and links">{ name }</code>
+                    <code title="The node's identifier in scenario files and URLs">{ name }</code>
                 }
                 <span class="gap" />
                 { icon_button(Icon::Close, "Close the inspector", false, close) }
@@ -337,7 +337,7 @@ fn use_usual(props: &InspectorProps) -> (Shared<Vec<Usual>>, Html) {
         if !is_call && !is_loaded {
             <button type="button" class="tiny" {onclick}>{ "Show product defaults" }</button>
         } else if !is_call && usual.is_empty() {
-            <p class="hint" role="status">{ "No default settings of real products are available for this kind of node." }</p>
+            <p class="hint" role="status">{ "No presets based on real products are available for this kind of node." }</p>
         }
     };
     (usual, html! { <div>{ offer }</div> })

@@ -193,7 +193,7 @@ fn cues(props: &StoryProps) -> Html {
     };
     html! {
         <section>
-            <h2>{ if props.changed { "Cues (for the default settings)" } else { "Cues" } }</h2>
+            <h2>{ if props.changed { "Key moments (with the lab's default settings)" } else { "Cues" } }</h2>
             <ul class="cues">{ for cues.iter().enumerate().map(|(index, one)| cue(index, one)) }</ul>
         </section>
     }

@@ -329,7 +329,7 @@ fn speed(props: &TimelineProps) -> Html {
     };
     let said = format!("{}\u{d7}", short(props.speed));
     html! {
-        <label class="speed" title="Playback speed: simulated seconds per second">
+        <label class="speed" title="Playback speed: simulated seconds per second of real time">
             <span class="unseen">{ "Speed" }</span>
             <input type="range" min="0" max={SPEEDS.to_string()} step="1" value={position.to_string()} aria-valuetext={said.clone()} {oninput} />
             <span>{ said }</span>

@@ -153,7 +153,7 @@ fn of_workload(judged: &JudgedWorkload) -> Json {
     let mut faults = found.evidence.iter().map(|fault| fault.says.as_str());
     let is_transactional = matches!(judged.workload, Workload::ListAppend | Workload::RwRegister);
     let well = if found.holds == Holds::Yes && is_transactional {
-        "Every read is valid, and some order of the writes has no forbidden dependency cycle."
+        "Every read is valid, and the writes can be ordered without any dependency cycle that the isolation level forbids."
     } else {
         &found.says
     };

@@ -216,7 +216,7 @@ impl Inquest {
             let [from, to] = [one, other].map(|turn| turn.at.as_secs());
             let (before, behind) = (share(one), share(other));
             format!(
-                "The failure was determined between {from:.3} s and {to:.3} s. If the run is replayed to the start of that interval and continued with new seeds, {before} of runs fail; if it is replayed to the end of the interval, {behind} fail."
+                "The failure was determined between {from:.3} s and {to:.3} s. When the run is replayed to the start of that interval and continued with new seeds, {before} of continuations fail; from the end of the interval, {behind} fail."
             )
         } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
             format!(
@@ -235,7 +235,7 @@ impl Inquest {
                 (f64::min(least, share), f64::max(most, share))
             });
             format!(
-                "No single moment determined the failure: {least:.0} to {most:.0} % of runs fail, no matter at which time the replayed run continues with a new seed."
+                "No single moment determined the failure: {least:.0} to {most:.0} % of replayed runs fail, regardless of when they switch to a new seed."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();

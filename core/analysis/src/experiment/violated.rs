@@ -70,7 +70,7 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> 
         let (holds, says) = match (RequestGoal::parse(want), goal) {
             (Some(Ok(goal)), _) => (
                 request_holds(goal, recording),
-                "The request number to check does not exist in this run.".to_owned(),
+                "The check refers to a request number that does not exist in this run; use a lower number.".to_owned(),
             ),
             (None, Ok(goal)) => {
                 let result = objective_of(&facts, want, &goal, &metrics, &verdicts);

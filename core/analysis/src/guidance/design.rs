@@ -360,14 +360,14 @@ impl Design<'_> {
             .map(|(_, choice)| format!("{}.", choice.says))
             .collect();
         let claim = format!(
-            "This starter design survives the loss of a server and of its database leader. {} Adapt the design to your requirements.",
+            "This starter design survives a server crash and a crash of the database leader. {} Adapt the design to your requirements.",
             self.zone_loss()
         );
         json!({
             "claim": claim,
             "tries": [
                 { "says": "At 6 s an app server crashes. Watch the effect on availability and latency.", "at": "6500ms" },
-                { "says": "At 14 s a database replica crashes. If the database has a single leader, the crash hits the leader.", "at": "14500ms" },
+                { "says": "At 14 s a database replica crashes. In a single-leader database, the replica that crashes is the leader.", "at": "14500ms" },
                 "Rename the nodes, enter your own request rates and service times, and check that the SLOs still pass."
             ],
             "watch": format!("Design decisions: {}", choices.join(" ")),

@@ -115,7 +115,7 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Event-driven architecture",
-                "A queue decouples producers from consumers, so that they scale independently.",
+                "A queue decouples producers from consumers, so that each side can scale independently.",
                 "sync-or-events",
             ),
             pattern(
@@ -146,12 +146,12 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Two-phase commit (2PC)",
-                "Two-phase commit (2PC) makes several databases commit atomically, but blocks if the coordinator crashes. Avoid 2PC if you can.",
+                "Two-phase commit (2PC) makes several databases commit atomically, but blocks if the coordinator crashes. Avoid two-phase commit (2PC) if you can, because a coordinator crash blocks the participants.",
                 "two-phase-commit",
             ),
             pattern(
                 "Sagas",
-                "In a saga, each service commits its own step, and compensations undo the completed steps after a failure.",
+                "In a saga, each service commits a local transaction, and compensating transactions undo the completed steps after a failure.",
                 "saga-orchestration",
             ),
             pattern(
@@ -187,7 +187,7 @@ pub const NEEDS: &[Need] = &[
             ),
             pattern(
                 "Queues",
-                "A message broker stores work until a failed consumer recovers.",
+                "A message broker buffers messages while a consumer is down and delivers them when it recovers.",
                 "sync-or-events",
             ),
         ],

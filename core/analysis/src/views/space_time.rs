@@ -238,7 +238,7 @@ impl Viewer {
         let sampled = ((traced as usize) < all).then(|| {
             let [traced, all] = [print(traced as usize), print(all)];
             format!(
-                "The trace is sampled: it covers {traced} of {all} requests. When you select an event, only sampled requests are highlighted as its causes or effects."
+                "The trace is sampled: it covers {traced} of {all} requests. When you select an event, its causes and effects are highlighted only if they belong to a sampled request."
             )
         });
         let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
@@ -412,7 +412,7 @@ impl Viewer {
                 named.join("; ")
             ),
             (false, _) => format!(
-                "Causal chain of this event, most recent first: {}; and {more} earlier.",
+                "Causal chain of this event, most recent first: {}; earlier messages not shown: {more}.",
                 named.join("; ")
             ),
         }

@@ -333,7 +333,7 @@ fn judge_keys(
     let mut operations = history.operations.iter();
     if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
         finding.holds = Holds::Undecided;
-        "Inconclusive: no operation in the history read a value, so there is nothing to check."
+        "Inconclusive: the history has no read that returned a value, so there is nothing to check."
             .clone_into(&mut finding.says);
     }
     Ok(Judged::Keys(JudgedKeys {

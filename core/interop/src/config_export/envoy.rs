@@ -19,7 +19,7 @@ pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
     about: &[
         "This configuration is for Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
-        "Each caller has a listener that routes to its callees by host name. Addresses and ports are placeholders.",
+        "Each calling service has an Envoy listener that routes requests to upstream services by host name. Addresses and ports are placeholders.",
     ],
     differences: &[PROXY, EJECTION, OWN, BREAKERS],
     write,
@@ -267,7 +267,10 @@ fn thresholds(call: &Call) -> Map {
         });
     let budget = retry_budget(call);
     let (max_retries, why) = match call.retry.tokens {
-        Some(_) => (3, "Envoy's default, in place of retry.tokens"),
+        Some(_) => (
+            3,
+            "Envoy's default limit, used because `retry.tokens` is not exported",
+        ),
         None => (u32::MAX, "no limit; Envoy's default is 3"),
     };
     let max_retries = (number(call).is_some() && budget.is_empty()).then_some(max_retries);

@@ -58,7 +58,7 @@ impl Import {
         kept.retain(|path| is_configured(existing, &before, path));
         if !kept.is_empty() {
             notes.push(format!(
-                "The import does not set these settings, so they keep their values from the scenario: {}.",
+                "These settings were not imported, so they keep their current values in the scenario: {}.",
                 kept.join(", ")
             ));
         }

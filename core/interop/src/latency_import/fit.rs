@@ -131,7 +131,7 @@ impl Extracted {
         }
         let median = self.points.iter().find(|point| point.0 >= 0.5);
         if median.is_some_and(|point| point.1 < span) {
-            let note = "The input has no unit, and most of its values are below 1. If the latencies are in seconds, add --unit 1s.";
+            let note = "The input specifies no time unit, and most values are below 1, so they may be in seconds. If the latencies are in seconds, add --unit 1s.";
             self.notes.push(note.to_owned());
         }
         format!("unit {span} (assumed; change it with --unit)")
@@ -160,7 +160,7 @@ fn missing_ends(points: &[Point]) -> Vec<String> {
     let mut notes = Vec::new();
     if first.0 > 0.0 {
         notes.push(format!(
-            "The data has no minimum latency, so the minimum is set to half of the lowest reported latency, {}.",
+            "The data does not state a minimum latency, so the minimum is assumed to be {} (half of the lowest reported latency).",
             first.1
         ));
     }

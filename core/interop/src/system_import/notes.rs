@@ -13,7 +13,7 @@ use super::fit::scenario::Fit;
 use super::fit::shape::MAX_COUNT;
 use super::traces::{Forest, Role, Vocabulary};
 
-const CAPACITY: &str = "Traces at one load do not reveal capacity. Thread counts are assumed, so results at a higher load are optimistic. To estimate thread counts, add traces recorded at a different load.";
+const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so results above the recorded load are optimistic. To estimate thread counts, add traces recorded at a different load.";
 
 const POLICIES: &str = "Traces do not show timeouts or retry policies. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise or the callee is a cache.";
 
@@ -47,7 +47,7 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
     let unlimited = listed(unlimited.map(|node| node.label.as_str()));
     if !unlimited.is_empty() {
         notes.push(format!(
-            "The traces show no capacity limit for {unlimited}. The thread counts of those services are assumed, so results at a higher load may be optimistic."
+            "The traces show no capacity limit for {unlimited}. The thread counts of services with no observed capacity limit are assumed, so results above the recorded load may be optimistic."
         ));
     }
     notes
@@ -55,7 +55,7 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
 
 pub(super) fn story(traces: u64, fit: Fit<'_>) -> Value {
     let claim = format!(
-        "This model was fitted to {}. Drag the sliders, or add a fault, to see what breaks it.",
+        "This model was fitted to {}. Drag the sliders or inject a fault to see when the system fails.",
         counted(traces, "trace")
     );
     let mut caveats = capacity(fit);
@@ -78,7 +78,7 @@ pub(super) fn of(
     );
     note(
         fit.load.is_measured && !fit.load.knows_sampling && sampling.is_none(),
-        "The traces state no sampling probability, so the request rate assumes that every request was traced. If the traces were sampled, pass the probability with --sampling.".to_owned(),
+        "The traces state no sampling probability, so the request rate is calculated as if every request was traced. If the traces were sampled, pass the probability with --sampling.".to_owned(),
     );
     note(
         fit.load.knows_sampling && sampling.is_some(),
@@ -86,7 +86,7 @@ pub(super) fn of(
             .to_owned(),
     );
     notes.extend(fit.graph.keep_alive.iter().map(|pools| format!(
-        "Calls take longer to reach their callee after {} without traffic. The extra delay is assumed to be connection set-up, so calls between services use connection pools with that idle timeout. If you know the real idle timeout, set `connections.idle`.",
+        "After an idle period of {}, calls take longer to reach their callee. The extra delay after an idle period is assumed to be connection set-up, so calls between services use connection pools with that period as the idle timeout. If you know the real idle timeout, set `connections.idle`.",
         Unit::Seconds.print(pools.timeout as f64 / 1e9)
     )));
     notes.extend(hidden_words(fit));
@@ -106,7 +106,7 @@ fn hidden_words(fit: Fit<'_>) -> Option<String> {
     let example = |one: &Endpoint| format!(" Request type {} is {}.", one.id, shorten(&one.label));
     let examples: String = entries.filter(is_redacted).take(5).map(example).collect();
     Some(format!(
-        "Span names may contain user data, so the scenario has `hidden` in place of each uncommon word that is in no route template (`http.route`) or service name. This report shows the original names.{examples}"
+        "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario, unless they appear in a route template (`http.route`) or service name. This report shows the original, unredacted span names.{examples}"
     ))
 }
 
@@ -120,7 +120,7 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
     note(
         forest.orphans > 0,
         format!(
-            "Skipped {orphans} with a missing parent span, and all descendant spans. The time of a call that is missing from a trace counts as its caller's self time."
+            "Skipped {orphans} with a missing parent span, and all descendant spans. If a call is missing from a trace, its duration counts as the caller's self time (time outside child spans)."
         ),
     );
     note(
@@ -136,7 +136,7 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
     note(
         fit.load.omitted > 0,
         format!(
-            "Left out {omitted}; a model keeps the {} most frequent.",
+            "Omitted {omitted}; the model keeps only the {} most frequent entry points.",
             fit.load.entries.len()
         ),
     );
@@ -146,7 +146,7 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
             .iter()
             .any(|visit| visit.callees.len() > MAX_COUNT),
         format!(
-            "An imported loop is limited to {MAX_COUNT} calls. The time of calls beyond the loop limit counts as the caller's self time."
+            "An imported loop is limited to {MAX_COUNT} calls. If a loop has more calls than the limit, the duration of the extra calls counts as the caller's self time."
         ),
     );
     let short = counted(fit.capacity.omitted, "trace");

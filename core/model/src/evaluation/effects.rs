@@ -36,7 +36,7 @@ pub(super) const EFFECTS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Number of times that a service or store executed the same write again because of a duplicate attempt, over the whole run. Duplicate writes are counted only at stores and at services that call no other node.",
+            text: "Duplicate writes: the number of times that a service or store re-executed a write because it received a duplicate request, over the whole run. Duplicate writes are counted only at stores and at services that call no other node.",
             applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
             measure: |facts| Some(duplicates(facts) as f64),
             note: no_note,
@@ -157,7 +157,7 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
         at,
     }) = cascade(facts, &exposed)
     else {
-        let says = "No node ran out of threads because of a fault in one of its dependencies.";
+        let says = "No cascading failure: no node exhausted its thread pool because of a fault in a dependency.";
         let cases = "calls from a healthy service to a faulty node";
         return Judgement::checked(exposed.len(), cases, says.to_owned(), None);
     };

@@ -20,7 +20,7 @@ pub(super) const FORGERY: Observer = Observer {
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Number of forged requests that at least one service or store executed successfully, over the whole run. An executed forged request is counted even if its sender timed out.",
+        text: "Number of forged requests that at least one service or store executed successfully, over the whole run. A forged request counts as executed even if its sender timed out before the response.",
         applies: |plan| !forged_types(plan).is_empty() || plan.wants("forgeries_accepted"),
         measure: |facts| Some(accepted(facts) as f64),
         note: no_note,

@@ -31,7 +31,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Number of times that health checks took an instance out of load balancing, over the whole run. If several callers mark the same instance unhealthy, each caller is counted.",
+        text: "Number of times that health checks took an instance out of load balancing, over the whole run. If several callers mark the same instance unhealthy, the removal is counted once per caller.",
         applies: has_health_checks,
         measure: |facts| Some(count(facts, HealthChange::MarkedDown)),
         note: no_note,

@@ -18,7 +18,7 @@ pub(super) const LOSSES: Observer = Observer {
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Number of acknowledged writes that are missing at the end of the run. Use the lost writes to judge whether a design meets its recovery point objective (RPO), the acceptable amount of data loss.",
+        text: "Number of acknowledged writes that are missing at the end of the run. Use the number of lost writes to check whether a design meets its recovery point objective (RPO), the maximum acceptable data loss.",
         applies: may_lose,
         measure: |facts| Some(facts.get::<All>().0.len() as f64),
         note: no_note,
@@ -74,7 +74,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     };
     let name = facts.plan.process_label(first.process);
     let says = format!(
-        "The write of value {} to key {} was acknowledged, but was lost at {:.3} s: {name} does not have it.",
+        "The write of value {} to key {} was acknowledged, but was lost at {:.3} s: the write is missing from {name}.",
         first.value,
         first.key,
         first.at.as_secs()

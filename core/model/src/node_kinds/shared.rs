@@ -62,8 +62,7 @@ macro_rules! node {
     };
     (@add $about:tt $name:ident [$($fields:tt)*] [$($methods:tt)*] connections; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
-            /// Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any
-            /// number of connections at no cost.
+            /// The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections.
             connections: Option<$crate::scenario::Accepts> = None;
         ] [$($methods)*
             fn connection_limit(&self) -> Option<&$crate::scenario::Accepts> {
@@ -81,7 +80,7 @@ macro_rules! node {
     };
     (@add $about:tt $name:ident [$($fields:tt)*] [$($methods:tt)*] $(#[doc = $more:literal])* zone; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
-            /// The availability zone of all instances, written `region/zone`.
+            /// The availability zone in which all instances of this node run, written `region/zone`.
             zone: String = $crate::node_kinds::shared::DEFAULT_ZONE.to_owned(), @fixed;
             /// Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones
             /// round-robin.

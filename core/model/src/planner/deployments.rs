@@ -98,7 +98,7 @@ fn check_rollout(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &m
     match service(scenario, &rollout.target) {
         None if has_defects(rollout) => {
             let problem = format!(
-                "expected a service name as the rollout's target, found {target}; `errors` and `slowdown` apply only to a new version of a service"
+                "expected a service name as the rollout's target, found {target}; `errors` and `slowdown` apply only when a rollout deploys a new service version"
             );
             issues.add(&path.child("target"), problem);
         }

@@ -125,7 +125,7 @@ impl Search<'_> {
             let cycle = self.stack[start..].iter().chain([&target]);
             let cycle = cycle.map(label).collect::<Vec<_>>().join(" -> ");
             return Err(format!(
-                "expected calls without a cycle, found {cycle}; remove one of these calls"
+                "expected an acyclic call graph, found the cycle {cycle}; remove one of these calls"
             ));
         }
         let known = self.heights.get(&target).copied();

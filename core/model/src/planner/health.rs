@@ -83,7 +83,9 @@ pub(crate) fn check_endpoint(
             let known = listed(handlers.keys().map(String::as_str));
             format!("expected a handler of {node} ({known}), found \"{found}\"")
         }
-        None => format!("expected no endpoint, because {node} has no handlers; found \"{found}\""),
+        None => format!(
+            "expected no health check endpoint, because {node} has no handlers, found \"{found}\"; remove `endpoint`"
+        ),
     };
     issues.add(&path, problem);
 }

@@ -69,7 +69,7 @@ pub(super) fn check(
     if let Some(failed) = counted.find(|failed| LOCAL.contains(failed)) {
         let found = failed.word();
         let problem = format!(
-            "expected a failure type that outlier detection can attribute to an instance, found \"{found}\", which occurs before an instance is picked; remove it from `on`"
+            "expected a failure type that outlier detection can attribute to an instance, found \"{found}\", which occurs before an instance is picked; remove that type from `on`"
         );
         issues.add(&path.child("eject").child("on"), problem);
     }

@@ -142,7 +142,7 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
     let is_registry = |traits: Traits| traits.is_registry;
     if !matches!(node.kind, scenario::Kind::Service(_)) {
         let problem = format!(
-            "expected a service as the callee, found a node of kind {}; service discovery works only for services, so use `health_check` or `dns`",
+            "expected a service as the callee, found a node of kind {}; service discovery works only for services, so replace `discovery` with `health_check` or `dns`",
             node.kind.word()
         );
         issues.add(&path, problem);

@@ -8,11 +8,17 @@ use super::Listed;
 
 /// Questions that people come with, each with the lab that answers it.
 pub const QUESTIONS: [(&str, &str); 12] = [
-    ("Three retries, or a retry budget?", "metastable-retry"),
+    (
+        "Should I retry three times or use a retry budget?",
+        "metastable-retry",
+    ),
     ("What does one slow server do to my p99?", "hedged-requests"),
     ("Do quorums give strong consistency?", "quorum"),
     ("What do I lose in a failover?", "leader-follower"),
-    ("Can a partition cause split brain?", "raft-partition"),
+    (
+        "Can a network partition cause split brain?",
+        "raft-partition",
+    ),
     ("What if a cached key expires?", "cache-stampede"),
     ("Synchronous calls or events?", "sync-or-events"),
     ("A saga, or two-phase commit?", "two-phase-commit"),

@@ -10,7 +10,7 @@ declare! {
         /// Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit
         /// refuses new connections.
         most: u32 = 100, in 1.0..=1_000_000.0;
-        /// Time for which accepting one new connection occupies a server thread.
+        /// How long a server thread is busy accepting one new connection.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
     }
 }

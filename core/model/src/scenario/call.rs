@@ -18,7 +18,7 @@ declare! {
         /// Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A
         /// deadline reaches services further downstream only if each call along the way sets `propagate`.
         propagate: bool = false;
-        /// Cancellation: the callee stops processing a request when the caller gives up on it. A cancellation reaches services further
+        /// Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further
         /// downstream only if each call along the way sets `cancel`.
         cancel: bool = false;
         /// The retry policy.
@@ -34,7 +34,7 @@ declare! {
         /// Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool,
         /// connections are unlimited and take no time to open.
         connections: Option<Connections> = None, @fixed;
-        /// Reconnection with backoff, as in gRPC: the caller avoids an instance with a broken connection until it has reconnected. Off
+        /// Reconnection with backoff, as in gRPC: when the connection to an instance breaks, the caller skips that instance until the connection is restored. Off
         /// if omitted.
         reconnect: Option<Reconnect> = None, @fixed;
         /// DNS caching: the caller keeps using the callee's old addresses until its cached DNS record expires. Without DNS caching,
@@ -42,7 +42,7 @@ declare! {
         dns: Option<Dns> = None, @fixed;
         /// Circuit breaker: stops calling a callee that keeps failing. Off if omitted.
         breaker: Option<Breaker> = None, @fixed;
-        /// Outlier detection: temporarily removes instances that keep failing from load balancing. Off if omitted.
+        /// Outlier detection: temporarily stops sending requests to instances that keep failing. Off if omitted.
         eject: Option<Eject> = None, @fixed;
         /// Active health checks: the caller probes each instance of the callee periodically and stops sending requests to unhealthy
         /// instances. Off if omitted.
@@ -59,7 +59,7 @@ declare! {
         /// between 0.001 and 1,000. An instance without an entry in `weights` has weight 1.
         weights: Vec<f64> = Vec::new();
         /// Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean
-        /// per instance. Requests above an instance's load bound go to other instances. A `balance_factor` of 1.25 corresponds to
+        /// per instance. When an instance reaches its load bound, further requests for its keys spill over to other instances. A `balance_factor` of 1.25 corresponds to
         /// `hash-balance-factor 125` in HAProxy. Unbounded if omitted.
         balance_factor: Option<f64> = None, in 1.0..=100.0;
         /// Number of backup instances, taken from the end of the callee's instance list. A backup instance gets requests only when
@@ -91,17 +91,17 @@ declare! {
         on: Vec<Failed> = Failed::usual();
         /// Which instance of the callee receives a retry.
         host: RetryHost = RetryHost::Other, @fixed;
-        /// Retries only idempotent requests: reads, and writes to stores that deduplicate. With `idempotent_only`, a non-idempotent
+        /// Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent
         /// write is retried only if the failed attempt is known to have had no effect.
         idempotent_only: bool = false;
-        /// Honours the Retry-After header: the caller waits at least as long as a rate limiter asks before it retries.
+        /// Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified.
         retry_after: bool = true;
         /// Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted.
         budget: Option<Budget> = None;
-        /// Retry throttling, as in gRPC: failures drain a token bucket, and retries stop while the bucket is at most half full. Off if
+        /// Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if
         /// omitted.
         tokens: Option<Tokens> = None;
-        /// Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted.
+        /// Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted.
         active: Option<Active> = None;
     }
 }
@@ -132,7 +132,7 @@ declare! {
     pub struct Eject {
         /// Number of consecutive failures after which an instance is ejected from load balancing.
         failures: u32 = 5, in 1.0..=1000.0;
-        /// Base ejection time: how long a failing instance is removed from load balancing the first time. An instance's nth ejection
+        /// Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection
         /// lasts n times the base ejection time.
         lasts: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Maximum time for which outlier detection ejects an instance from load balancing.
@@ -149,15 +149,14 @@ declare! {
         /// The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is
         /// not listed in `on` as a success.
         on: Vec<Failed> = Failed::of_instance();
-        /// Failure window: the time that must pass after an instance's last failure before a success resets its failure count. With a
+        /// Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a
         /// failure window of 0, every success resets the count, so only consecutive failures cause an ejection.
         window: Span = Span::ZERO, in 0.0..=3600.0;
         /// Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request
         /// succeeds.
         half_open: bool = false, @fixed;
-        /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each
-        /// time outlier detection finds an instance healthy, the instance's next ejection becomes shorter by one base ejection time.
-        /// Without a sweep interval, an instance returns as soon as its ejection ends, and its ejection time never shrinks.
+        /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`lasts`).
+        /// Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections.
         interval: Option<Span> = None, in 0.001..=3600.0;
     }
 }
@@ -182,8 +181,7 @@ declare! {
         /// Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency
         /// of 20 attempts, it uses the fixed hedge delay (`after`).
         quantile: Option<Share> = None, in 0.0..=1.0;
-        /// Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the
-        /// last ten seconds.
+        /// Hedge budget: the maximum number of hedged requests, as a percentage of all calls made in the last ten seconds.
         budget: Share = Share(0.1), in 0.0..=1.0;
         /// Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled.
         tied: bool = false;
@@ -213,7 +211,7 @@ choices! {
         Refused = "refused",
         /// The attempt timed out.
         Timeout = "timeout",
-        /// The request reached a replica that was not the leader and did not know which replica was.
+        /// The request reached a non-leader replica that did not know the current leader.
         NotLeader = "not leader",
         /// The leader lost its leadership while handling the request.
         Deposed = "deposed",
@@ -256,7 +254,7 @@ choices! {
         Any = "any",
         /// A retry goes to the instance that just failed, as in HAProxy without `redispatch`.
         Same = "same",
-        /// A retry goes to an instance that the call has not tried yet, as in nginx. The call fails once it has tried every instance.
+        /// A retry goes to an instance that the call has not tried yet, as in nginx. The call fails once an attempt has failed on every instance of the callee.
         Untried = "untried",
     }
 }
@@ -266,8 +264,7 @@ choices! {
     pub enum Fallback {
         /// No fallback: if the call fails, the caller's own request fails too.
         None = "none",
-        /// If the call fails, the caller continues with a static default response. A request that used a fallback counts towards
-        /// availability but not towards goodput.
+        /// If the call fails, the caller continues with a static default response. A request answered with a fallback counts as a success for availability, but is excluded from goodput because its response is degraded.
         Static = "static",
     }
 }
@@ -312,12 +309,11 @@ choices! {
         /// Least outstanding requests: picks the instance with the fewest in-flight requests from
         /// this caller.
         LeastOutstanding = "least-outstanding",
-        /// Prefers instances in the caller's zone, then instances in its region, then any instance. Requests are spread round-robin
-        /// over instances that are equally near.
+        /// Prefers instances in the caller's zone, then instances in its region, then any instance. If several instances are equally close to the caller, requests are distributed among them by round robin.
         Nearest = "nearest",
         /// Smooth weighted round robin, as in NGINX: picks the instances in turn, in proportion to their `weights`.
         Weighted = "weighted",
-        /// Consistent hashing: sends all requests for a key to the same instance, so that its cache gets hits. With consistent
+        /// Consistent hashing: sends all requests for a key to the same instance, which improves the cache hit ratio. With consistent
         /// hashing, a retry goes to a different instance from the one that failed.
         ConsistentHash = "consistent-hash",
     }

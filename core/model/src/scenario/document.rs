@@ -159,7 +159,7 @@ impl Document {
                 Value::Object(map) => map.entry(part).or_insert_with(|| Value::Object(Map::new())),
                 _ => {
                     return Err(refuse(
-                        "expected an object or a list before each dot in the path, found a single value, which has no fields to set",
+                        "expected an object or a list before each dot in the path, found a scalar value, which has no fields to set",
                     ));
                 }
             };
@@ -175,7 +175,7 @@ impl Document {
             }
             _ => {
                 return Err(refuse(
-                    "expected an object or a list before each dot in the path, found a single value, which has no fields to set",
+                    "expected an object or a list before each dot in the path, found a scalar value, which has no fields to set",
                 ));
             }
         }

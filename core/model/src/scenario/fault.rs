@@ -43,7 +43,7 @@ tagged! {
     pub enum FaultKind by "fault" {
         /// Crashes processes or whole hosts. A crashed process loses all state that it has not written to disk.
         Crash(Crash) = "crash",
-        /// Restarts instances, which stay down for their boot time.
+        /// Restarts instances: each instance is unavailable until it has booted again.
         Restart(Restart) = "restart",
         /// Rolling update: replaces instances a few at a time, while a minimum number of instances keep serving requests.
         Rollout(Rollout) = "rollout",
@@ -136,8 +136,7 @@ declare! {
 declare! {
     /// Random outages: each instance fails and recovers independently. The availability of an instance is MTTF / (MTTF + MTTR).
     pub struct Outages {
-        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Any
-        /// instance that is still down recovers when the outage period ends.
+        /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When this fault ends, every instance that it has taken down recovers.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The instances that fail: a node name, one instance (`db/2`), a zone (`zone:eu/a`), a region (`region:eu`) or a leader
         /// (`leader:db`). The target `leader:db` means the replica that leads the node `db` when the fault starts.
@@ -221,10 +220,9 @@ declare! {
     pub struct Cut {
         /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
-        /// The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` means the current
-        /// leader of the node `db` together with the next replica.
+        /// The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order.
         from: Vec<String>;
-        /// The nodes, instances, zones or regions on the other side of the network partition from `from`. By default, the `from` side
+        /// The second side of the network partition: the nodes, instances, zones or regions that are cut off from those in `from`. By default, the `from` side
         /// is partitioned from all other nodes.
         to: Option<Vec<String>> = None;
         /// Makes the partition asymmetric: only messages sent from the `from` side to the `to` side
@@ -263,7 +261,7 @@ declare! {
         /// Applies the packet loss in one direction only: to messages sent from the `from` side to
         /// the `to` side.
         one_way: bool = false;
-        /// Packet loss rate during the fault. The fault never lowers the packet loss rate of a link that already loses more.
+        /// Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate.
         share: Share = Share(0.1), in 0.0..=1.0;
     }
 }
@@ -292,7 +290,7 @@ declare! {
         offset: Span = Span::ZERO, in 0.0..=86400.0;
         /// If true, the skewed clock is behind the true time by `offset` instead of ahead of it.
         behind: bool = false;
-        /// Clock drift, as the clock's speed relative to true time. A clock with rate 1 is accurate, and a clock with rate 1.1 gains
+        /// Clock drift: the clock's speed as a multiple of the speed of an accurate clock. A clock with rate 1 is accurate, and a clock with rate 1.1 gains
         /// six minutes per hour.
         rate: f64 = 1.0, in 0.1..=10.0;
     }

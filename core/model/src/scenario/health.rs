@@ -9,8 +9,7 @@ declare! {
     pub struct HealthCheck {
         /// Whether the health check opens a TCP connection or sends an HTTP request.
         check: CheckType = CheckType::Tcp;
-        /// The name of the handler that an HTTP health check runs on the callee. Without an endpoint, an HTTP health check waits for a
-        /// free thread and then returns immediately.
+        /// The name of the handler that an HTTP health check runs on the callee. If `endpoint` is omitted, an HTTP health check still waits for a free thread on the callee, but runs no handler.
         endpoint: Option<String> = None, @fixed;
         /// Time from the end of one health check to the start of the next.
         interval: Span = Span::from_millis(2_000), in 0.001..=3600.0;
@@ -33,8 +32,7 @@ declare! {
     pub struct Probe {
         /// Whether the probe opens a TCP connection or sends an HTTP request.
         check: CheckType = CheckType::Http;
-        /// The handler that an HTTP probe runs, for example a deep check that calls a dependency. Without an endpoint, an HTTP probe
-        /// waits for a free thread and then returns immediately.
+        /// The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler.
         endpoint: Option<String> = None, @fixed;
         /// Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run
         /// begins skip the initial delay.

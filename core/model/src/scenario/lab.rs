@@ -39,13 +39,11 @@ declare! {
         /// Shows the control only while the listed parameters have the given values, keyed by parameter path. A control whose `when`
         /// condition is not met is hidden and cannot be set.
         when: BTreeMap<String, Value> = BTreeMap::new();
-        /// Initial value of the control. A control normally starts at its parameter's value, and needs its own default only with a
-        /// `template` or a `when` condition. For a control with a `template`, the default value also determines the slider's unit.
+        /// Initial value of the control. Set `default` only if the control has a `template` or a `when` condition; other controls start at the value of the parameter that they change. For a control with a `template`, the slider uses the unit in which `default` is written.
         default: Option<Value> = None;
         /// The built-in slider (latency, packet loss, error rate or load) that the page hides in favour of this control.
         replaces: Option<StandardSlider> = None;
-        /// Display labels for particular values of the control, keyed by value. A label given here overrides the built-in label for
-        /// that value, such as `unbounded` for `none`.
+        /// Display labels for particular values of the control, keyed by value. A label given here overrides the value's built-in label (for example, the value `none` is labelled `unbounded` by default).
         labels: BTreeMap<String, String> = BTreeMap::new();
         /// The named options that the control offers, each of which sets a group of parameters. The control starts with its first
         /// option selected.
@@ -78,14 +76,12 @@ declare! {
         says: String;
         /// Settings to apply before the claim is tested, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// An SLO that the lab is claimed to meet, in at least the percentage of seeded runs given by `share`.
+        /// An SLO that the lab is claimed to meet; `share` sets the minimum percentage of runs that must meet it.
         holds: Option<String> = None;
-        /// An SLO that the lab is claimed to miss, with the default seed and in at least the percentage of seeded runs given by
-        /// `share`.
+        /// An SLO that the lab is claimed to miss, both in the run with the default seed and in at least `share` (a percentage) of all runs.
         violates: Option<String> = None;
-        /// Ids of the metrics or verdicts that the settings in `set` must improve, compared with the baseline in `than`. Each
-        /// comparison runs the changed design and the baseline with the same seed. A claimed improvement fails if a headline metric
-        /// gets clearly worse, unless that metric is listed as an accepted trade-off in `price`.
+        /// IDs of the metrics or pass/fail verdicts that must be better with the settings in `set` than with the baseline settings in `than`. Each
+        /// comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a key metric, such as availability, goodput or p99 latency, gets clearly worse and is not listed as an accepted trade-off in `price`.
         improves: Vec<String> = Vec::new();
         /// Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement.
         price: Vec<String> = Vec::new();
@@ -93,7 +89,7 @@ declare! {
         than: BTreeMap<String, Value> = BTreeMap::new();
         /// Number of runs, each with a different random seed, over which the claim is tested.
         seeds: u32 = 100, in 1.0..=10_000.0;
-        /// Percentage of the seeded runs in which the claim must be true.
+        /// Minimum percentage of runs, each with a different random seed, in which the claim must be true.
         share: Share = Share(1.0), in 0.0..=1.0;
     }
 }
@@ -105,8 +101,7 @@ declare! {
         claim: String = String::new();
         /// The visualisation that the lab opens with, such as `consensus`, `queue:app` or `diagram` (the architecture diagram).
         figure: String = crate::figures::DIAGRAM.to_owned();
-        /// The simulated time that the timeline shows when the lab opens. By default, a lab opens half a second after the first event
-        /// marked on its timeline.
+        /// The simulated time that the timeline shows when the lab opens. By default, a lab opens with its timeline positioned half a second after the first marked event.
         opens_at: Option<Span> = None, in 0.0..=86400.0;
         /// Ids of the metrics that the lab shows as summary tiles, most important first. A lab that is embedded in another page shows
         /// only its first three tiles.
@@ -181,8 +176,7 @@ declare! {
     pub struct Cue {
         /// Simulated time at which this event is marked on the timeline.
         at: Span, in 0.0..=86400.0;
-        /// Duration of the event that is marked on the timeline. Playback slows down during a short marked event, so that it stays on
-        /// screen for a few seconds.
+        /// Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The caption that the timeline shows for this event.
         says: String;
@@ -201,12 +195,10 @@ declare! {
         figure: Option<String> = None;
         /// The settings that this experiment applies, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// The simulated time to which the timeline jumps when the user runs this experiment. If the experiment opens the evidence for
-        /// a failed check, the timeline jumps to that evidence instead.
+        /// The simulated time to which the timeline jumps when the user runs this experiment. If the experiment shows the evidence for a failed check, the timeline jumps to the time of that evidence instead of to `at`.
         at: Option<Span> = None, in 0.0..=86400.0;
         /// The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the
-        /// value of every metric listed in `shows`. A verdict listed in `shows` must either change in the experiment or have evidence
-        /// to display.
+        /// value of every metric listed in `shows`. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it.
         shows: Vec<Shown> = Vec::new();
     }
 }

@@ -14,16 +14,14 @@ tagged! {
         FixedWindow(Window) = "fixed-window",
         /// Sliding log: records the time of every request, and admits at most a set number in any time window.
         SlidingLog(Window) = "sliding-log",
-        /// Sliding window counter: estimates the request count from the current window and part of
-        /// the previous window.
+        /// Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count.
         SlidingWindow(Window) = "sliding-window",
         /// Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a
         /// fast response and falls by 10% after a slow or failed call.
         Aimd(Adaptive) = "aimd",
         /// Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average.
         Gradient(Adaptive) = "gradient",
-        /// Client-side adaptive throttling: the more requests the callee rejects, the more the caller drops locally without sending
-        /// them.
+        /// Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them.
         Throttle(Throttle) = "throttle",
     }
 }
@@ -78,7 +76,7 @@ declare! {
 declare! {
     /// Client-side adaptive throttling.
     pub struct Throttle {
-        /// The caller starts to throttle itself when its requests exceed this multiple of the requests that the callee accepted.
+        /// The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted.
         multiplier: f64 = 2.0, in 1.0..=100.0;
         /// Time window over which adaptive throttling counts total and accepted requests.
         window: Span = Span::from_millis(120_000), in 0.1..=3600.0;

@@ -96,9 +96,9 @@ declare! {
         title: String = "Untitled".to_owned();
         /// Simulated duration of the run.
         duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
-        /// Warm-up period: the time at the start of the run whose requests are excluded from the metrics.
+        /// Warm-up period: requests made during this initial part of the run are excluded from the metrics.
         warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
-        /// Cool-down period: the time at the end of the run whose requests are excluded from the metrics, because they may not finish.
+        /// Cool-down period: requests that start in this final part of the run are excluded from the metrics, because they may not finish in time.
         cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
         /// The nodes of the system, such as clients, services and stores, keyed by name.
         nodes: BTreeMap<String, Node>;
@@ -115,9 +115,8 @@ declare! {
         global: Global = defaults();
         /// The faults to inject.
         faults: Vec<Fault> = Vec::new();
-        /// Records whether each value of an imported scenario was measured, declared or assumed, keyed by parameter path. An entry for
-        /// a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its
-        /// default value is always marked as assumed rather than measured or declared.
+        /// A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for
+        /// a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`.
         provenance: BTreeMap<String, Provenance> = BTreeMap::new(), @fixed;
         /// The sliders, switches and choices that the page offers for changing this scenario.
         controls: Vec<Control> = Vec::new();

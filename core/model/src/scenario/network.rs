@@ -43,7 +43,7 @@ declare! {
         /// One-way latency of this link. By default, a link's latency depends on the zones of its two nodes, as set in `network`.
         latency: Option<Distribution> = None;
         /// Extra one-way delay on this link for specific message types. Message types are named as in the event log, such as `write`
-        /// or `vote`. A delay for one message type models processing or disk time at the sender.
+        /// or `vote`. Use a per-message-type delay to model the processing or disk time that the sender needs before it sends the message.
         kinds: BTreeMap<String, Distribution> = BTreeMap::new();
         /// Packet loss rate of this link. Defaults to `network.loss`.
         loss: Option<Share> = None, in 0.0..=1.0;

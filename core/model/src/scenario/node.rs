@@ -43,13 +43,13 @@ tagged! {
         Table(Table) = "table",
         /// An event consumer that reserves stock or funds for each order, and releases them if the order fails.
         Ledger(Ledger) = "ledger",
-        /// A shared rate limiter that admits or rejects requests for its callers.
+        /// A rate limiter that other nodes share and call to decide whether to admit a request.
         Limiter(Limiter) = "limiter",
         /// A saga orchestrator or two-phase commit (2PC) coordinator.
         Orchestrator(Orchestrator) = "orchestrator",
         /// A service that holds account balances and takes part in sagas or two-phase commit (2PC).
         Participant(Participant) = "participant",
-        /// A transactional database with a configurable isolation level, whose rows hold integer columns.
+        /// A transactional database with integer columns and a configurable isolation level.
         Database(Database) = "database",
         /// A distributed lock service.
         Locks(Locks) = "locks",

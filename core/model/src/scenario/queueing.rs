@@ -31,14 +31,13 @@ choices! {
         Fifo = "fifo",
         /// Last in, first out.
         Lifo = "lifo",
-        /// Adaptive LIFO: serves the oldest request first, but switches to newest first once the queue has not been empty for 100 ms.
+        /// Adaptive LIFO: serves the oldest request first (FIFO), but switches to newest first (LIFO) once the queue has stayed non-empty for 100 ms.
         AdaptiveLifo = "adaptive-lifo",
         /// Priority queue: the request type with the highest priority is served first. A full priority queue drops a lower-priority
         /// request to make room for a higher-priority one.
         Priority = "priority",
         /// Weighted fair queueing: each request type gets a share of the threads in proportion to its `priority`. Weighted fair
-        /// queueing treats a priority of 0 as a weight of 1. A full queue drops a request of the type that has the longest backlog
-        /// relative to its weight.
+        /// queueing treats a priority of 0 as a weight of 1. When a weighted fair queue is full, it drops a request from the request type with the highest ratio of queued requests to weight.
         Shares = "shares",
     }
 }

@@ -71,8 +71,7 @@ declare! {
         publish: String, @fixed;
         /// The broker to which this step publishes the event.
         to: String, @fixed;
-        /// Makes the handler wait until the broker acknowledges the published event. The handler fails if it waits for the broker's
-        /// acknowledgement and none arrives.
+        /// Makes the handler wait until the broker acknowledges the published event. When `confirmed` is true, the handler fails if the broker does not acknowledge the event.
         confirmed: bool = true;
         /// Publishes the new event and acknowledges the consumed event in one atomic transaction, as in Kafka transactions. A
         /// transactional publish must go to the same broker that delivered the consumed event.
@@ -91,7 +90,7 @@ declare! {
         /// handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded
         /// response).
         need: Option<u32> = None, in 0.0..=1000.0;
-        /// How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out
+        /// How long a fan-out waits for all responses; after this time, the handler continues once it has `need` responses. By default, a fan-out
         /// ends as soon as the required number of responses (`need`) has arrived.
         within: Option<Span> = None, in 0.000_01..=3600.0;
     }
@@ -100,7 +99,7 @@ declare! {
 declare! {
     /// Runs a database transaction. The handler fails if the transaction is declined or aborted.
     pub struct Transaction {
-        /// Name of the transaction to run, from the database's `transactions`.
+        /// Name of the transaction to run, which must be defined in the database's `transactions` parameter.
         transaction: String, @fixed;
         /// The database that runs the transaction.
         at: String, @fixed;
@@ -129,7 +128,7 @@ declare! {
         load: Steps, @fixed;
         /// How a write updates or invalidates the cached value.
         on_write: OnWrite = OnWrite::Invalidate;
-        /// How a read proceeds if its cache lookup fails. The handler always ignores a failure to store or invalidate a cache entry.
+        /// How a read proceeds if its cache lookup fails. If storing or invalidating a cache entry fails, the handler always ignores the error.
         on_error: OnCacheError = OnCacheError::Load;
     }
 }
@@ -137,7 +136,7 @@ declare! {
 choices! {
     /// What a read does if its cache lookup fails.
     pub enum OnCacheError {
-        /// If the cache lookup fails, the read treats it as a cache miss and runs the `load` steps.
+        /// A failed cache lookup is treated as a cache miss, so the `load` steps run.
         Load = "load",
         /// If the cache lookup fails, the whole `cached` step fails, so that an enclosing `try` step can fall back to another cache.
         Fail = "fail",
@@ -151,7 +150,7 @@ choices! {
         Invalidate = "invalidate",
         /// The writer invalidates the cache entry asynchronously, so the invalidation may arrive late or be lost.
         Event = "event",
-        /// The writer stores the new value in the cache and waits for the cache to respond.
+        /// Write-through: the writer stores the new value in the cache and waits for the cache to respond.
         Update = "update",
         /// A write leaves the old value in the cache until the entry expires.
         Nothing = "nothing",
@@ -165,8 +164,7 @@ declare! {
         r#try: Steps, @fixed;
         /// The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues.
         r#else: Steps = Steps(Vec::new()), @fixed;
-        /// Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to
-        /// false if the `else` steps give a full response, such as a failover to another region.
+        /// Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region.
         degraded: bool = true, @fixed;
     }
 }
@@ -318,7 +316,7 @@ impl Step {
     fn poison_param() -> Param {
         Param {
             name: "poison",
-            help: "Percentage of client requests that are poison messages: they crash the replica at this step, again on every retry or redelivery.".to_owned(),
+            help: "Percentage of client requests that are poison messages, which crash the replica at this step on every attempt, including retries and redeliveries.".to_owned(),
             ..Self::share_param()
         }
     }

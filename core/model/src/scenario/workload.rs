@@ -53,8 +53,7 @@ declare! {
         /// A user journey: the sequence of reads and writes that each user repeats. Without a journey, each user picks operations at
         /// random according to `mix`.
         journey: Vec<Deed> = Vec::new(), @fixed;
-        /// Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read
-        /// model) delays a read until it has applied the write in the read's token. Only projections honour read-your-writes tokens;
+        /// Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens;
         /// all other nodes ignore them.
         tokens: bool = false;
         /// The workload's request mix: its request types, read/write ratio and key distribution.
@@ -95,7 +94,7 @@ declare! {
         share: f64 = 1.0, in 0.0..=1e6;
         /// Number of distinct keys that requests of this type access.
         keys: u32 = 1000, in 1.0..=1_000_000.0;
-        /// Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic.
+        /// Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;
         /// Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first.
         priority: u32 = 0, in 0.0..=9.0;
@@ -120,7 +119,7 @@ declare! {
         /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start
         /// the second client's key range after the end of the first client's range.
         first: u32 = 0, in 0.0..=1_000_000.0;
-        /// Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic.
+        /// Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic.
         skew: f64 = 0.0, in 0.0..=5.0;
     }
 }
@@ -140,7 +139,7 @@ choices! {
     pub enum Arrivals {
         /// Requests are evenly spaced.
         Constant = "constant",
-        /// Requests arrive independently, with exponentially distributed gaps.
+        /// Poisson arrivals: requests arrive independently, with exponentially distributed inter-arrival times.
         Poisson = "poisson",
     }
 }

@@ -25,7 +25,7 @@ pub(super) fn Search(props: &StudyCardProps) -> Html {
     html! {
         <div ref={place}>
             <p class="hint">
-                { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the faults break a check that normally passes, the search shrinks them to a minimal failing scenario." }
+                { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the injected faults break a check that normally passes, the search shrinks the set of faults to a minimal failing scenario." }
             </p>
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }

@@ -168,7 +168,7 @@ impl Confirmation {
     /// The evidence in two sentences.
     pub fn says(&self) -> String {
         format!(
-            "The design passed on {} of {} fresh seeds. With {:.0} % confidence, the design passes at least {} % of all runs.",
+            "The design passed on {} of {} fresh seeds. With {:.0} % confidence, the design's true pass rate is at least {} %.",
             self.passed,
             self.runs,
             self.confidence * 100.0,

@@ -97,12 +97,12 @@ impl Coverage {
             all.iter().map(named).collect()
         };
         add(
-            "Timeouts tested (shorter than the longest injected fault)",
+            "Timeouts that an injected fault can trigger (shorter than the longest fault)",
             &times(&self.timeouts),
             None,
         );
         add(
-            "Timeouts not tested (longer than any injected fault)",
+            "Timeouts not tested (longer than every injected fault)",
             &times(&self.timeouts_not_reached),
             None,
         );

@@ -302,7 +302,7 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
                 "{} form a synchronous call chain: their latencies add up, and a failure in any service cascades to its callers",
                 names.join(", ")
             ),
-            remedy: format!("Give {before} a fallback response for when {after} fails"),
+            remedy: format!("Use a fallback response in {before} when {after} fails"),
             fix: vec![(format!("{call}.fallback"), json!("static"))],
             milder: Vec::new(),
             trouble: trouble("crash", names[names.len() - 1]),

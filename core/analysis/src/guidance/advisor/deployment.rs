@@ -60,7 +60,10 @@ pub(super) fn health_check(system: &System<'_>, call: &Call<'_>) -> Option<Chang
     let applies = system.handlers(call.to).is_some()
         && system.node(call.to).members() > 1
         && !has_health_check(system, call);
-    let remedy = format!("Add an HTTP health check to {}, once a second", call.name);
+    let remedy = format!(
+        "Add an HTTP health check to {} that runs once a second",
+        call.name
+    );
     // The panic threshold keeps an overload from marking every replica down.
     let check = json!({ "check": "http", "interval": "1s", "fall": 2, "panic": "50%" });
     applies.then(|| Change::new(remedy, vec![(call.path("health_check"), check)]))
@@ -109,7 +112,7 @@ pub(super) fn eject_all(system: &System<'_>) -> Vec<Finding> {
                 "outlier detection can eject every instance of {}: a brief failure of all instances becomes an outage that lasts until the ejections end",
                 callee.name
             ),
-            remedy: "Set a panic threshold: if outlier detection ejects more than half of the instances, route to all of them".to_owned(),
+            remedy: "Set a panic threshold: if outlier detection ejects more than half of the instances, ignore the ejections and route to every instance".to_owned(),
             fix: vec![(call.path("eject.panic"), json!("50%"))],
             milder: Vec::new(),
             trouble: trouble("crash", &callee.name),

@@ -299,7 +299,7 @@ impl Finding {
             broken,
             harm: lost.max(0.0) + LOST * doublings,
             evidence: vec![format!(
-                "Availability changes from {}, and p99 latency from {}.",
+                "Availability changes from {}, and p99 latency changes from {}.",
                 change(Unit::Share, available),
                 change(Unit::Seconds, p99)
             )],

@@ -35,7 +35,10 @@ impl Kind {
             Self::IntermediateRead => ("An intermediate read", "G1b"),
             Self::GarbageRead => ("A garbage read", "garbage-read"),
             Self::DuplicateElements => ("A duplicate write", "duplicate-elements"),
-            Self::FutureRead => ("A read of the transaction's own later write", "future-read"),
+            Self::FutureRead => (
+                "Future read: a transaction reads a value that it only writes later",
+                "future-read",
+            ),
             Self::IncompatibleOrder => ("An inconsistent version order", "incompatible-order"),
             Self::Internal => ("An internal inconsistency", "internal"),
             Self::LostUpdate => ("A lost update", "lost-update"),

@@ -97,7 +97,7 @@ fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> 
     }
     Ok(Judgement::of(
         format!(
-            "Every read of the counter is within the bounds set by the increments ({} checked).",
+            "Every read of the counter is within the lower and upper bounds implied by the increments ({} checked).",
             crate::verdicts::counted(reads, "read")
         ),
         format!(

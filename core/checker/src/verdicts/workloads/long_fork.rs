@@ -57,7 +57,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             return Ok(Judgement::undecided(&says));
         }
         if !pairs.any(|two| two[0].keys.len() > 1) {
-            let says = "The long fork check needs two reads of the same group of keys, but the history has none.";
+            let says = "The long fork check needs two reads of the same group of keys, but the history has no such pair.";
             return Ok(Judgement::undecided(says));
         }
         if values.is_empty() {

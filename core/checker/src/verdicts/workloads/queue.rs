@@ -107,7 +107,7 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
     let may_have_taken =
         unknown.clone().count() >= missing || unknown.any(|step| step.function == "drain");
     (missing > 0 && may_have_taken).then_some(
-        "Some enqueued elements are missing, but a dequeue or drain with an unknown outcome may have removed them.",
+        "Some enqueued elements are missing, but they may not be lost: a dequeue or drain with an unknown outcome may have removed them.",
     )
 }
 
@@ -136,7 +136,7 @@ fn judge(counts: &Counts<'_>) -> Judgement {
     Judgement::of(
         format!("Every successfully enqueued element was dequeued ({confirmed} in total).{again}"),
         format!(
-            "Elements that were lost, or dequeued without being enqueued: {}.{again}",
+            "Elements that were lost (enqueued but never dequeued) or unexpected (dequeued but never enqueued): {}.{again}",
             evidence.len()
         ),
         evidence,

@@ -55,7 +55,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         ),
     };
     let badly = format!(
-        "Elements that were lost, or read without being added: {}.",
+        "Elements that were lost (added but later missing) or unexpected (read but never added): {}.",
         evidence.len()
     );
     Ok(Judgement::of(well, badly, evidence))

@@ -311,7 +311,7 @@ fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
     }
     match outliers.uint("enforcing_success_rate") {
         None => (policy.defaults).push(
-            "Envoy enables success rate outlier detection by default, but it is not modelled",
+            "Envoy enables success rate outlier detection by default, but Netsplit does not simulate this detection type",
         ),
         Some(0) => {}
         Some(_) => outliers.note("enforcing_success_rate", NOT_MODELLED),

@@ -199,7 +199,7 @@ impl Proxy {
         if failures.len() > 1 {
             notes.add(
                 section,
-                "HAProxy waits before a retry only after a connection failure, but the simulation waits before every retry",
+                "HAProxy applies a retry delay only after a connection failure, but the simulation applies the delay before every retry",
             );
         }
     }

@@ -103,7 +103,7 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
             .unwrap_or(3);
         let probe = json!({ "period": period, "timeout": timeout, "failures": failures });
         workload.settings.insert("readiness", probe);
-        notes.list("Docker Compose without Swarm still routes to unhealthy containers, but the health checks of these services are simulated as readiness probes, which stop traffic", name);
+        notes.list("The health checks of these services are simulated as readiness probes, so unhealthy containers get no traffic, although Docker Compose without Swarm keeps routing to them", name);
     }
     let grace = duration(&service["stop_grace_period"], 10, name, notes);
     workload

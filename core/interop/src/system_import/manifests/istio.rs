@@ -46,7 +46,7 @@ impl System {
             }
         }
         for name in import.policies.keys().filter(|name| !used.contains(name)) {
-            let introduction = "These Istio policies are not simulated, because no call uses their host, or another route takes precedence";
+            let introduction = "These Istio policies are not simulated, because no call targets their host or because another route takes precedence";
             self.notes.list(introduction, name);
         }
         let notes = import.notes.iter().map(|note| format!("Istio: {note}"));
@@ -131,7 +131,7 @@ impl System {
                         )
                     });
                     let (name, weights) = (&id.name, weights.collect::<Vec<_>>().join(", "));
-                    self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead. Weights need a default route, one simulated workload for each destination, and a service that has no fitted capacity and consumes no topic."));
+                    self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead. Traffic weights are simulated only on a default route with one simulated workload per destination, and only if the service has no capacity estimated from traces and consumes no topic."));
                 } else if destinations
                     .iter()
                     .any(|one| one["destination"]["subset"].is_string())

@@ -13,7 +13,7 @@ use crate::system_import::draft::Draft;
 use crate::system_import::fit::graph::NodeId;
 use crate::system_import::fit::scenario::Fit;
 
-pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's self time is CPU work. Self time is split into CPU `work` and idle `wait` so that the recorded load causes no CPU throttling or autoscaling. Results at a higher load depend on this assumed CPU usage for";
+pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's self time is CPU work. Each service's self time is split into CPU time (`work`) and idle time (`wait`), in a ratio chosen to avoid CPU throttling and autoscaling at the recorded load. Results above the recorded load depend on the assumed CPU usage of these services";
 
 /// The length of a CFS period in seconds.
 const PERIOD: f64 = 0.1;

@@ -85,7 +85,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         shutdown["delay"] = json!(format!("{}s", delay.min(grace)));
     } else if !hook.is_null() {
         notes.list(
-            "Only preStop hooks that sleep are simulated, so the hooks of these workloads take no time",
+            "The preStop hooks of these workloads finish instantly in the simulation, because only hooks that sleep are supported",
             &name,
         );
     }

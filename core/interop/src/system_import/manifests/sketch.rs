@@ -13,7 +13,7 @@ use crate::system_import::draft::Draft;
 use crate::system_import::slug::Slugs;
 use crate::system_import::{FileRead, FitReport, Model};
 
-const ASSUMPTIONS: &str = "Manifests state no load, service times or calls, so all three are assumed. A service address in a workload's configuration does not prove that the workload calls that service. Connect the nodes in the editor, or add traces.";
+const ASSUMPTIONS: &str = "Manifests do not specify the request rate, service times or calls between services, so the importer assumes all three. A service address in a workload's configuration does not prove that the workload calls that service. Connect the nodes in the editor, or import traces to infer the calls between them.";
 
 const CLIENT: &str = "users";
 
@@ -42,7 +42,7 @@ impl System {
     fn sketch(&mut self) -> Draft {
         let mut draft = Draft::default();
         draft.scenario["duration"] = json!("60s");
-        let claim = "These nodes come from manifests. Connect them in the editor, or add traces.";
+        let claim = "These nodes come from manifests. Connect the nodes in the editor, or import traces to infer the calls.";
         draft.scenario["story"] = json!({ "claim": claim, "not_modelled": [ASSUMPTIONS] });
         self.notes.others.push(ASSUMPTIONS.to_owned());
         self.name_nodes();

@@ -152,7 +152,7 @@ impl System {
         };
         let mut settings = largest.settings.clone();
         if all.iter().any(|one| one.settings != settings) {
-            let introduction = "These nodes each merge several workloads with different settings, and use the settings of the workload with the most replicas";
+            let introduction = "Each of these nodes combines several workloads with different settings, and uses the settings of the workload with the most replicas";
             self.notes.list(introduction, node);
         }
         if let Some(autoscale) = settings.get_mut("autoscale") {

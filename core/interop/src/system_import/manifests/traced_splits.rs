@@ -78,9 +78,9 @@ impl System {
                 only.filter(|node| self.may_split(draft, fit, **node, &route))
             {
                 pools.extend(self.split(draft, fit, *node, &route));
-                "The scenario applies the weights, and assumes that all these workloads behave alike."
+                "The scenario applies the traffic weights, and assumes that all destination workloads behave identically."
             } else if nodes.len() == route.workloads.len() {
-                "These agree, and the scenario follows the traces."
+                "The traced split matches the configured weights; the scenario uses the traced split."
             } else {
                 continue;
             };
@@ -137,7 +137,10 @@ impl System {
             listed(all.iter().map(String::as_str))
         };
         let traced = calls.map_or_else(
-            || "The traces do not name the pods, so they do not show the split.".to_owned(),
+            || {
+                "The traces contain no pod names, so the actual traffic split is unknown."
+                    .to_owned()
+            },
             |calls| {
                 let (total, shares) = (
                     counted(calls.total(), "call"),

@@ -133,7 +133,7 @@ impl<R: Read> Stream<R> {
 
     fn truncated(&self) -> String {
         let end = self.start.after(&self.window);
-        end.locate("expected more JSON, found the end of the file; the file is truncated")
+        end.locate("expected more JSON, found the end of the file; the file is truncated, so export it again")
     }
 
     /// Parses the next value as a whole.

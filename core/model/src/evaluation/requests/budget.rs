@@ -38,7 +38,7 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: Some(("burn_rate", "burn rate")),
-            text: "Peak burn rate: the error rate in the worst second, divided by the error rate that the availability SLO allows. A constant burn rate of 1 uses up exactly the whole error budget.",
+            text: "Peak burn rate: the error rate in the worst second, divided by the error rate that the availability SLO allows. At a constant burn rate of 1, the error budget runs out exactly at the end of the SLO period.",
             applies: has_budget,
             measure: |facts| Some((1.0 - super::worst_second(facts)?) / allowed(facts.plan)?),
             note: no_note,

@@ -71,7 +71,7 @@ fn failed(facts: &Facts<'_>) -> Option<String> {
 /// Says of a latency of all how many of them failed.
 pub(super) fn of_failures(facts: &Facts<'_>) -> Option<String> {
     failed(facts)
-        .map(|share| format!("This latency includes the {share} of requests that failed, each measured until it failed."))
+        .map(|share| format!("This latency includes the {share} of requests that failed, using each request's time to failure."))
 }
 
 /// Says of a latency of successes how many it leaves out.

@@ -223,7 +223,7 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     };
     let own = &operations[first.read as usize];
     let says = format!(
-        "Found {}. At {:.3} s, a read of key {} (request #{}) missed the write of request #{}, although the user had already seen a result that depends on that write.",
+        "Found {}. At {:.3} s, a read of key {} (request #{}) missed the write of request #{}, although the user had already seen a value that causally depends on that write.",
         counted(gaps.len() as u32, "violation", "violations"),
         own.arrived.as_secs(),
         own.key,

@@ -104,7 +104,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Maximum staleness: the longest time by which a value read from a store was out of date, in the measurement window. A read's staleness is the time from the acknowledgement of the first write that it missed to the start of the read.",
+        text: "Maximum staleness: the longest time that a value had been out of date when a store returned it, in the measurement window. A read's staleness is the time from the acknowledgement of the first write that it missed to the start of the read.",
         applies: has_stores,
         measure: |facts| {
             let reads = facts.get::<Reads>();
@@ -119,7 +119,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of successful client reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. Staleness is measured end to end, so an outdated value from a cache also counts as a stale read. A read is checked for staleness only against writes that use the same backend or cache.",
+        text: "Percentage of successful client reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. Staleness is measured end to end, so an outdated value from a cache also counts as a stale read. The staleness check compares a read only with writes that go to the same backend or cache as the read.",
         applies: |plan| has_caches(plan) || plan.wants("stale_answers"),
         measure: |facts| facts.get::<Answers>().stale(facts),
         note: no_note,
@@ -143,7 +143,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The 99th percentile of the time from acknowledging a client's write until every store that it updates has applied it. Propagation time covers only writes in the measurement window, and is measured until the run ends for a write that is still propagating.",
+        text: "The 99th percentile of write propagation time: from the acknowledgement of a client's write until every affected store has applied the write. Only writes in the measurement window count towards propagation time; a write that is still propagating is timed up to the end of the run.",
         applies: |plan| plan.wants("settled"),
         measure: settled::p99,
         note: no_note,
@@ -186,7 +186,7 @@ const CURVES: [CurveDefinition; 2] = [
     },
     CurveDefinition {
         id: "versions",
-        title: "Reads within the last k versions",
+        title: "Reads that return one of the last k versions (k-staleness)",
         text: "Percentage of reads that returned one of the last k acknowledged versions of their key (k-staleness).",
         x: Unit::Count,
         unit: Unit::Share,

@@ -226,12 +226,12 @@ impl Sessions {
                 Verb::Read => (
                     self.after_reads,
                     "repeated reads of a key by one user",
-                    "No user read an older value after a newer value.",
+                    "Monotonic reads: no user read an older value of a key after reading a newer value.",
                 ),
                 Verb::Write | Verb::CompareAndSet | Verb::Event => (
                     self.after_writes,
                     "reads of a key by a user who wrote it",
-                    "Every user who read a key after writing it saw that write or a later write.",
+                    "Read-your-writes: every user who read a key after writing it saw that write or a later write.",
                 ),
             };
             return Judgement::checked(count, cases, says.to_owned(), None);

@@ -184,7 +184,7 @@ impl Source for Ballots {
                     Tone::Bad,
                     format!("Slot {number}: {count} ballots, no value chosen"),
                     format!(
-                        "For {}, no ballot has been accepted by {quorum}. An acceptor that promises a higher ballot rejects all lower ballots.",
+                        "No ballot in the last {} has been accepted by {quorum}. After an acceptor promises a ballot, it rejects all lower-numbered ballots.",
                         elapsed(slot.started, at)
                     ),
                 ),

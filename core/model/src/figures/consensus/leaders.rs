@@ -208,7 +208,7 @@ impl<'a> View<'a> {
         let snapshot = latest.filter(|snapshot| self.at.since(snapshot.at) < RECENT)?;
         let (follower, index) = (name(snapshot.replica), snapshot.index);
         let reason = format!(
-            "The leader had compacted the entries that {follower} was missing. One InstallSnapshot message replaces the log up to index {index}."
+            "Log compaction on the leader had already discarded the entries that {follower} was missing. One InstallSnapshot message replaces the follower's log up to index {index} with a snapshot."
         );
         let headline = format!("{follower} has installed a snapshot");
         Some(Caption::new(Tone::Good, headline, reason))
@@ -355,7 +355,7 @@ impl<'a> View<'a> {
         } else {
             let follower = behind.trailing_zeros();
             let reason = format!(
-                "No new log entry can commit: the quorum needs {}, which is still {} committed entries behind.",
+                "No new log entry can commit until {} catches up: this follower is needed for a quorum but is missing {} committed entries.",
                 name(follower),
                 lag(follower)
             );

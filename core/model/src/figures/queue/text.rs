@@ -118,7 +118,7 @@ fn cause(queue: &Queue) -> Option<String> {
     if expired > 0 {
         let plural = if expired == 1 { "" } else { "s" };
         clauses.push(format!(
-            "Callers have already timed out on {expired} request{plural}, so serving those callers is wasted work"
+            "Callers have already timed out on {expired} queued request{plural}; processing a timed-out request is wasted work"
         ));
     }
     (!clauses.is_empty()).then(|| clauses.join(". ") + ".")

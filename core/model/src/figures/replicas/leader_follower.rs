@@ -166,8 +166,7 @@ impl Index {
         let name = |replica| moment.name(self.store.first + replica);
         let leader = leaders.last().map_or(0, |last| last.1);
         if moment.status(self.store.first + leader) != Status::Up {
-            let text =
-                "The leader is down: writes fail until it returns or a follower is promoted.";
+            let text = "The leader is down: writes fail until the leader recovers or a follower is promoted.";
             return (text.to_owned(), Tone::Bad);
         }
         let shown = self

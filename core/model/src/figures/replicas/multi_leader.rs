@@ -292,17 +292,19 @@ impl Index {
                 "Both values are kept as siblings until the next write",
                 Tone::Good,
             ),
-            (Conflicts::Siblings, Data::Counter) => {
-                ("Keeping the larger counter loses increments", Tone::Bad)
-            }
-            (Conflicts::Siblings, Data::Set) => {
-                ("Merging by union can restore a removed item", Tone::Bad)
-            }
+            (Conflicts::Siblings, Data::Counter) => (
+                "Resolving the conflict by keeping the larger counter value loses increments",
+                Tone::Bad,
+            ),
+            (Conflicts::Siblings, Data::Set) => (
+                "Merging the sets by union can resurrect a deleted item",
+                Tone::Bad,
+            ),
             (Conflicts::Union, _) => ("The union keeps both values", Tone::Good),
             (Conflicts::Crdt, _) => ("The CRDT applies both updates", Tone::Good),
         };
         let text = format!(
-            "The two writes are concurrent: neither vector clock includes the other. {outcome}."
+            "The two writes are concurrent: neither vector clock dominates the other. {outcome}."
         );
         (text, tone)
     }

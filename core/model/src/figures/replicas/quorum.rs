@@ -346,13 +346,13 @@ fn outcome(is_stale: bool, overlaps: bool, written: &str, returned: &str) -> (St
         ),
         (true, true) => (
             format!(
-                "Stale read: the quorums overlap, but last write wins picked {returned}, which has a later timestamp than the newer {written}."
+                "Stale read: the quorums overlap, but last write wins picked {returned}, whose timestamp is higher even though {written} was written later."
             ),
             Tone::Bad,
         ),
         (false, false) => (
             format!(
-                "The quorums do not overlap, but replication was fast enough: the read returned {returned}."
+                "The read and write quorums do not overlap, but the write replicated before the read, so the read returned {returned}."
             ),
             Tone::Busy,
         ),
@@ -376,7 +376,7 @@ impl Source for Index {
             ..
         } = settings;
         let rule = if read + write <= replicas {
-            "R + W ≤ N, quorums may not overlap"
+            "R + W ≤ N: read and write quorums are not guaranteed to overlap"
         } else if settings.spares > 0 {
             "sloppy quorums may not overlap"
         } else {

@@ -87,7 +87,7 @@ impl View<'_> {
                 ),
             )
         } else if !coordinator.outages.is_empty() {
-            ("Recovery", "The coordinator was interrupted before it logged a decision. In-doubt participants must ask whether to commit or abort.".to_owned())
+            ("Recovery", "The coordinator was interrupted before it logged a decision. In-doubt participants voted yes but do not know the outcome, so they must request the decision before they can commit or abort.".to_owned())
         } else if self.has(State::PreCommitted) {
             (
                 "Pre-commit phase",
@@ -138,7 +138,7 @@ impl View<'_> {
         let (headline, reason) = match self.outcome {
             Tone::Good => ("Saga completed", format!("{done} each committed a local transaction. The saga held no locks between its steps.")),
             Tone::Plain => ("Saga compensated", format!("{cause}, so the saga rolled back and none of its steps remains in effect.")),
-            Tone::Bad => ("Saga abandoned", "A compensating action failed on every allowed attempt. An operator must manually undo the saga's remaining steps.".to_owned()),
+            Tone::Bad => ("Saga abandoned", "A compensating transaction failed and exhausted its retries. An operator must manually undo the saga steps that have not been compensated.".to_owned()),
             Tone::Busy if is_orchestrated && !fault.is_empty() => ("Saga suspended", format!("The orchestrator is {fault}. When the orchestrator recovers, it resumes the saga from its log.")),
             Tone::Busy if self.has(State::Compensating) => ("Saga compensating", format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
             Tone::Busy if !refused.is_empty() && !done.is_empty() => ("Saga partly applied", format!("{cause}, so the committed step of {done} still has to be compensated.")),

@@ -10,9 +10,7 @@ use crate::node_kinds::shared::node;
 node! {
     /// A load balancer forwards each request to one replica of its backend. The `balance` setting of its call selects the algorithm.
     pub struct Balancer {
-        /// Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request
-        /// goes to a random pool, in proportion to the weights. If no pools are listed, the balancer forwards to its only callee in
-        /// `calls`.
+        /// Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`.
         to: BTreeMap<String, Weight> = BTreeMap::new();
         /// Number of load balancer replicas.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;

@@ -90,7 +90,7 @@ impl Balancer {
         if self.to.values().all(|weight| weight.0 == 0.0) {
             issues.add(
                 path,
-                "expected at least one weight above 0, found that every weight is 0",
+                "expected at least one weight above 0, found that every weight is 0; give one backend a positive weight",
             );
         }
     }

@@ -20,14 +20,13 @@ node! {
         /// Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group
         /// commit).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Idempotent producer: the broker detects a retried publish request and stores the event once. With an idempotent producer,
-        /// the broker never removes consumed events from its log.
+        /// Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling the idempotent producer also makes the broker keep consumed events in its log.
         idempotent: bool = false, @fixed;
         /// Replicates the broker's log from a leader to followers. Without replication, the broker is a single instance.
         replicated: Option<Replicated> = None, @fixed;
     }
     shared {
-        /// A broker uses threads only for publish requests, not for deliveries.
+        /// Only publish requests occupy a broker thread; deliveries to subscribers do not.
         threads: 64;
         connections;
         zone;
@@ -42,8 +41,7 @@ declare! {
         /// replica.
         replicas: u32 = 3, in 2.0..=7.0, @fixed;
         /// Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas
-        /// run in the broker's `zone`. To give the controller that elects the leader its own zone, add one extra zone at the end of
-        /// the list. By default, the broker's controller fails only if a majority of the replicas' zones fail.
+        /// run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Producer acks: the replicas that must store an event before the broker acknowledges it.
         acknowledge: Copies = Copies::All;
@@ -53,8 +51,7 @@ declare! {
         /// Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election
         /// loses the events that the new leader had not yet received.
         unclean: bool = false;
-        /// Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The
-        /// leader checks for lagging followers at intervals of half the maximum replication lag.
+        /// Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers twice per `lag` period.
         lag: Span = Span::from_millis(30_000), in 0.01..=3600.0;
         /// Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers.
         heartbeat: Span = Span::from_millis(500), in 0.001..=60.0;
@@ -84,7 +81,7 @@ declare! {
         to: Vec<String>, @fixed;
         /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
-        /// Number of partitions of a log topic. For a queue topic, `parallel` is the maximum number of unacknowledged messages per
+        /// Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per
         /// subscriber.
         parallel: u32 = 8, in 1.0..=10_000.0, @fixed;
         /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
@@ -115,8 +112,7 @@ declare! {
         /// static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire.
         static_membership: bool = false;
         /// Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is
-        /// removed from its consumer group. The broker redelivers a removed consumer's events. A removed consumer rejoins the group
-        /// when it finishes processing. Unlimited if omitted.
+        /// removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted.
         max_poll_interval: Option<Span> = None, in 0.001..=86400.0;
     }
 }
@@ -154,8 +150,7 @@ choices! {
 choices! {
     /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
     pub enum Delivery {
-        /// Partitioned log: events with the same key are delivered in order. An event that a consumer repeatedly fails to process
-        /// blocks the later events in its partition.
+        /// Partitioned log: events with the same key are delivered in order. An event that repeatedly fails processing (a poison message) blocks all later events in its partition (head-of-line blocking).
         Log = "log",
         /// Queue: events are delivered concurrently and in no fixed order, so a failing event does not block later events.
         Queue = "queue",
@@ -165,11 +160,9 @@ choices! {
 choices! {
     /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
     pub enum Acknowledge {
-        /// At-most-once: the event is acknowledged on delivery, so a consumer crash loses it. Even with at-most-once delivery, the
-        /// broker can deliver an event twice if it crashes before it has saved the acknowledgement.
+        /// At-most-once: the event is acknowledged on delivery, so it is lost if the consumer crashes while processing it. Even with at-most-once delivery, an event can be delivered twice if the broker crashes before saving the acknowledgement.
         Before = "before",
-        /// At-least-once: the event is acknowledged after processing. If a consumer crashes, no event is lost, but an event may be
-        /// processed twice.
+        /// At-least-once: the event is acknowledged after processing. With at-least-once delivery, a consumer crash loses no events, but an event may be processed twice.
         After = "after",
     }
 }

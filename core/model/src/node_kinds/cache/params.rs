@@ -12,7 +12,7 @@ node! {
         /// Number of cache instances.
         replicas: u32 = 1, in 1.0..=200.0, @fixed;
         /// Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is
-        /// an independent cache, as in a CDN. A write or invalidation reaches only one instance of an unsharded cache.
+        /// an independent cache, as in a CDN. In an unsharded cache, a write or invalidation reaches only one instance, so the other instances can serve stale values.
         sharded: bool = true, @fixed;
         /// In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache
         /// do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing
@@ -21,12 +21,12 @@ node! {
         /// Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed
         /// again after a restart or a flush.
         warm: bool = false, @fixed;
-        /// The backing store, which the cache reads and writes itself (read-through). Without a backing store, callers load missing
+        /// The backing store, from which the cache loads missing values (read-through) and to which it forwards writes. Without a backing store, callers load missing
         /// values themselves with the `cached` step (cache-aside).
         store: Option<String> = None, @fixed;
         /// How the cache passes writes to its backing store: write-through, write-behind or write-around.
         write: WriteMode = WriteMode::Through, @fixed;
-        /// Flush delay: how long a write-behind cache holds a write before it sends it to the store.
+        /// Flush delay: how long a write-behind cache buffers a write before sending the write to the backing store.
         delay: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
         /// Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry.
         capacity: u32 = 10_000, in 1.0..=1_000_000.0;
@@ -37,10 +37,10 @@ node! {
         /// Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for
         /// the result.
         coalesce: bool = false;
-        /// Load lease: how long coalesced requests wait for a missing value before another request takes over loading it.
+        /// Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
         /// Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness`
-        /// refreshes cache entries earlier. An `eagerness` of 0 disables early refresh, and 1 is typical.
+        /// refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1.
         eagerness: f64 = 0.0, in 0.0..=100.0;
         /// Service time of a cache lookup or write.
         work: Distribution = Distribution::Constant(Span(200_000));
@@ -58,8 +58,7 @@ choices! {
     pub enum WriteMode {
         /// Write-through: the cache writes to the backing store, updates its own entry, and then acknowledges the write.
         Through = "through",
-        /// Write-behind (write-back): the cache acknowledges a write immediately and sends it to the backing store later. A cache
-        /// crash loses the writes that have not reached the backing store.
+        /// Write-behind (write-back): the cache acknowledges a write immediately and sends it to the backing store later. If a write-behind cache crashes, it loses the writes that have not yet reached the backing store.
         Behind = "behind",
         /// Write-around: a write goes only to the backing store and invalidates the cache entry.
         Around = "around",

@@ -20,7 +20,7 @@ node! {
         /// Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as
         /// healthy again as soon as a message from it arrives.
         grace: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Synchronizes the cluster members, so that members that start together send their heartbeats and probes at the same time.
+        /// Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time.
         /// Without synchronization, each member's heartbeat timer starts at a random offset.
         together: bool = false, @fixed;
         /// Service time of a request at the cluster's leader.
@@ -39,13 +39,12 @@ tagged! {
     pub enum Detector by "by" {
         /// Fixed timeout: a cluster member is suspected of failure when its heartbeats stop for longer than `timeout`.
         Timeout(Timeout) = "timeout",
-        /// Phi accrual failure detector: the timeout for a cluster member's heartbeats adapts to the intervals observed so far.
+        /// Phi accrual failure detector: adapts the heartbeat timeout to the observed intervals between a cluster member's heartbeats.
         Phi(Phi) = "phi",
         /// Health checks: cluster members probe each other, and a member is suspected of failure after several consecutive failed
         /// probes.
         Probe(Probe) = "probe",
-        /// SWIM gossip protocol: in each interval, a cluster member pings one peer, and asks other members to ping that peer if it
-        /// does not respond.
+        /// SWIM gossip protocol: in each interval, a cluster member pings one peer; if the peer does not respond, the member asks other members to ping that peer.
         Swim(Swim) = "swim",
     }
 }
@@ -62,10 +61,10 @@ declare! {
     /// The phi accrual failure detector. It suspects a member when the time since its last heartbeat is improbable given
     /// earlier intervals.
     pub struct Phi {
-        /// Suspicion threshold of the phi accrual failure detector: a higher value gives fewer false alarms but slower detection. A
+        /// Suspicion threshold of the phi accrual failure detector: a higher threshold causes fewer false positives but detects failures later. A
         /// cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi.
         phi: f64 = 8.0, in 0.1..=100.0;
-        /// Number of heartbeat intervals in the sliding window from which the detector estimates their distribution.
+        /// Sliding window size: the number of recent heartbeat intervals from which the detector estimates the interval distribution.
         window: u32 = 100, in 2.0..=10_000.0;
         /// Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals.
         least_deviation: Span = Span::from_millis(100), in 0.0..=3600.0;

@@ -79,7 +79,7 @@ impl NodeKind for Cluster {
         if timeout > self.interval {
             let interval = self.interval;
             let problem = format!(
-                "expected a timeout no longer than the interval ({interval}), found {timeout}"
+                "expected a failure detector timeout no longer than `interval` ({interval}), found {timeout}"
             );
             issues.add(&path.child("detector").child("timeout"), problem);
         }

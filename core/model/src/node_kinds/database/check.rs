@@ -35,7 +35,7 @@ fn check_replication(database: &Database, path: &Path, issues: &mut Issues) {
     let reason = match &database.replication {
         Replication::Single(single) => {
             if single.idempotency.is_some() && database.idempotency.is_some() {
-                let problem = "expected `idempotency` once, found it also in `replication`; remove one of them";
+                let problem = "expected `idempotency` in one place, found it both on the database and in `replication`; remove one of the two settings";
                 issues.add(&path.child("idempotency"), problem);
             }
             return;

@@ -22,7 +22,7 @@ node! {
         replication: Replication = Replication::Single(defaults()), @fixed;
         /// The columns of each database row, with their initial integer values.
         values: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
-        /// Number of rows in the database. A request's key modulo this number selects its row.
+        /// Number of rows in the database. A request with key k operates on row k modulo `rows`.
         rows: u32 = 1, in 1.0..=100_000.0, @fixed;
         /// The transactions that the database can run, each defined by a name and a list of statements.
         transactions: BTreeMap<String, Vec<Statement>> = BTreeMap::new(), @fixed;
@@ -34,8 +34,7 @@ node! {
         /// Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations,
         /// but the database does not prevent them.
         rules: Vec<Condition> = Vec::new(), @fixed;
-        /// Invariants that every row must satisfy at the end of the run. These end-of-run invariants suit operations that span several
-        /// transactions, such as sagas. A row's end-of-run invariants are not checked if a request for it is still in flight when the
+        /// Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the
         /// run ends.
         at_rest: Vec<Condition> = Vec::new(), @fixed;
         /// Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller.
@@ -43,7 +42,7 @@ node! {
         /// Idempotency keys, which deduplicate retried writes and transactions. Without idempotency keys, the database executes every
         /// retry again.
         idempotency: Option<Idempotency> = None, @fixed;
-        /// Transactional outbox: the database stores an event with every commit, and its primary then publishes the event to a broker.
+        /// Transactional outbox: the database stores an event with every commit, and the primary replica then publishes the event to a broker.
         /// Without an outbox, the database publishes no events.
         outbox: Option<Outbox> = None, @fixed;
         /// Service time of a key-value read outside a transaction.
@@ -59,11 +58,10 @@ node! {
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
-        /// A transaction that waits for a lock keeps its thread.
+        /// A transaction occupies its database thread even while it waits for a lock.
         threads: 100;
         connections;
-        /// By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the
-        /// replicas' zones fail.
+        /// The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail.
         zone;
         price: 200.0;
     }
@@ -72,10 +70,9 @@ node! {
 choices! {
     /// Transaction isolation level.
     pub enum Isolation {
-        /// Read committed: a read sees the latest committed value, and writers of the same value block each other.
+        /// Read committed: a read sees the latest committed value, and a write blocks while another transaction has an uncommitted write to the same value.
         ReadCommitted = "read-committed",
-        /// Snapshot isolation: reads see the state at the start of the transaction. If two concurrent transactions write the same
-        /// value, the second waits and is aborted when the first commits.
+        /// Snapshot isolation: a transaction reads from a snapshot of the database taken when the transaction starts. First updater wins: if two concurrent transactions write the same value, the second waits and aborts when the first commits.
         Snapshot = "snapshot",
         /// Serializable isolation by two-phase locking (2PL): a transaction holds its read and write locks until it commits. The
         /// database resolves a deadlock by aborting one transaction.

@@ -14,7 +14,7 @@ node! {
         /// Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event
         /// store. If `snapshots` is omitted, the event store writes no snapshots.
         snapshots: Option<u32> = None, in 1.0..=1e6;
-        /// Time per entity that the event store takes to write or load a snapshot. The event store appends no events while it writes a
+        /// Time that the event store takes to write or load one entity's state in a snapshot. The event store appends no events while it writes a
         /// snapshot.
         save: Span = Span(20_000), in 0.0..=1.0;
         /// Time to replay one event after a restart. A restarted event store serves no requests until it has replayed its log.
@@ -70,8 +70,7 @@ node! {
         apply: Distribution = Distribution::Constant(Span(100_000));
         /// Where the projection stores its state.
         keeps: Keeps = Keeps::Disk;
-        /// Time after the start of the run at which the projection saves a checkpoint of its state and log offset. The projection
-        /// saves the checkpoint the first time that it polls the event store after the configured time. A projection that loses its
+        /// The time, measured from the start of the run, at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint at its first poll of the event store after the `checkpoint` time. A projection that loses its
         /// state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the
         /// projection replays the whole event log.
         checkpoint: Option<Span> = None, in 0.0..=86400.0, @fixed;

@@ -40,7 +40,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::First,
             line: None,
-            text: "Number of orders in the measurement window that one ledger rejected while another ledger never released its reserved stock or funds.",
+            text: "Number of uncompensated orders in the measurement window: one ledger rejected the order, but another ledger never released the stock or funds reserved for it.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, Order::is_phantom)),
             note: no_note,
@@ -52,7 +52,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Compensated orders: the number of orders in the measurement window whose reservation one ledger released because another ledger rejected the order.",
+            text: "Compensated orders: the number of orders in the measurement window that one ledger rejected, causing another ledger to release its reservation.",
             applies: has_ledgers,
             measure: |facts| Some(count(facts, Order::is_passing)),
             note: no_note,
@@ -197,7 +197,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let done = done.filter(|order| order.is_whole() && order.0[0].taken > 0);
     let says = match torn.len() {
         0 => format!(
-            "The ledgers agree on every order (orders: {}, completed: {}); all other orders were rejected or compensated.",
+            "The ledgers agree on every order (orders: {}, completed: {}); orders that did not complete were rejected or compensated.",
             orders.0.len(),
             done.count()
         ),

@@ -12,15 +12,13 @@ node! {
     pub struct Ledger {
         /// The states that an order can be in. Every order starts in the first state of the list.
         states: Vec<String> = Vec::new(), @fixed;
-        /// The transitions of the order state machine, each triggered by an event.
+        /// The state transitions of an order, each triggered by an event.
         transitions: Vec<Transition> = Vec::new(), @fixed;
-        /// The topic whose events make the ledger reserve stock or funds. Naming this topic is a shorthand for a simple order state
-        /// machine, and replaces `states` and `transitions`.
+        /// The topic whose events make the ledger reserve stock or funds. Setting `takes` defines a simple state machine for orders, so `states` and `transitions` are not needed.
         takes: Option<String> = None, @fixed;
-        /// A confirmation topic, such as payment approvals: the ledger reserves stock or funds only after events from both this topic
-        /// and `takes` have arrived. The ledger waits for the confirmation event only in state machine mode (`rule: state`).
+        /// A confirmation topic, such as payment approvals: the ledger reserves stock or funds only after it has an event from both this topic and the `takes` topic. The ledger waits for the confirmation event only in state machine mode (`rule: state`).
         confirms: Option<String> = None, @fixed;
-        /// The topics whose events make the ledger release the stock or funds that a `takes` event reserved.
+        /// The topics whose events make the ledger release an order's reserved stock or funds.
         returns: Vec<String> = Vec::new(), @fixed;
         /// How the ledger handles events that arrive twice or out of order.
         rule: Rule = Rule::Trust;
@@ -50,8 +48,7 @@ declare! {
         on: String, @fixed;
         /// The order states from which this transition is allowed.
         from: Vec<String>, @fixed;
-        /// The state that the order enters after this transition. An order changes state even if the ledger refuses to reserve stock
-        /// or funds for it.
+        /// The state that the order enters after this transition. The order enters the `into` state even if the ledger refuses to reserve stock or funds for the order.
         into: String, @fixed;
         /// Whether this state transition reserves stock or funds, releases them, or does neither.
         does: Effect = Effect::Nothing, @fixed;
@@ -95,9 +92,7 @@ choices! {
         Trust = "trust",
         /// The ledger discards duplicate events, but still applies events that arrive out of order.
         Deduplicate = "deduplicate",
-        /// Resequencer: the ledger buffers an out-of-order event until the earlier events for the same order have arrived. The
-        /// resequencer also holds an event until the order's state allows its transition. The brokers assign the sequence numbers that
-        /// put events in order.
+        /// Resequencer: the ledger buffers an out-of-sequence event until all earlier events for the same customer order have arrived. The resequencer also buffers an event until the order's current state allows the transition that the event triggers. The resequencer sorts events by sequence numbers that the brokers assign.
         Sequence = "sequence",
         /// State machine: the ledger discards an event if the order's current state does not allow that event's transition.
         State = "state",

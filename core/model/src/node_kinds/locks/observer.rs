@@ -110,7 +110,7 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
     if leases.clone().any(|change| change == LeaseChange::Expired)
         && !all.clone().any(is_transaction)
     {
-        let says = "A lease expired, so two requests may have held the same lock at once. Mutual exclusion can be checked only through database transactions, and this run has none.";
+        let says = "A lease expired, so two requests may have held the same lock at once. Netsplit detects mutual exclusion violations only in database transactions, and this run has no transactions.";
         return Judgement::inconclusive(says.to_owned());
     }
     let says = match (written, refused) {

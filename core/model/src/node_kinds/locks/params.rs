@@ -9,7 +9,7 @@ node! {
     /// A distributed lock service with one lock per key. A handler acquires a lock with the `locked` step.
     pub struct Locks {
         /// Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its
-        /// replicas have logged the grant. After a failover, all locks stay with their holders and their leases start again.
+        /// replicas have logged the grant. After a failover, every lock stays with its holder, and its lease is renewed for the full lease duration.
         replicas: u32 = 1, in 1.0..=9.0, @fixed;
         /// Lease duration, measured by the lock service's clock. A lock expires when its lease ends, even if its holder is still
         /// running.

@@ -80,7 +80,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Total time during which keys were being migrated between shards. If keys are still migrating, the rebalancing time is measured until the run ends.",
+        text: "Total time during which keys were being migrated between shards. If a key migration never finishes, the rebalancing time is measured until the run ends.",
         applies: has_routers,
         measure: |facts| Some(unsettled(facts).as_secs()),
         note: no_note,

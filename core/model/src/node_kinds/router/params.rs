@@ -32,7 +32,7 @@ node! {
         /// Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key outside the
         /// router's key range fails as not found.
         keys: u32 = 1000, in 1.0..=100_000.0, @fixed;
-        /// Migration rate: the number of keys per second that the router starts to move during resharding. A `bandwidth` limit can
+        /// Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can
         /// keep resharding below the configured migration rate.
         pace: Rate = Rate(100.0), in 0.1..=1e5;
         /// Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted.
@@ -46,13 +46,12 @@ node! {
         /// shard under any other partitioning strategy.
         neighbours: Vec<String> = Vec::new(), @fixed;
         /// Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls,
-        /// because a cross-shard transaction keeps both keys locked until the shards respond. Cross-shard transactions need shards
-        /// that support compare-and-set and that only this router calls.
+        /// because a cross-shard transaction keeps both keys locked until the shards respond. For cross-shard transactions, every shard must support compare-and-set and must have no caller other than this router.
         pairs: Vec<String> = Vec::new(), @fixed;
         /// Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`.
         /// The default distance is half the number of keys.
         distance: Option<u32> = None, in 1.0..=99_999.0, @fixed;
-        /// Time that the router takes to write a key migration or a commit to its log on disk (fsync).
+        /// Time that the router takes to flush a key migration record or a commit record to its on-disk log (fsync).
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
@@ -68,7 +67,7 @@ choices! {
         /// Modulo hashing: a key's shard is the key modulo the number of shards. With modulo hashing, adding or removing a shard moves
         /// most keys.
         Modulo = "modulo",
-        /// Consistent hashing: each key belongs to the next virtual node on a hash ring. With consistent hashing, adding a shard moves
+        /// Consistent hashing: each key belongs to the shard that owns the next virtual node on the hash ring. With consistent hashing, adding a shard moves
         /// only the keys that the new shard takes over.
         Ring = "ring",
         /// Range partitioning: adjacent keys stay on the same shard.

@@ -24,22 +24,19 @@ node! {
         replicas: Option<u32> = None, in 1.0..=7.0, @fixed;
         /// Number of orchestrator or coordinator replicas; an alias of `replicas`.
         copies: u32 = 1, in 1.0..=7.0, @fixed;
-        /// The participant nodes over which accounts are sharded by modulo hashing, for two-phase commit (2PC) only. A transaction
-        /// step addressed to any of the `shards` goes to the shard that owns the step's account. In a sharded transaction, the
+        /// The participant nodes that share the accounts, which are assigned by modulo hashing (two-phase commit only). If a transaction step names any node in `shards`, the step is routed to the shard that owns its account. In a sharded transaction, the
         /// request's key selects the account of the first step, and the other steps use random accounts.
         shards: Vec<String> = Vec::new(), @fixed;
         /// Amount of each debit or credit, in dollars.
         amount: u32 = 100, in 1.0..=1_000_000.0;
         /// Maximum number of times that the orchestrator sends a saga command or a 2PC prepare request to a participant. When the
-        /// attempts run out, the orchestrator compensates the saga or aborts the transaction. A saga step that calls a service or a
-        /// database follows that call's retry policy instead of `attempts`.
+        /// attempts run out, the orchestrator compensates the saga or aborts the transaction. If a saga step calls a service or a database, the call's retry policy applies instead of `attempts`.
         attempts: u32 = 5, in 1.0..=100.0;
         /// Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted.
         compensations: Option<u32> = None, in 1.0..=1000.0;
-        /// How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with
-        /// each retry, plus up to 50 % jitter. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout.
+        /// How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, and jitter lengthens each timeout by up to 50 %. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Maximum timeout of an attempt at a step. The timeout doubles with each retry until it reaches this value.
+        /// Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has
         /// no deadline.
@@ -50,7 +47,7 @@ node! {
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
     }
     shared {
-        /// A request holds its thread until its transaction ends.
+        /// Each request occupies one orchestrator thread until its saga or transaction ends.
         threads: 256;
         connections;
         zone;
@@ -69,13 +66,11 @@ node! {
         refuse: Share = Share(0.0), in 0.0..=1.0;
         /// The participant's processing time per command, before the disk write.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// A service that the participant calls with a write request before it votes in two-phase commit (2PC). If its call to the
-        /// service fails, the participant votes to abort. Aborting the transaction does not undo the participant's call to the
+        /// A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the
         /// service. A participant's `call` setting is not supported in sagas.
         call: Option<String> = None, @fixed;
         /// A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant
-        /// writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call
-        /// to the remote store after the coordinator's timeout. Without a timeout, a call to a remote store whose host has failed
+        /// writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed
         /// waits forever. Saga participants cannot keep their log in a remote store.
         store: Option<String> = None, @fixed;
         /// Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a
@@ -99,11 +94,10 @@ declare! {
         /// The service that compensates (undoes) this saga step. If `compensate` is omitted, the step is not undone when the saga
         /// rolls back.
         compensate: Option<String> = None, @fixed;
-        /// The name of the handler that undoes this saga step in the `compensate` service. By default, the compensation runs the
+        /// The handler in the `compensate` service that undoes this saga step. By default, the compensation runs the
         /// handler that matches the client's request type.
         compensate_endpoint: Option<String> = None, @fixed;
-        /// Idempotent step: the callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it
-        /// never started, and rejects a step that arrives after its compensation.
+        /// Idempotent step: the callee uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never started, and reject a step that arrives after its compensation.
         idempotent: bool = true, @fixed;
     }
 }
@@ -113,13 +107,12 @@ declare! {
     pub struct DatabaseStep {
         /// The name of the database transaction that performs the step.
         transaction: String, @fixed;
-        /// The database that runs the transaction. A saga step may also name a router in front of databases.
+        /// The database that runs the transaction. In a saga step, `at` may also name a shard router whose shards are databases.
         at: String, @fixed;
         /// The compensating transaction that undoes this saga step in the same database (sagas only). If `compensate` is omitted, the
         /// step is not undone when the saga rolls back.
         compensate: Option<String> = None, @fixed;
-        /// Idempotent step: the transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step
-        /// that never committed is skipped, and a step that arrives after its compensation is rejected.
+        /// Idempotent step (sagas only): the database uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never committed, and reject a step that arrives after its compensation.
         idempotent: bool = true, @fixed;
     }
 }
@@ -145,8 +138,7 @@ choices! {
         /// Three-phase commit (3PC): a pre-commit phase lets the participants reach a decision even if the coordinator has
         /// failed.
         ThreePhase = "three-phase",
-        /// Two-phase commit (2PC) with cooperative termination: a participant that is waiting for the coordinator's decision also asks
-        /// the other participants for it.
+        /// Two-phase commit (2PC) with cooperative termination: an in-doubt participant also asks the other participants for the coordinator's decision.
         Cooperative = "cooperative",
     }
 }

@@ -326,7 +326,7 @@ fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues)
     if let Some(other) = site.callers_of(store).find(|name| *name != site.name) {
         let (found, other) = (shorten(store), shorten(other));
         let problem = format!(
-            "expected a store that only this participant uses, found {found}, which {other} also calls"
+            "expected a store that only this participant uses, found {found}, which {other} also calls; give this participant its own store"
         );
         issues.add(path, problem);
     }

@@ -13,8 +13,7 @@ use netsplit_engine::recording::CpuUsage;
 declare! {
     /// The CPU of each replica. The `work` steps of its requests share the cores equally (processor sharing).
     pub struct Cpu {
-        /// Number of CPU cores per replica. By default, a replica has 4 cores, or enough cores to cover a larger CPU `request` or
-        /// `limit`.
+        /// Number of CPU cores per replica. By default, a replica has 4 cores, or more if its CPU `request` or `limit` exceeds 4 cores.
         cores: Option<u32> = None, in 1.0..=1024.0;
         /// Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of
         /// the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to

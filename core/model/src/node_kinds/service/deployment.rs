@@ -21,10 +21,9 @@ declare! {
         /// Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous
         /// decision.
         period: Span = Span::from_millis(15_000), in 0.1..=3600.0, @fixed;
-        /// The autoscaler does not scale while utilisation differs from the target by no more than this percentage.
+        /// Tolerance: the autoscaler scales only if utilisation deviates from the target by more than this percentage of the target.
         tolerance: Share = Share(0.1), in 0.0..=1.0, @fixed;
-        /// The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up at most doubles the replica count
-        /// or raises it to 4, whichever is more. By default, the autoscaler waits 5 minutes before it scales down.
+        /// The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up can raise the replica count to twice the current count or to 4 replicas, whichever is higher. By default, the autoscaler waits 5 minutes before it scales down.
         behavior: Option<ScalingBehavior> = None, @fixed;
     }
 }
@@ -44,9 +43,7 @@ declare! {
 declare! {
     /// The autoscaler's rules for either scaling up or scaling down. Setting `pods` or `percent` replaces both default policies.
     pub struct ScalingLimits {
-        /// Stabilisation window: how long the autoscaler must keep recommending a change before it scales up (under `up`) or down
-        /// (under `down`). The autoscaler scales up to the lowest replica count recommended during the window, and down to the
-        /// highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down.
+        /// Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down.
         window: Option<Span> = None, in 0.0..=3600.0, @fixed;
         /// Maximum number of replicas that the autoscaler may add or remove per `period`.
         pods: Option<u32> = None, in 1.0..=1000.0, @fixed;
@@ -56,7 +53,7 @@ declare! {
         period: Span = Span::from_millis(15_000), in 0.1..=1800.0, @fixed;
         /// Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes).
         select: ScalingSelect = ScalingSelect::Max, @fixed;
-        /// How far utilisation may differ from the target before the autoscaler scales up (under `up`) or down (under `down`).
+        /// How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`).
         /// Defaults to `autoscale.tolerance`.
         tolerance: Option<Share> = None, in 0.0..=1.0, @fixed;
     }
@@ -69,7 +66,7 @@ choices! {
         Max = "max",
         /// The autoscaler uses whichever limit, `pods` or `percent`, allows the smaller change in replicas.
         Min = "min",
-        /// Disables scaling up (under `up`) or scaling down (under `down`).
+        /// Disables scaling up if set in `behavior.up`, or scaling down if set in `behavior.down`.
         Disabled = "disabled",
     }
 }
@@ -92,16 +89,14 @@ declare! {
     pub struct RolloutPolicy {
         /// Deployment strategy.
         strategy: RolloutStrategy = RolloutStrategy::Rolling, @fixed;
-        /// Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). The default surge is
-        /// 25% of the replicas, rounded up.
+        /// Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). By default, `max_surge` is 25% of the replica count, rounded up.
         max_surge: Option<u32> = None, in 0.0..=1000.0, @fixed;
         /// Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in
         /// Kubernetes). By default, 25% of the replicas, rounded down, may be unavailable.
         max_unavailable: Option<u32> = None, in 0.0..=1000.0, @fixed;
-        /// Number of canary replicas, which run the new version until its error rate has been checked. Defaults to 1.
+        /// Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. Defaults to 1.
         canary: Option<u32> = None, in 1.0..=1000.0, @fixed;
-        /// Automatic rollback based on the new version's error rate. If `analysis` is omitted, only a canary release rolls back
-        /// automatically, using the default thresholds.
+        /// Automatic rollback based on the new version's error rate. If `analysis` is omitted, a canary release uses the default rollback thresholds, and other deployment strategies never roll back automatically.
         analysis: Option<RolloutAnalysis> = None, @fixed;
     }
 }
@@ -161,7 +156,7 @@ impl Autoscale {
         }
         if !has_cpu && self.target.0 > 1.0 {
             let problem = format!(
-                "expected an autoscaling target of at most 100%, found {}; without `cpu` settings the target is the percentage of busy threads, so lower it or set `cpu.request` to scale on CPU usage",
+                "expected an autoscaling target of at most 100% of threads busy, found {}; lower the target, or set `cpu.request` to scale on CPU usage instead",
                 self.target
             );
             issues.add(&path.child("target"), problem);

@@ -134,7 +134,7 @@ fn check_transactional(
         if !topics.contains(&operation) {
             let (to, topics) = (shorten(&event.to), listed(topics));
             let problem = format!(
-                "expected a transactional publish to {to} only in a handler that consumes a topic of that broker ({topics}), found one in another handler"
+                "expected a transactional publish to {to} to be in a handler for one of that broker's topics ({topics}), found it in another handler; move the `publish` step"
             );
             issues.add(path, problem);
         }

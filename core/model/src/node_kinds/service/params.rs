@@ -24,7 +24,7 @@ node! {
         /// The CPU cores and CPU limit of each replica, shared by all its threads. Without `cpu` settings, every thread has its own
         /// core.
         cpu: Option<Cpu> = None, @fixed;
-        /// Out-of-memory kill: a replica crashes and restarts when its running and queued requests exceed a limit. Off if omitted.
+        /// Out-of-memory (OOM) kill: a replica crashes and restarts when its number of running and queued requests exceeds a limit. Off if omitted.
         out_of_memory: Option<OutOfMemory> = None;
         /// Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted.
         strain: Option<Strain> = None;
@@ -51,12 +51,10 @@ node! {
         /// Authentication: the service verifies each request's credentials and rejects forged requests with HTTP 401. Without
         /// authentication, the service trusts every caller.
         authenticate: Option<Authenticate> = None, @fixed;
-        /// The service's request handlers, each a named list of steps. A request runs the handler named after its request type, or
-        /// else after its operation (`read` or `write`), or else the handler `any`. An event runs the handler named after its topic
-        /// or, if there is none, the handler that a write request would run. A call that sets `endpoint` runs the handler with that
+        /// The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that
         /// name.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
-        /// Registers each replica, by periodic heartbeats, with a service registry or with a broker's consumer group. Off if omitted.
+        /// Service registration: each replica sends periodic heartbeats to stay in a service registry or in a broker's consumer group. Off if omitted.
         registers: Option<Registers> = None, @fixed;
     }
     shared {
@@ -81,7 +79,7 @@ declare! {
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;
         /// Failure threshold: the number of failed startup probes after which a replica is restarted.
         failures: u32 = 3, in 1.0..=10_000.0;
-        /// Restart backoff: the delay before a replica that keeps failing is restarted for the second time. The restart delay doubles
+        /// Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles
         /// with each further restart.
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
         /// Maximum restart backoff: the longest delay before a failing replica is restarted.

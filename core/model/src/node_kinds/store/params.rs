@@ -16,7 +16,7 @@ node! {
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Time that the store takes to process one write, excluding the disk flush (fsync).
         write: Distribution = Distribution::Constant(Span::from_millis(1));
-        /// Time that a follower or another leader takes to apply a replicated write. Defaults to `write`.
+        /// Time that a replica takes to apply a write that it receives from a leader. Defaults to `write`.
         apply: Option<Distribution> = None;
         /// Duration of an fsync: the time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
@@ -24,8 +24,7 @@ node! {
     shared {
         threads: 32;
         connections;
-        /// By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the
-        /// replicas' zones fail. To give the failover monitor its own zone, add one extra zone after the replicas' zones.
+        /// The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. To run the failover monitor in its own zone, list one zone per replica and then one extra zone.
         zones;
         price: 200.0;
     }

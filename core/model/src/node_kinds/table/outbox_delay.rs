@@ -19,7 +19,7 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
     better: Better::Lower,
     shown: Shown::First,
     line: None,
-    text: "Outbox delay (p99): the time from a request's first database commit until a broker stored its event, for commits in the measurement window. If an event never leaves the outbox, its outbox delay is measured until the run ends. The time from the broker to the subscriber is reported separately, by the metric `event_p99`.",
+    text: "Outbox delay (p99): the time from a request's first database commit until a broker stored the request's event, for commits in the measurement window. If an event never leaves the outbox, its outbox delay is measured until the run ends. The delivery latency from the broker to the subscriber is reported separately, as the metric `event_p99`.",
     applies: |plan| outboxes(plan).next().is_some(),
     measure: p99,
     note: no_note,

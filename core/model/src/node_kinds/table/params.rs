@@ -9,7 +9,7 @@ use crate::node_kinds::shared::node;
 node! {
     /// A database table that writes each row in its own transaction, optionally with a transactional outbox.
     pub struct Table {
-        /// Transactional outbox: writes an event in the same transaction as each row. Without an outbox, the table publishes no
+        /// Transactional outbox: each write stores the row and its event in one transaction. Without an outbox, the table publishes no
         /// events.
         outbox: Option<Outbox> = None, @fixed;
         /// Time that the table takes to process one read.
@@ -47,7 +47,7 @@ declare! {
     /// Change data capture (CDC). The relay receives each transaction as soon as it is durable, and checkpoints its log
     /// position periodically.
     pub struct Capture {
-        /// Number of events after which the change data capture (CDC) relay saves its log position. After a crash, the CDC relay
+        /// Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay
         /// republishes every event since its last checkpoint.
         checkpoint: u32 = 100, in 1.0..=1_000_000.0;
     }

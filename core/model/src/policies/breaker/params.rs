@@ -6,10 +6,9 @@ use netsplit_base::time::Span;
 declare! {
     /// A circuit breaker stops calls to a failing dependency, and probes it periodically until it recovers.
     pub struct Breaker {
-        /// Enables the circuit breaker. A disabled circuit breaker lets every call through.
+        /// Enables the circuit breaker. Whether the circuit breaker is enabled; a disabled breaker lets every call through.
         enabled: bool = true;
-        /// Failure threshold: the number of consecutive failures that opens the breaker. A circuit breaker with a failure `rate`
-        /// threshold ignores `failures`.
+        /// Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`).
         failures: u32 = 5, in 1.0..=1000.0;
         /// Opens the breaker when the failure rate in a sliding window reaches a threshold, instead
         /// of counting consecutive failures.
@@ -39,15 +38,13 @@ declare! {
     pub struct FailureRate {
         /// Failure rate threshold: the percentage of failed calls at which the breaker opens.
         failures: Share = Share(0.5), in 0.001..=1.0;
-        /// Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. With a slow call rate threshold,
-        /// a slow but successful call does not count towards the failure rate.
+        /// Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate.
         slow: Option<Share> = None, in 0.001..=1.0;
         /// Minimum number of calls in the sliding window before the circuit breaker can open.
         minimum: u32 = 20, in 1.0..=100_000.0;
         /// Length of the sliding time window over which the circuit breaker computes the failure rate.
         window: Span = Span::from_millis(10_000), in 0.001..=3600.0;
-        /// Size of a count-based sliding window: the circuit breaker computes the failure rate over this many recent calls instead of
-        /// a time window.
+        /// Size of a count-based sliding window, which replaces the time window: the number of recent calls over which the failure rate is computed.
         calls: Option<u32> = None, in 1.0..=100_000.0;
     }
 }

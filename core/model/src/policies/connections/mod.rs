@@ -104,7 +104,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if call.dns.is_some() && call.discovery.is_some() {
         issues.add(
             &path.child("dns"),
-            "expected either `dns` or `discovery`, found both; remove one (with `discovery`, `refresh` plays the role of the DNS TTL)",
+            "expected either `dns` or `discovery`, found both; remove one (`discovery.refresh` is the equivalent of the DNS TTL)",
         );
     }
     let Some(own) = &call.connections else {
@@ -113,7 +113,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     let path = path.child("connections");
     if own.streams > 1 && !own.reuse {
         let problem = format!(
-            "expected 1 stream on a connection that is not reused, found {}; set `reuse` to true to multiplex requests",
+            "expected 1 stream per connection when `reuse` is false, found {}; set `reuse` to true to multiplex requests",
             own.streams
         );
         issues.add(&path.child("streams"), problem);

@@ -14,7 +14,7 @@ declare! {
         /// Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number
         /// of connections already open.
         least: u32 = 0, in 0.0..=10_000.0;
-        /// Idle timeout: how long a connection may stay unused before the pool closes it, down to the minimum pool size.
+        /// Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size.
         idle: Span = Span::from_millis(600_000), in 0.001..=86400.0;
         /// Acquisition timeout: the maximum time that a request waits for a free connection from the pool.
         wait: Span = Span::from_millis(30_000), in 0.000_01..=3600.0;
@@ -26,16 +26,14 @@ declare! {
         /// Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one
         /// request.
         reuse: bool = true;
-        /// Maximum connection lifetime: the age at which the pool stops using a connection and closes it once its requests finish.
+        /// Maximum connection lifetime: a connection of this age takes no new requests and is closed once its in-flight requests finish.
         /// Unlimited if omitted.
         lifetime: Option<Span> = None, in 0.001..=86400.0;
         /// Multiplexing: the maximum number of concurrent requests on one connection, as in HTTP/2.
         streams: u32 = 1, in 1.0..=1_000_000.0, @fixed;
         /// Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per
         /// connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance.
-        /// Calls that use consistent hashing, `reconnect`, `backups` or `eject.half_open` always have one connection pool per
-        /// instance. Pinning retries to the same or an untried instance (`retry.host`) also gives each instance its own connection
-        /// pool.
+        /// Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance.
         per_instance: bool = false, @fixed;
     }
 }

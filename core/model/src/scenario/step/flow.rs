@@ -19,7 +19,7 @@ declare! {
 declare! {
     /// One arm of a weighted branch.
     pub struct Arm {
-        /// Relative weight of this branch: the handler takes it with a probability of its weight divided by the sum of all weights.
+        /// Relative weight of this branch; the probability of taking the branch is its weight divided by the sum of all branch weights.
         weight: f64 = 1.0, in 0.0..=1e12;
         /// The steps to run if the handler takes this branch.
         r#do: Steps, @fixed;
@@ -59,9 +59,8 @@ declare! {
     pub struct CorrelatedWork {
         /// Processing time of this handler step.
         work: Distribution;
-        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler
-        /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a
-        /// request that is slow in one correlated step is at the same latency percentile in all of them.
+        /// Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler
+        /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile.
         correlation: Share, in 0.0..=1.0;
     }
 }
@@ -71,9 +70,8 @@ declare! {
     pub struct CorrelatedWait {
         /// Time for which this step holds the thread without using the CPU.
         wait: Distribution;
-        /// How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler
-        /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a
-        /// request that is slow in one correlated step is at the same latency percentile in all of them.
+        /// Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler
+        /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile.
         correlation: Share, in 0.0..=1.0;
     }
 }

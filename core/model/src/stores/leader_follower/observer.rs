@@ -21,7 +21,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("lag", "longest")),
-        text: "Replication lag (p99): the time from the leader applying a log entry until a follower applies it, in the measurement window. With semi-synchronous or synchronous replication, writes wait for the followers, so network delay appears as write latency rather than replication lag. A follower that applies a log entry before the leader has a replication lag of 0. If a follower never applies a log entry, that entry's replication lag is measured until the run ends. Log entries written while a follower was down do not count towards its replication lag.",
+        text: "Replication lag (p99): the time from the leader applying a log entry until a follower applies it, in the measurement window. With semi-synchronous or synchronous replication, writes wait for the followers, so network delay appears as write latency rather than replication lag. If a follower applies a log entry before the leader does, the replication lag for that entry counts as 0. If a follower never applies a log entry, that entry's replication lag is measured until the run ends. Log entries written while a follower was down do not count towards that follower's replication lag.",
         applies: is_there,
         measure: |facts| {
             let (from, to) = facts.window();

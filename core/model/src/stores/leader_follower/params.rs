@@ -12,19 +12,16 @@ declare! {
         /// Replication mode: which replicas must store a write on disk before it is acknowledged.
         /// The replication mode determines which writes a failover can lose.
         acknowledge: Acknowledge = Acknowledge::Async;
-        /// Replication lag: how long the leader holds a log entry before sending it to the followers. Log entries that the leader has
-        /// not yet sent are lost in a failover.
+        /// Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover.
         lag: Span = Span::ZERO, in 0.0..=3600.0;
-        /// Which replicas may serve reads. A follower that may not serve a read redirects it to the leader.
+        /// Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader.
         reads: Reads = Reads::Leader;
         /// How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader.
         wait: Span = Span::ZERO, in 0.0..=60.0;
-        /// Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers check their lag
-        /// only at each heartbeat, so a staleness bound below the heartbeat interval sends most reads to the leader.
+        /// Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader.
         bound: Span = Span::from_millis(500), in 0.001..=3600.0;
         /// Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted.
-        /// When a follower is missing the maximum number of writes, the leader blocks new writes until that follower catches up or has
-        /// been unresponsive for the staleness bound.
+        /// When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`.
         versions: Option<u32> = None, in 0.0..=1_000_000.0, @fixed;
         /// The interval at which the failover monitor probes the replicas.
         heartbeat: Span = Span::from_millis(200), in 0.001..=60.0;
@@ -58,11 +55,10 @@ choices! {
         Leader = "leader",
         /// Any replica serves reads, even if its data is stale.
         Any = "any",
-        /// Read-your-writes: a replica serves a read only if it has applied all of that user's writes. For read-your-writes
+        /// Read-your-writes: a replica serves a user's read only after applying all of that user's earlier writes. For read-your-writes
         /// consistency, each client remembers the log position of its last write.
         OwnWrites = "own-writes",
-        /// Causal consistency: a replica serves a read only if it has applied every write that the user has made or seen. A failover
-        /// that loses acknowledged writes can still violate causal consistency.
+        /// Causal consistency: a replica serves a read only if it has applied every write that the user has made or seen. Even with `causal` reads, a failover can violate causal consistency by losing acknowledged writes.
         Causal = "causal",
         /// Bounded staleness: a replica serves reads only while its replication lag is within the staleness bound (`bound`).
         Bounded = "bounded",

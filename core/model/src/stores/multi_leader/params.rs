@@ -17,13 +17,11 @@ declare! {
         /// Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid
         /// logical clocks, clock skew can make a newer write lose to an older write.
         hybrid_clock: bool = false, @fixed;
-        /// Causal delivery: a replica makes a write visible only after its dependencies are visible. A write depends on all writes
-        /// that were already visible at the replica that accepted it.
+        /// Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived.
         causal: bool = false, @fixed;
-        /// Provides the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version
-        /// that the user has seen. Enabling session guarantees also enables hybrid logical clocks.
+        /// Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks.
         sessions: bool = false, @fixed;
-        /// Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a
+        /// Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a
         /// user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking
         /// guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads.
         dependencies: bool = false, @fixed;
@@ -45,8 +43,7 @@ choices! {
         /// Keeps concurrent writes side by side as siblings, tracked by version vectors, until a later write replaces them. A read of
         /// a key that has siblings returns the newest sibling.
         Siblings = "siblings",
-        /// Resolves conflicts by set union: each key is a grow-only set (a CRDT), and each write adds its value to the set. A read of
-        /// a grow-only set returns only the newest value in the set.
+        /// Resolves conflicts by set union: each key is a grow-only set (a CRDT), and each write adds its value to the set. Although a grow-only set keeps every written value, a read returns only the newest value.
         Union = "union",
         /// Application-level merge: resolves a conflict by taking the larger of two counters or the union of two sets.
         Merge = "merge",

@@ -71,7 +71,8 @@ impl StoreMode for MultiPaxos {
         let (election, commit) = self.quorums();
         for (name, found) in [("commit_quorum", commit), ("election_quorum", election)] {
             if found > replicas {
-                let allowed = format!("expected 1 to {replicas} (the number of replicas)");
+                let allowed =
+                    format!("expected a quorum size of 1 to {replicas} (the number of replicas)");
                 issues.add(&path.child(name), format!("{allowed}, found {found}"));
             }
         }
@@ -80,7 +81,7 @@ impl StoreMode for MultiPaxos {
             issues.add(
                 &path.child("election_quorum"),
                 format!(
-                    "expected an election quorum of at least {least}, found {election}; the election quorum must overlap the commit quorum of {commit} out of {replicas}"
+                    "expected an election quorum of at least {least}, found {election}; every election quorum must overlap every commit quorum ({commit} of {replicas} replicas)"
                 ),
             );
         }

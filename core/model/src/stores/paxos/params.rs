@@ -9,7 +9,7 @@ declare! {
     pub struct Paxos {
         /// Number of Paxos acceptors, which vote on proposed values and store the data.
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
-        /// Number of dedicated Paxos proposers, which do not vote. With 0 dedicated proposers, the acceptors also act as proposers.
+        /// Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers.
         /// Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers.
         proposers: u32 = 0, in 0.0..=9.0, @fixed;
         /// Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing

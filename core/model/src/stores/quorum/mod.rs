@@ -68,7 +68,7 @@ impl StoreMode for Quorum {
             if found > replicas {
                 issues.add(
                     &path.child(name),
-                    format!("expected 1 to {replicas} (the number of replicas), found {found}"),
+                    format!("expected a value from 1 to {replicas} (the number of replicas), found {found}"),
                 );
             }
         }

@@ -28,13 +28,13 @@ declare! {
         /// Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value.
         /// Blocking read repair can add a round trip to a read.
         write_back: bool = false;
-        /// Makes each write first read the current version from a read quorum, so that clock skew cannot reorder writes. Reading
+        /// Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading
         /// before writing adds a round trip to each write.
         read_before_write: bool = false;
         /// Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by
         /// the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N).
         sessions: bool = false;
-        /// Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a
+        /// Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a
         /// user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking
         /// guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads.
         dependencies: bool = false, @fixed;
@@ -46,7 +46,7 @@ declare! {
         spares: u32 = 0, in 0.0..=9.0, @fixed;
         /// Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead.
         patience: Span = Span::from_millis(100), in 0.000_01..=60.0;
-        /// Hinted handoff interval: how often a spare node tries to deliver the writes that it holds for an unreachable replica. If
+        /// Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If
         /// `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica.
         handoff: Option<Span> = Some(Span::from_millis(1_000)), in 0.001..=3600.0, @fixed;
         /// Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if

@@ -131,8 +131,7 @@ pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
 pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
     let splits = facts.get::<Splits>();
     let Some(split) = splits.0.first() else {
-        let says =
-            "Throughout the run, any two majorities of Raft members shared at least one replica.";
+        let says = "Throughout the run, any two Raft quorums (majorities) overlapped in at least one replica.";
         let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
         let changes = seen
             .filter(|seen| seen.at > Instant::ZERO && matches!(seen.what, Observed::Configured(_)));
@@ -173,7 +172,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         StateTimeline {
         id: format!("members-{}", group.name),
         title: format!("Members of {}", group.label),
-        definition: "Shows the Raft membership configuration that each replica uses, even if that configuration is not yet committed. During joint consensus, elections and commits need a majority of both the old and the new members. A leader also tracks learners, which receive the log but do not vote."
+        definition: "Shows the Raft membership configuration that each replica uses, even if that configuration is not yet committed. During joint consensus, elections and commits need separate majorities in both the old and the new configuration. A leader also tracks learners, which receive the log but do not vote."
             .to_owned(),
         rows: rows(facts, group),
     }

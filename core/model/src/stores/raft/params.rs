@@ -10,7 +10,7 @@ declare! {
         replicas: u32 = 3, in 1.0..=9.0, @fixed;
         /// Minimum time without a message from the leader before a follower starts an election.
         election_timeout: Span = Span::from_millis(150), in 0.001..=60.0, @fixed;
-        /// Maximum random time added to each election timeout, so that candidates rarely compete.
+        /// Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare.
         election_spread: Span = Span::from_millis(150), in 0.0..=60.0, @fixed;
         /// Interval between the leader's heartbeats.
         heartbeat: Span = Span::from_millis(50), in 0.000_1..=60.0, @fixed;
@@ -26,19 +26,17 @@ declare! {
         drift_bound: f64 = 1.1, in 1.0..=100.0, @fixed;
         /// Maximum number of log entries per message.
         batch: u32 = 64, in 1.0..=10_000.0, @fixed;
-        /// Pipelining limit: the maximum number of unacknowledged log entries per follower. Log entries above the pipelining limit
-        /// wait at the leader and are later sent as one batch.
+        /// Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch.
         in_flight: u32 = 256, in 1.0..=10_000.0, @fixed;
         /// The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member.
         /// Changing `members` during a run starts a Raft membership change.
         members: Vec<Number> = Vec::new();
-        /// How Raft changes its membership: by joint consensus, one server at a time, or directly.
+        /// How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members.
         transition: Change = Change::Joint, @fixed;
         /// New members join as non-voting learners until they have almost caught up with the
         /// leader's log.
         learners: bool = true, @fixed;
-        /// Log compaction: the number of log entries between snapshots. Raft always waits for at least as many log entries between
-        /// snapshots as the store has keys. If `snapshot_after` is omitted, Raft takes no snapshots.
+        /// Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots.
         snapshot_after: Option<u32> = None, in 10.0..=1_000_000.0, @fixed;
     }
 }
@@ -70,12 +68,11 @@ choices! {
 choices! {
     /// The reconfiguration method for membership changes.
     pub enum Change {
-        /// Joint consensus: during a membership change, elections and commits need a majority of both the old and the new members.
+        /// Joint consensus: during a membership change, elections and commits need both a majority of the old members and a majority of the new members.
         Joint = "joint",
         /// Single-server changes: one replica joins or leaves at a time.
         OneByOne = "one-by-one",
-        /// Switches from the old membership to the new membership in a single step. A direct membership change is unsafe, because a
-        /// majority of the old members may not overlap a majority of the new members.
+        /// Switches from the old membership to the new membership in a single step. A direct membership change is unsafe, because the old and the new members can form disjoint majorities and elect two leaders (split brain).
         Direct = "direct",
     }
 }
@@ -83,8 +80,7 @@ choices! {
 choices! {
     /// Which replicas serve reads, and with which guarantee.
     pub enum Reads {
-        /// The leader serves reads from its local state without contacting other replicas. A leader that has been replaced without
-        /// knowing it can return stale values.
+        /// The leader serves reads from its local state without contacting other replicas. A deposed leader that has not yet learned of the new leader can serve stale reads.
         LeaderLocal = "leader-local",
         /// Read index: before it serves a read, the leader confirms with a majority that it is still the leader. Read-index reads are
         /// linearizable but take an extra round trip.

@@ -8,7 +8,7 @@ declare! {
     pub struct Single {
         /// When a write is acknowledged: after it reaches the disk, or as soon as it is in memory.
         durability: Durability = Durability::Fsync;
-        /// Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes every retry again.
+        /// Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes each retry as a new write, so a write can be applied more than once.
         idempotency: Option<Idempotency> = None, @fixed;
     }
 }
@@ -32,8 +32,7 @@ declare! {
         durable: bool = true, @fixed;
         /// Retention: how long the store keeps an idempotency key after responding to the write.
         lasts: Span = Span::from_millis(86_400_000), in 0.001..=31_536_000.0, @fixed;
-        /// Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the
-        /// retry of a completed write fails with a conflict error.
+        /// Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error.
         answers: bool = true, @fixed;
         /// How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing.
         overlap: Overlap = Overlap::Wait, @fixed;
@@ -47,8 +46,7 @@ choices! {
         Wait = "wait",
         /// The store rejects the overlapping retry, so the client must try again later.
         Refuse = "refuse",
-        /// The store executes the overlapping retry as a duplicate, because it records the idempotency key only after the original
-        /// attempt finishes.
+        /// The store records an idempotency key only after its write finishes, so an overlapping retry is not detected and the write is applied twice.
         Ignore = "ignore",
     }
 }

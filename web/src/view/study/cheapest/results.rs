@@ -130,8 +130,8 @@ fn caveats(outcome: &Outcome) -> Html {
             if outcome.has_equal_costs() {
                 <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To rank the designs, also vary a replica count, or minimize a metric other than cost." }</p>
             }
-            { notes("Verdicts that failed in some runs of this design (add them as SLOs to require them)", verdicts) }
-            { listed("Inconclusive designs that might be the cheapest", inconclusive) }
+            { notes("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", verdicts) }
+            { listed("Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
             { listed("Invalid combinations that were skipped", invalid) }
         </>
     }
@@ -227,7 +227,7 @@ fn table(outcome: &Outcome, dispatch: &Dispatch) -> Html {
                 <thead><tr>{ for headings.into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
                 <tbody>{ for outcome.frontier_with_winner().into_iter().map(row) }</tbody>
             </table>
-            <p class="hint">{ "A design marked unconfirmed passed all of its runs, but the optimizer stopped testing it because it cannot beat the winning design." }</p>
+            <p class="hint">{ "A design marked as unconfirmed passed every run so far, but testing stopped early because the design cannot beat the winner." }</p>
         </>
     }
 }

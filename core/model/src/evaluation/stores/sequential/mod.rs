@@ -122,7 +122,7 @@ fn judge(operations: &[ClientRequest], turns: &[Turn]) -> Judgement {
     }
     match graph.order(&mut steps) {
         Ok(()) => {
-            let says = "The history is sequentially consistent: one total order of all requests explains every read and keeps each user's requests in order.";
+            let says = "The history is sequentially consistent: a single total order of all requests matches every read result and preserves each user's program order.";
             let reads = operations
                 .iter()
                 .filter(|own| own.is_full() && !own.kind.mutates());
@@ -161,7 +161,7 @@ fn broken(operations: &[ClientRequest], nodes: &BTreeSet<usize>, read: usize) ->
     let others: Vec<_> = requests.iter().map(|one| format!("#{one}")).collect();
     let (at, key) = (operations[read].arrived.as_secs(), operations[read].key);
     let says = format!(
-        "At {at:.3} s, a user read key {key} (request #{read}). Request #{read} violates sequential consistency: no total order that keeps each user's requests in order explains both its result and these requests: {}.",
+        "At {at:.3} s, a user read key {key} (request #{read}). Request #{read} violates sequential consistency: no total order that preserves each user's program order matches the results of both that request and these requests: {}.",
         listed(others.iter().map(String::as_str))
     );
     requests.drain(..requests.len().saturating_sub(SHOWN - 1));

@@ -22,7 +22,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "End-to-end latency (p99): the time from a request's first event until subscribers had processed every event that the request caused. If some of a request's events are still unprocessed, its end-to-end latency is measured until the run ends. Requests with a lost or dead-lettered event are excluded from end-to-end latency.",
+        text: "End-to-end latency (p99): the time from a request's first event until subscribers had processed every event that the request caused. If some of a request's events are never processed, the request's end-to-end latency is measured up to the end of the run. Requests with a lost or dead-lettered event are excluded from end-to-end latency.",
         applies: has_several,
         measure: |facts| {
             let [p99] = quantiles(&mut chains(facts), [0.99]);

@@ -33,7 +33,7 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The time from the start of the first fault until the leader first removed a replica from the in-sync replicas (ISR). An unresponsive replica blocks commits until the leader removes it from the in-sync replicas. The time to shrink the ISR is not reported if every replica stayed in sync.",
+        text: "The time from the start of the first fault until the leader first removed a replica from the in-sync replicas (ISR). An unresponsive replica blocks commits until the leader removes it from the in-sync replicas. The time to shrink the in-sync replica set (ISR) is not reported if every replica stayed in sync.",
         applies: has_replicas,
         measure: out_of_sync,
         note: no_note,

@@ -52,7 +52,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Detection time: the mean time from a cluster member's crash until another member first declared it failed. If a crash is never detected and the member does not restart, its detection time is measured until the run ends.",
+        text: "Detection time: the mean time from a cluster member's crash until another member first declared it failed. If a crash is never detected and the crashed member does not restart, the detection time is measured until the run ends.",
         applies: has_clusters,
         measure: |facts| mean_time(facts, |crash| crash.noticed),
         note: unnoticed,
@@ -64,7 +64,7 @@ const METRICS: [MetricDefinition; 5] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "The mean time from a cluster member's crash until all running members had declared it failed.",
+        text: "The mean time from a cluster member's crash until all running members had declared that member failed.",
         applies: has_clusters,
         measure: |facts| mean_time(facts, |crash| crash.known),
         note: no_note,
@@ -174,7 +174,7 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
             at: both.at.as_secs(),
             requests: Vec::new(),
             processes: processes.to_vec(),
-            says: format!("Split brain: {first} is still leader, but {second} has declared it failed and also acts as leader."),
+            says: format!("Split brain: {first} still acts as leader, but {second} has declared that leader failed and taken over."),
         }
     });
     let says = match evidence {

@@ -166,7 +166,7 @@ fn evidence(breach: &Breach<'_>) -> Evidence {
         requests: vec![ended.request],
         processes: vec![ended.process],
         says: format!(
-            "A transaction of request {} committed {}{place}, which violates {}.",
+            "A transaction in request {} committed {}{place}, which violates the invariant {}.",
             ended.request,
             values.join(", "),
             breach.condition.text()

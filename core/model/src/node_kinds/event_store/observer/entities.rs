@@ -88,7 +88,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: Some(("wrong_states", "all")),
-        text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their events.",
+        text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their event amounts.",
         applies: has_event_stores,
         measure: |facts| {
             let wrong = facts
@@ -108,7 +108,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The percentage of successful event store reads in the measurement window that saw a wrong balance. A balance is wrong if it differs from the sum of the entity's events.",
+        text: "The percentage of successful event store reads in the measurement window that saw a wrong balance. A balance is wrong if it differs from the sum of the amounts in the entity's events.",
         applies: has_event_stores,
         measure: wrong_answers,
         note: no_note,
@@ -304,10 +304,12 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let events: u32 = accounts.map(|own| own.events).sum();
     let says = if wrong == 0 {
         format!(
-            "Every balance equals the sum of its events (entities: {entities}; events: {events})."
+            "Every entity's balance equals the sum of its event amounts (entities: {entities}; events: {events})."
         )
     } else {
-        format!("Balances that differ from the sum of their events: {wrong} of {entities}.")
+        format!(
+            "Entities whose balance differs from the sum of their event amounts: {wrong} of {entities}."
+        )
     };
     let violation = ready.iter().find_map(|own| evidence(facts, own));
     Judgement::checked(events as usize, "stored events", says, violation)

@@ -50,7 +50,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: Some(("projections", "maximum")),
-            text: "The largest number of events that a projection instance had not yet applied, in the measurement window.",
+            text: "Peak projection backlog: the largest number of events waiting for one projection instance to apply them in the measurement window.",
             applies: has_projections,
             measure: most_behind,
             note: no_note,

@@ -34,7 +34,7 @@ const METRICS: [MetricDefinition; 2] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Percentage of finished sagas that were compensated (rolled back), among those started in the measurement window.",
+        text: "Compensation rate: the percentage of finished sagas that were compensated (rolled back), counting only sagas started in the measurement window.",
         applies: Plan::has_sagas,
         measure: compensated,
         note: no_note,

@@ -85,7 +85,7 @@ fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
             .map(|step| participant_label(plan, saga, step))
             .collect();
         let says = format!(
-            "The saga of request {} took effect only at {}.",
+            "The saga of request {} was only partially applied: it took effect only at {}.",
             saga.request(),
             done.join(", ")
         );
@@ -144,11 +144,11 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
     let under_way = sagas.iter().filter(|saga| saga.is_under_way()).count();
     let says = match stuck.len() {
         0 => format!(
-            "No saga was abandoned, and none stalled for longer than all attempts of a step can take (started: {}, still in flight: {under_way}).",
+            "No saga was abandoned, and none stalled for longer than the maximum duration of one step, including retries (started: {}, still in flight: {under_way}).",
             sagas.len()
         ),
         count => format!(
-            "Stuck sagas: {count} of {}. A saga counts as stuck if it was abandoned, or if it made no progress for longer than all attempts of a step can take.",
+            "Stuck sagas: {count} of {}. A saga counts as stuck if it was abandoned, or if it made no progress for longer than the maximum duration of one step, including retries.",
             sagas.len()
         ),
     };
@@ -158,7 +158,7 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
         });
         let (request, since) = (saga.request(), saga.progress.as_secs());
         let says = if saga.given_up {
-            format!("The saga of request {request} was abandoned at {since:.3} s: {whom} had not confirmed its compensation.")
+            format!("The saga of request {request} was abandoned at {since:.3} s: {whom} had not acknowledged the compensation command.")
         } else {
             format!("The saga of request {request} has been waiting for {whom} since {since:.3} s.")
         };

@@ -100,7 +100,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Abort rate: the percentage of decided transactions that were aborted, among those started in the measurement window.",
+        text: "Abort rate: aborted transactions as a percentage of committed plus aborted transactions, counting only those started in the measurement window.",
         applies: has_transactions,
         measure: aborted,
         note: no_note,

@@ -69,7 +69,7 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
         let done = one.parts.iter().filter(is_done);
         let names: Vec<_> = done.map(|part| label(plan, part.participant)).collect();
         let says = format!(
-            "The transaction of request {} committed only at {}.",
+            "The transaction of request {} was not atomic: it committed only at {}.",
             one.request(),
             names.join(", ")
         );
@@ -100,7 +100,7 @@ fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
         .filter_map(|one| Some((one, in_doubt(one)?)))
         .collect();
     let says = match left.len() {
-        0 => "At the end of the run, no participant has been waiting for a commit or abort decision (in doubt) for longer than the coordinator's timeout."
+        0 => "At the end of the run, no participant has been in doubt (waiting for the commit or abort decision) for longer than the coordinator's timeout."
             .to_owned(),
         1 => "1 transaction is still in doubt and holds locks at the end of the run.".to_owned(),
         count => {

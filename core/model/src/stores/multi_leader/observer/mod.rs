@@ -80,7 +80,7 @@ const METRICS: [MetricDefinition; 6] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Number of times that merging replicas brought a deleted item back into a set (a resurrected item), over the whole run.",
+        text: "Number of times that a merge of replica states brought a deleted item back into a set (a resurrected item), over the whole run.",
         applies: has_updates,
         measure: |facts| Some(facts.get::<Undone>().back.into()),
         note: no_note,
@@ -107,7 +107,7 @@ const METRICS: [MetricDefinition; 6] = [
         better: Better::Higher,
         shown: Shown::Later,
         line: None,
-        text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last-write-wins (LWW) detects no conflicts, because it silently discards one of the writes.",
+        text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last-write-wins (LWW) never reports a conflict: it silently discards one of the concurrent writes.",
         applies: is_there,
         measure: |facts| {
             let (conflicting, _, found) = conflicts(facts);
@@ -134,7 +134,7 @@ const METRICS: [MetricDefinition; 6] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: Some(("differing", "keys")),
-        text: "Convergence time: how long after the last fault every replica of a multi-leader store had received all earlier writes. Convergence time is not reported if the replicas never caught up.",
+        text: "Convergence time: the time from the last fault until every replica of a multi-leader store had received all earlier writes. Convergence time is not reported if the replicas never caught up.",
         applies: |plan| is_there(plan) && healed(plan).is_some(),
         measure: |facts| convergence(facts).map(Span::as_secs),
         note: no_note,

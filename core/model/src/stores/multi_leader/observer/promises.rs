@@ -53,7 +53,7 @@ fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
         requests: Vec::new(),
         processes: vec![store.first],
         says: format!(
-            "At {:.3} s, every replica had all writes of key {key}, but their values differed.",
+            "At {:.3} s, every replica had received all writes to key {key}, but the replicas held different values.",
             at.as_secs()
         ),
     }

@@ -45,7 +45,7 @@ impl Derived for Undone {
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let first = facts.get::<Undone>().first.clone();
-    let says = "Every counter and set reflected all the updates that its replica had received.";
+    let says = "On every replica, each counter and set reflected all the updates that the replica had received.";
     let says = first.as_ref().map_or(says, |evidence| &evidence.says);
     let updates = facts
         .get::<AllWrites>()

@@ -73,7 +73,7 @@ impl NodeTable for Store {
         }));
         StateTable {
             title: "Log slots".to_owned(),
-            help: "Each row is a Paxos process, and each column is a log slot. Each cell shows the value that the process accepted or, in parentheses, the ballot that it promised. A green cell holds the chosen value, and an amber cell belongs to a slot with no chosen value yet."
+            help: "Each row is a Paxos process, and each column is a log slot. Each cell shows the value that the Paxos acceptor accepted or, in parentheses, the ballot number that it promised. A green cell holds the chosen value, and an amber cell belongs to a slot with no chosen value yet."
                 .to_owned(),
             rows,
         }

@@ -64,7 +64,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "The peak number of writes that spare nodes held for hinted handoff in the measurement window. For hinted handoff, a spare node keeps only the newest write (hint) per key and unreachable replica.",
+        text: "The peak number of writes that spare nodes held for hinted handoff in the measurement window. For hinted handoff, a spare node keeps only the newest write (hint) for each combination of key and unreachable replica.",
         applies: has_spares,
         measure: |facts| Some(hints::most(facts) as f64),
         note: no_note,

@@ -74,7 +74,7 @@ pub(super) fn for_failures(
         }
         Some(Outcome::BreakerOpen) => {
             let remedy = format!(
-                "Keep the circuit breaker of {} open for only 1 s",
+                "Set the time that the circuit breaker of {} stays open to 1 s",
                 call.name
             );
             cures.push(cure(
