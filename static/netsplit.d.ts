@@ -1254,14 +1254,14 @@ export type Scenario = {
     } | {
       /** Number of parallel calls in the fan-out. Range: 1 to 1000. Default: `10`. */
       calls?: number;
-      /** The node to which this step sends many parallel calls (scatter-gather). */
+      /** The node that receives the parallel calls. Each call is routed separately to one of its instances. */
       fan_out: string;
       /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
       need?: number | null;
       /** How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
       within?: string | null;
     } | {
-      /** The steps to run while the lock is held. The handler releases the lock after the locked steps, even if one of them fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
+      /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
       do: Step[];
       /** The lock service from which this step acquires the lock for the request's key. */
       locked: string;
@@ -2981,14 +2981,14 @@ export type Step = {
 } | {
   /** Number of parallel calls in the fan-out. Range: 1 to 1000. Default: `10`. */
   calls?: number;
-  /** The node to which this step sends many parallel calls (scatter-gather). */
+  /** The node that receives the parallel calls. Each call is routed separately to one of its instances. */
   fan_out: string;
   /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
   need?: number | null;
   /** How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
   within?: string | null;
 } | {
-  /** The steps to run while the lock is held. The handler releases the lock after the locked steps, even if one of them fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
+  /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
   do: Step[];
   /** The lock service from which this step acquires the lock for the request's key. */
   locked: string;

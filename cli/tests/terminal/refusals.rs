@@ -150,7 +150,7 @@ fn scenarios_that_cannot_be() {
         ),
         (
             changed("/nodes", circle),
-            "without a cycle, found app -> b -> app",
+            "acyclic call graph, found the cycle app -> b -> app",
         ),
         (
             changed("/nodes/app", calls("nowhere")),

@@ -35,7 +35,7 @@ const FILES = {
   "a call to nowhere": [() => scenario((it) => (it.nodes.app = calling("nowhere"))), /nodes\.app\.handlers\.any\.0: expected a node .*, found a call to "nowhere"/],
   "a circle of calls": [
     () => scenario((it) => Object.assign(it.nodes, { app: calling("b"), b: calling("app") })),
-    /nodes\.(app|b): expected calls without a cycle, found app -> b -> app/,
+    /nodes\.(app|b): expected an acyclic call graph, found the cycle app -> b -> app/,
   ],
   "a fault that hits nothing": [
     () => scenario((it) => (it.faults = [{ fault: "crash", at: "1s", target: "moon" }])),

@@ -76,7 +76,7 @@ fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
     let lines = coverage.lines().join("\n");
     assert!(
         lines.contains(
-            "not tested (longer than any injected fault): nodes.db.replication.timeout (90.0 s)"
+            "not tested (longer than every injected fault): nodes.db.replication.timeout (90.0 s)"
         ),
         "{lines}"
     );

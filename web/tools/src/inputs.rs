@@ -140,7 +140,9 @@ mod tests {
         settings.retain(|setting| !setting[0].to_string().contains(".reconnect."));
         assert_eq!(settings, [json!(["calls.a->b.deadline", "30s"])]);
         assert!(
-            read["notes"].to_string().contains("keep their values"),
+            read["notes"]
+                .to_string()
+                .contains("keep their current values"),
             "{read}"
         );
     }

@@ -260,7 +260,7 @@ fn damaged_and_hostile_files_get_a_clear_message() {
     assert!(
         import(endless)
             .unwrap_err()
-            .contains("expected a span within")
+            .contains("MB of JSON without one")
     );
 }
 

@@ -82,7 +82,7 @@ declare! {
 declare! {
     /// Scatter-gather: many parallel calls to one node, such as a search over all shards of an index.
     pub struct FanOut {
-        /// The node to which this step sends many parallel calls (scatter-gather).
+        /// The node that receives the parallel calls. Each call is routed separately to one of its instances.
         fan_out: String, @fixed;
         /// Number of parallel calls in the fan-out.
         calls: u32 = 10, in 1.0..=1000.0;
@@ -112,7 +112,7 @@ declare! {
     pub struct Locked {
         /// The lock service from which this step acquires the lock for the request's key.
         locked: String, @fixed;
-        /// The steps to run while the lock is held. The handler releases the lock after the locked steps, even if one of them fails.
+        /// The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails.
         /// If the handler crashes or exceeds its deadline, the lock stays held until its lease expires.
         r#do: Steps, @fixed;
     }

@@ -102,7 +102,7 @@ fn a_quorum_larger_than_the_store_is_refused_at_the_start_and_in_the_middle() {
         .to_string();
     assert!(
         refused.contains("nodes.db.replication.write")
-            && refused.contains("expected 1 to 3 (the number of replicas), found 4"),
+            && refused.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
         "{refused}"
     );
     let set = |value: u32| json!([{ "fault": "set", "at": "5s", "path": "nodes.db.replication.read", "value": value }]);

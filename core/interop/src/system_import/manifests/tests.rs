@@ -213,7 +213,7 @@ fn a_cpu_limit_does_not_delay_traced_time_again() {
     for quantile in model.report.entries[0].quantiles {
         assert!(quantile.error().unwrap().abs() < 0.01, "{quantile:?}");
     }
-    assert_note(&model, "assumed CPU usage for: web.prod");
+    assert_note(&model, "assumed CPU usage of these services: web.prod");
     assert_note(
         &model,
         "match no service in the traces, so they are not simulated: pg",
@@ -366,7 +366,10 @@ fn traced_split(web: fn(u64) -> [&'static str; 2]) -> Model {
 #[test]
 fn subset_weights_apply_to_a_traced_service() {
     let unnamed = traced_split(|_| ["web", ""]);
-    assert_note(&unnamed, "do not show the split. The scenario applies");
+    assert_note(
+        &unnamed,
+        "the actual traffic split is unknown. The scenario applies",
+    );
     let agreeing = traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
     assert_note(&agreeing, "web-b 10 % of 200 calls. The scenario applies");
     for model in [unnamed, agreeing] {
@@ -393,5 +396,8 @@ fn subset_weights_are_compared_with_the_traced_split() {
     assert_note(&by_pod, "web-a 50 %, web-b 50 % of 200 calls. These differ");
     assert_eq!(node(&by_pod, "web")["kind"], "service");
     let by_service = traced_split(|call| [if call % 10 == 0 { "web-b" } else { "web-a" }, ""]);
-    assert_note(&by_service, "web-b 10 % of 200 calls. These agree");
+    assert_note(
+        &by_service,
+        "web-b 10 % of 200 calls. The traced split matches",
+    );
 }

@@ -70,7 +70,7 @@ impl<R: Read> Stream<R> {
     fn advance(&mut self) -> Result<(), String> {
         if self.idle > MAX_IDLE {
             return Err(format!(
-                "expected a span within {} MB of JSON, found none; check that the file contains traces",
+                "expected a trace span, found {} MB of JSON without one; check that the file contains traces",
                 MAX_IDLE / 1_000_000
             ));
         }

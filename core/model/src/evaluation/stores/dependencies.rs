@@ -177,7 +177,7 @@ impl Known<'_> {
         let own = self.request(read);
         let (at, key, done) = (own.arrived.as_secs(), own.key, self.done());
         let says = format!(
-            "A user had {done} key {key} (request #{cause}) before making a write (request #{write}). A reader saw the write of request #{write} (in request #{seen}), but at {at:.3} s read an outdated value of key {key} (in request #{read})."
+            "A user had {done} key {key} (request #{cause}) before making a write (request #{write}). A reader saw that write (request #{seen}), but then read a stale value of key {key} at {at:.3} s (request #{read})."
         );
         let evidence = Evidence {
             at,

@@ -230,7 +230,7 @@ impl Router {
             );
         } else if let Some(found) = self.distance.filter(|found| *found > most) {
             let problem = format!(
-                "expected a `distance` between a transaction's two keys of 1 to {most} (less than `keys`), found {found}"
+                "expected a key distance from 1 to {most} (less than `keys`), found {found}"
             );
             issues.add(&path.child("distance"), problem);
         }

@@ -141,10 +141,10 @@ fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
             "but its increments add up to",
         ),
         ("counter", "merge", true, "but its increments add up to"),
-        ("counter", "crdt", false, "Every counter"),
+        ("counter", "crdt", false, "each counter and set reflected"),
         ("set", "last-write-wins", true, "item"),
         ("set", "merge", false, "not added again"),
-        ("set", "crdt", false, "Every counter"),
+        ("set", "crdt", false, "each counter and set reflected"),
     ] {
         let run = store(
             &json!({ "data": data, "conflicts": conflicts, "causal": true }),

@@ -71,7 +71,7 @@ fn quorums_that_do_not_meet_are_refused_with_what_is_allowed() {
         (
             json!({ "commit_quorum": 6 }),
             "commit_quorum",
-            "expected 1 to 5 (the number of replicas), found 6",
+            "expected a quorum size of 1 to 5 (the number of replicas), found 6",
         ),
     ] {
         let mut replication = json!({ "mode": "multi-paxos", "replicas": 5 });

@@ -126,7 +126,7 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([publish]),
-            "a topic of that broker (order, paid)",
+            "one of that broker's topics (order, paid)",
         ),
         (
             "nodes.payment.handlers.order",

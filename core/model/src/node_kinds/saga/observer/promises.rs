@@ -306,7 +306,7 @@ mod tests {
         );
         assert_eq!(
             evidence.says,
-            "The saga of request 7 took effect only at a."
+            "The saga of request 7 was only partially applied: it took effect only at a."
         );
     }
 
