@@ -116,7 +116,7 @@ export const tests = {
       return top >= 0 && bottom <= innerHeight;
     });
     const other = await world.open(`?lab=${LAB}&chart=weather`);
-    await alert(other).getByText('The link opens the chart "weather", but this run has no such chart.').waitFor();
+    await alert(other).getByText('The link refers to the chart "weather", but this run has no such chart.').waitFor();
   },
 
   "a shared link shows the same in a fresh profile": async (world) => {
