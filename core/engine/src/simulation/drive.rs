@@ -1,5 +1,7 @@
 //! Running drivers: when each acts, and what each may reach.
 
+use std::rc::Rc;
+
 use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::Sequences;
@@ -189,7 +191,7 @@ impl Runtime for Context<'_> {
     }
 
     fn reply_with_instances(&mut self, task: TaskId, instances: InstanceSet) {
-        let handle = self.run.policies.lists.intern(instances);
+        let handle = self.run.policies.lists.intern(Rc::new(instances));
         self.run.replied(task, Outcome::Success, handle);
     }
 

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-/// Each distinct value, stored once. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
+/// One handle for each distinct value. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
+///
+/// The index holds a clone of each value, so a value that owns heap memory belongs in an `Rc`.
 #[derive(Default)]
 pub(crate) struct Interned<T> {
     values: Vec<T>,

@@ -1,6 +1,7 @@
 //! Call policies: the state that each calling process keeps for each of its routes.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::luck::{DrawKey, Luck, Purpose};
@@ -54,7 +55,7 @@ pub(crate) struct CallPolicies {
     routes: Vec<RouteState>,
     /// The processes that a call has tried, for the calls whose retries depend on them.
     tried: BTreeMap<CallId, Vec<u32>>,
-    pub(crate) lists: Interned<InstanceSet>,
+    pub(crate) lists: Interned<Rc<InstanceSet>>,
 }
 
 impl CallPolicies {
@@ -223,7 +224,8 @@ impl CallPolicies {
         handle: Option<u32>,
         expires: Instant,
     ) {
-        let listed = handle.and_then(|handle| self.lists.get(handle)).cloned();
+        let listed = handle.and_then(|handle| self.lists.get(handle));
+        let listed = listed.map(Rc::as_ref).cloned();
         if let Some(endpoints) = &mut self.route_mut(process, route).endpoints {
             endpoints.update(listed, expires);
         }

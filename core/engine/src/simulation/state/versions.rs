@@ -1,6 +1,7 @@
 //! Session guarantees by key version: the contents of the [`SessionVersions`] that messages carry, and the versions that users remember.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use super::dependencies::Dependencies;
 use super::interned::Interned;
@@ -17,7 +18,7 @@ type User = (u16, u32);
 pub(crate) struct Versions {
     is_enabled: bool,
     /// The version at each store.
-    vectors: Interned<BTreeMap<u16, u64>>,
+    vectors: Interned<Rc<BTreeMap<u16, u64>>>,
     /// The payloads of requests that carry versions.
     payloads: Interned<(PayloadTag, u32, SessionVersions)>,
     /// By user and key: the newest versions in any successful response.
@@ -59,22 +60,19 @@ impl Versions {
         vector.and_then(|own| own.get(&store)).map_or(0, |own| *own)
     }
 
-    fn entries(&self, versions: SessionVersions) -> BTreeMap<u16, u64> {
-        self.vectors.get(versions.0).cloned().unwrap_or_default()
-    }
-
     /// The same versions, raised to at least the given version at each given store.
     pub(crate) fn raised(
         &mut self,
         versions: SessionVersions,
         newer: impl IntoIterator<Item = (u16, u64)>,
     ) -> SessionVersions {
-        let mut vector = self.entries(versions);
+        let vector = self.vectors.get(versions.0).map(Rc::as_ref);
+        let mut vector = vector.cloned().unwrap_or_default();
         for (store, version) in newer {
             let newest = vector.entry(store).or_default();
             *newest = version.max(*newest);
         }
-        SessionVersions(self.vectors.intern(vector))
+        SessionVersions(self.vectors.intern(Rc::new(vector)))
     }
 
     /// The newer version at each store.
@@ -86,7 +84,8 @@ impl Versions {
         if one == other {
             return one;
         }
-        self.raised(one, self.entries(other))
+        let newer = self.vectors.get(other.0).map(Rc::clone).unwrap_or_default();
+        self.raised(one, newer.iter().map(|(store, version)| (*store, *version)))
     }
 
     /// The versions that a returning user sends with a new request.
@@ -101,14 +100,15 @@ impl Versions {
     /// A user receives a successful response with these versions and this value.
     #[inline(never)]
     pub(crate) fn remember(&mut self, user: User, key: u32, versions: SessionVersions, value: u32) {
-        let entries = self.entries(versions);
-        if let Some(dependencies) = &mut self.dependencies {
-            for (store, version) in &entries {
+        if let Some(dependencies) = &mut self.dependencies
+            && let Some(vector) = self.vectors.get(versions.0)
+        {
+            for (store, version) in vector.as_ref() {
                 dependencies.see((user, key, *store), *version, value);
             }
         }
         let before = self.remembered.get(&(user, key)).copied();
-        let merged = self.raised(before.unwrap_or_default(), entries);
+        let merged = self.merged(before.unwrap_or_default(), versions);
         self.remembered.insert((user, key), merged);
     }
 
