@@ -2,6 +2,7 @@
 //!
 //! A table is shorthand for an unreplicated [`database`](super::database) without declared transactions.
 
+mod event_counts;
 mod observer;
 mod outbox_delay;
 pub mod params;

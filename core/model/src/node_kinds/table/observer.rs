@@ -13,6 +13,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{Observed, TransactionChange, written_by};
 use netsplit_machines::events::EventChange;
 
+use super::event_counts::EventCounts;
 use super::outbox_delay;
 use crate::node_kinds::database::nodes_with_rows;
 
@@ -52,7 +53,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             line: None,
             text: "Number of requests in the measurement window whose event was published to a broker more than once.",
             applies: has_both,
-            measure: |facts| Some(facts.get::<Pairs>().count(|pair| pair.events > 1) as f64),
+            measure: |facts| Some(facts.get::<Pairs>().count(|pair| pair.is_repeated) as f64),
             note: no_note,
         },
         outbox_delay::P99,
@@ -78,8 +79,8 @@ struct Pair {
     event: Option<Instant>,
     /// Number of its commits that no failover has lost.
     commits: u32,
-    /// Number of its events.
-    events: u32,
+    /// True if one of its events was published more than once.
+    is_repeated: bool,
 }
 
 impl Pair {
@@ -112,6 +113,7 @@ impl Derived for Pairs {
         let tables: Vec<_> = nodes_with_rows(facts.plan)
             .map(NodeShape::processes)
             .collect();
+        let counts = facts.get::<EventCounts>();
         let mut pairs: BTreeMap<_, Pair> = BTreeMap::new();
         for seen in &facts.recording.observations {
             let is_row = tables.iter().any(|own| own.contains(&seen.process));
@@ -139,14 +141,15 @@ impl Derived for Pairs {
                 } if is_measured(request) => {
                     let pair = pairs.entry(request).or_default();
                     pair.event.get_or_insert(seen.at);
-                    pair.events += 1;
+                    pair.is_repeated = counts.repeated.contains(&request);
                 }
                 _ => {}
             }
         }
         let (unfinished, all) = (&facts.recording.unfinished, pairs.len());
         pairs.retain(|request, pair| {
-            pair.row.is_some() && pair.event.is_some() || !unfinished.has(*request)
+            let has_both = pair.row.is_some() && pair.event.is_some();
+            has_both && !counts.incomplete.contains(request) || !unfinished.has(*request)
         });
         let pending = all - pairs.len();
         Self(pairs, pending)

@@ -169,6 +169,15 @@ impl Partition {
         longest
     }
 
+    /// The broker has revoked the partition. If its owner restarted less than a session ago, the new process never consumed it.
+    fn revoke(&mut self, at: Instant, session: Span) {
+        let (owner, is_recent) = (self.state.owner, at - self.since < session);
+        let was_down = |last: &mut Owned| last.state.is_down && last.state.owner == owner;
+        if is_recent && let Some(last) = self.spans.pop_if(was_down) {
+            (self.since, self.state) = (last.from, last.state);
+        }
+    }
+
     fn change(&mut self, at: Instant, state: State) {
         if state != self.state && self.since < at {
             self.spans.push(Owned {
@@ -235,6 +244,14 @@ impl Owners {
                     .partitions
                     .entry((topic, route, partition))
                     .or_default();
+                if matches!(change, GroupChange::Orphaned { .. })
+                    && let Some(group) = groups(plan)
+                        .find(|own| (own.topic, own.route) == (topic, route))
+                        .and_then(|own| own.group)
+                    && !group.is_static
+                {
+                    own.revoke(seen.at, group.session);
+                }
                 own.change(seen.at, State { owner, is_down });
             }
             _ => {}

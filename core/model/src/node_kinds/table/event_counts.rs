@@ -1,0 +1,70 @@
+//! The events of each request, counted against its writes. A request that writes to several outboxes rightly has several events.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange, written_by};
+use netsplit_machines::events::EventChange;
+
+use crate::node_kinds::database::outboxes;
+
+/// The requests whose number of events in some topic differs from their number of writes.
+#[derive(Default)]
+pub(super) struct EventCounts {
+    /// Requests with an event that was published more than once.
+    pub(super) repeated: BTreeSet<u32>,
+    /// Requests with an event that has not left its outbox.
+    pub(super) incomplete: BTreeSet<u32>,
+}
+
+/// One request in one topic.
+#[derive(Default)]
+struct Count {
+    /// Commits at the topic's outboxes, without lost commits and re-executions.
+    writes: i64,
+    events: i64,
+}
+
+impl Derived for EventCounts {
+    fn of(facts: &Facts<'_>) -> Self {
+        let outboxes: Vec<_> = outboxes(facts.plan).collect();
+        let mut counts: BTreeMap<(u32, RequestKind), Count> = BTreeMap::new();
+        for seen in &facts.recording.observations {
+            if let Observed::Event {
+                event,
+                change: EventChange::Published { request },
+            } = seen.what
+            {
+                counts.entry((request, event.topic())).or_default().events += 1;
+            } else if let Some((request, writes)) = change_in_writes(seen.what)
+                && let Some((_, topic)) = outboxes
+                    .iter()
+                    .find(|(node, _)| node.processes().contains(&seen.process))
+            {
+                counts.entry((request, *topic)).or_default().writes += writes;
+            }
+        }
+        let mut all = Self::default();
+        for ((request, _), Count { writes, events }) in counts {
+            if events > writes.max(1) {
+                all.repeated.insert(request);
+            } else if events < writes {
+                all.incomplete.insert(request);
+            }
+        }
+        all
+    }
+}
+
+/// The request whose number of writes an observation changes, and the change.
+fn change_in_writes(what: Observed) -> Option<(u32, i64)> {
+    match what {
+        Observed::Stored { value, .. } => Some((value.checked_sub(written_by(0))?, 1)),
+        Observed::Repeated { request }
+        | Observed::Transaction {
+            request,
+            change: TransactionChange::Lost { .. },
+        } => Some((request, -1)),
+        _ => None,
+    }
+}
