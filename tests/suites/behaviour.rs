@@ -1,7 +1,8 @@
 //! Small scenarios with results derived by hand, from the files in `tests/behaviour`.
 //!
 //! A case has a `name`, the derivation (`why`), a `scenario`, and either the objectives that must pass (`expect`) or part of
-//! the message that refuses it (`error`). It may also list verdicts that must find a violation (`fails`).
+//! the message that refuses it (`error`). It may also list verdicts that must find a violation (`fails`) or be
+//! `inconclusive`, and part of a `notice` that the run must report.
 
 use std::fs;
 
@@ -39,11 +40,18 @@ fn problem(case: &Value) -> Option<String> {
         (Ok(_), Some(_)) => Some("it was accepted".to_owned()),
         (Ok(run), None) => {
             let mut broken = labs::broken(&run);
-            for id in case["fails"].as_array().into_iter().flatten() {
-                let mut verdicts = run.summary.verdicts.iter();
-                if !verdicts.any(|verdict| *id == verdict.id && verdict.holds == Holds::No) {
-                    broken.push((id.to_string(), "expected a violation".to_owned()));
+            for (key, holds) in [("fails", Holds::No), ("inconclusive", Holds::Undecided)] {
+                for id in case[key].as_array().into_iter().flatten() {
+                    let mut verdicts = run.summary.verdicts.iter();
+                    if !verdicts.any(|verdict| *id == verdict.id && verdict.holds == holds) {
+                        broken.push((id.to_string(), format!("expected {holds:?}")));
+                    }
                 }
+            }
+            if let Some(notice) = case["notice"].as_str()
+                && !run.summary.notices.iter().any(|own| own.contains(notice))
+            {
+                broken.push((notice.to_owned(), "expected this notice".to_owned()));
             }
             (!broken.is_empty()).then(|| format!("{broken:?}"))
         }

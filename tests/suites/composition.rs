@@ -28,6 +28,9 @@ is reported in a notice as having no effect. The messages name the nodes of the 
 
 CPU limits, probes and the other lifecycle options exist only on services. Stores, databases, brokers and orchestrators set their replica
 count with their replication options, not with `replicas`.
+
+The `database` of these systems has one instance; a replicated database takes the call policies of a `store`. The `orchestrator` sends
+commands to participants; a saga's [steps at services and databases](nodes.md#steps-at-services-and-databases) take call policies.
 ";
 
 /// Where a setting is placed, relative to the node under test.

@@ -223,6 +223,8 @@ impl Runtime for InnerRuntime<'_> {
         draw(purpose: Purpose, key: DrawKey) -> Draw;
         lasting_draw(purpose: Purpose, key: DrawKey) -> Draw;
         shared_draw(purpose: Purpose, key: DrawKey) -> Draw;
+        callee_draw(route: u16, purpose: Purpose, key: DrawKey) -> Draw;
+        saga_step(request: &Request) -> Option<StepCall>;
         route_of(packet: &Packet) -> u16;
     }
 }

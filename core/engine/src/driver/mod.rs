@@ -268,6 +268,12 @@ pub trait Runtime {
         self.call_with(&call.errand(number), call.payload(), call.target.endpoint);
     }
 
+    /// The saga step or compensation that a request executes, if any. The result stays available after the call has ended.
+    #[doc(hidden)]
+    fn saga_step(&self, _: &Request) -> Option<StepCall> {
+        None
+    }
+
     /// Runs one of the node's background programs for a request that nobody has sent; [`Driver::finished`] tells the end of it.
     ///
     /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
@@ -340,6 +346,12 @@ pub trait Runtime {
     /// A lasting draw that is the same for all processes of the node: that of its first process.
     fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         self.lasting_draw(purpose, key)
+    }
+
+    /// The [`Runtime::shared_draw`] of the callee of a route.
+    #[doc(hidden)]
+    fn callee_draw(&self, _route: u16, purpose: Purpose, key: DrawKey) -> Draw {
+        self.shared_draw(purpose, key)
     }
 
     /// The route that a packet came by.

@@ -228,6 +228,10 @@ impl Runtime for Context<'_> {
         self.run.start_step_call(self.process, number, call);
     }
 
+    fn saga_step(&self, request: &Request) -> Option<StepCall> {
+        self.run.saga_steps.call(request.call)
+    }
+
     fn start(&mut self, program: u16, request: &Request) {
         self.start_with(program, request, request.edited_payload());
     }
@@ -344,6 +348,13 @@ impl Runtime for Context<'_> {
     fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         let first = self.process - self.run.shape.processes[self.process as usize].replica;
         let entity = self.run.shape.processes[first as usize].entity;
+        self.run.first_luck.draw(entity, purpose, key)
+    }
+
+    fn callee_draw(&self, route: u16, purpose: Purpose, key: DrawKey) -> Draw {
+        let shape = &self.run.shape;
+        let first = shape.topology.nodes[shape.routes[route as usize].to as usize].first;
+        let entity = shape.processes[first as usize].entity;
         self.run.first_luck.draw(entity, purpose, key)
     }
 

@@ -65,8 +65,12 @@ impl SagaSteps {
         self.calls.insert(id, call);
     }
 
+    pub(crate) fn call(&self, id: CallId) -> Option<StepCall> {
+        self.calls.get(&id).copied()
+    }
+
     pub(crate) fn get_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
-        let call = *self.calls.get(&id)?;
+        let call = self.call(id)?;
         Some((call, self.steps.get_mut(&call.key)?))
     }
 }

@@ -63,6 +63,19 @@ impl Database {
         }
     }
 
+    /// The columns that a transaction writes.
+    pub(in crate::node_kinds) fn written_columns(
+        &self,
+        transaction: &str,
+    ) -> impl Iterator<Item = &str> {
+        let statements = self.transactions.get(transaction).into_iter().flatten();
+        let writes = statements.filter_map(|own| match own {
+            Statement::Write(sets) => Some(sets.keys()),
+            _ => None,
+        });
+        writes.flatten().map(String::as_str)
+    }
+
     /// The settings of a database with its own driver. `observes_rows` lets observers compare its rows with published events.
     pub(in crate::node_kinds) fn settings_with_wal(
         &self,
@@ -195,8 +208,7 @@ impl NodeKind for Database {
     }
 
     fn is_read_only(&self, transaction: &str) -> bool {
-        let mut statements = self.transactions.get(transaction).into_iter().flatten();
-        !statements.any(|own| matches!(own, Statement::Write(sets) if !sets.is_empty()))
+        self.written_columns(transaction).next().is_none()
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {

@@ -5,7 +5,6 @@ mod replicas;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{
     Driver, Errand, MachineSettings, Reach, Runtime, TaskId, TimerKey, begin_sync,
@@ -339,8 +338,7 @@ fn passed_on(outcome: Outcome) -> Outcome {
 impl Driver for RouterDriver {
     /// Takes the places of keys from its disk; at first all are where they should be.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        let draw = run.shared_draw(Purpose::Placement, DrawKey::ordinal(0));
-        self.salt = u64::from(draw.below(u32::MAX));
+        self.salt = RouterSettings::salt(|purpose, key| run.shared_draw(purpose, key));
         if self.noted.is_empty() {
             self.noted = self.settings.places(self.salt);
         }

@@ -89,7 +89,7 @@ impl NodeKind for Router {
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
-        let settings = RouterSettings::new(resolver, self);
+        let settings = RouterSettings::new(resolver.shape, resolver.node, self);
         let pass = |reach| {
             let routes = settings.routes.clone();
             Program::of(vec![Op::Pass { routes, reach }])

@@ -2,6 +2,7 @@
 
 use std::any::Any;
 
+use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::params::{Bytes, Rate};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
@@ -11,7 +12,6 @@ use netsplit_machines::traffic::Placement;
 
 use super::driver::RouterDriver;
 use super::params::{Division, Router};
-use crate::node_kinds::contract::Resolver;
 
 /// The live values of a router.
 #[derive(Clone, PartialEq, Debug)]
@@ -35,8 +35,8 @@ pub(crate) struct RouterSettings {
 }
 
 impl RouterSettings {
-    pub(super) fn new(resolver: &Resolver<'_>, node: &Router) -> Self {
-        let (shape, own) = (resolver.shape, resolver.node);
+    /// The settings of the router with the node index `own`.
+    pub(in crate::node_kinds) fn new(shape: &Shape, own: u16, node: &Router) -> Self {
         let shards = node.shards.iter();
         let routes: Vec<_> = shards.filter_map(|shard| shape.route(own, shard)).collect();
         let (abroad, Rate(pace)) = (node.by != Division::Region, node.pace);
@@ -64,6 +64,11 @@ impl RouterSettings {
     pub(super) fn second_key(&self, key: u32) -> Option<u32> {
         let distance = self.distance.filter(|_| key < self.keys)?;
         Some((key + distance) % self.keys)
+    }
+
+    /// The salt of a router's ring, from the random draws that its replicas share.
+    pub(in crate::node_kinds) fn salt(draw: impl FnOnce(Purpose, DrawKey) -> Draw) -> u64 {
+        u64::from(draw(Purpose::Placement, DrawKey::ordinal(0)).below(u32::MAX))
     }
 
     /// The shard of each key. Another salt is another ring.

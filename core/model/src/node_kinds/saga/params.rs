@@ -107,7 +107,7 @@ declare! {
     pub struct DatabaseStep {
         /// The name of the database transaction that performs the step.
         transaction: String, @fixed;
-        /// The database that runs the transaction. In a saga step, `at` may also name a shard router whose shards are databases.
+        /// The database that runs the transaction. `at` may also name a shard router whose shards are databases.
         at: String, @fixed;
         /// The compensating transaction that undoes this saga step in the same database (sagas only). If `compensate` is omitted, the
         /// step is not undone when the saga rolls back.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path, listed, shorten};
 use netsplit_engine::driver::replicated_log;
-use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::transactions::saga::SagaSettings;
 
@@ -64,9 +64,10 @@ impl NodeKind for Orchestrator {
         }
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, site: Site<'_>) -> Vec<String> {
         let compensators = self.steps.iter().filter_map(SagaStep::compensator);
         self.participants()
+            .chain(self.routed_shards(site))
             .chain(compensators)
             .map(str::to_owned)
             .collect()
@@ -91,7 +92,10 @@ impl NodeKind for Orchestrator {
             }
         }
         self.check_shards(site, &path.child("shards"), issues);
-        let names: BTreeSet<&str> = self.participants().collect();
+        let names: BTreeSet<&str> = self
+            .participants()
+            .chain(self.routed_shards(site))
+            .collect();
         for participant in names {
             let kind = site.scenario.nodes.get(participant).map(|node| &node.kind);
             let takes_commands = matches!(kind, Some(Kind::Participant(_)));
@@ -102,6 +106,10 @@ impl NodeKind for Orchestrator {
                 self.check_protocol(site, participant, &path.child("protocol"), issues);
             }
         }
+    }
+
+    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+        self.self_deadlock(site, path).into_iter().collect()
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
@@ -197,6 +205,16 @@ impl Orchestrator {
     fn participants(&self) -> impl Iterator<Item = &str> {
         let named = self.steps.iter().map(SagaStep::participant);
         named.chain(self.shards.iter().map(String::as_str))
+    }
+
+    /// The shards of the routers that its 2PC steps name. A saga's calls go through the router instead.
+    fn routed_shards<'a>(&'a self, site: Site<'a>) -> impl Iterator<Item = &'a str> {
+        let steps = self
+            .steps
+            .iter()
+            .filter(|_| self.protocol != Protocol::Saga);
+        let kinds = steps.filter_map(move |step| site.kind_of(step.participant()));
+        kinds.flat_map(NodeKind::shards).map(String::as_str)
     }
 
     fn check_steps(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {

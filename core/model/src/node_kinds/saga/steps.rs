@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::time::Span;
+use netsplit_engine::plan::Notice;
 use netsplit_engine::protocols::saga::{CallStep, CallTarget};
 
 use super::params::{Orchestrator, Protocol, SagaStep, ServiceStep};
@@ -73,13 +74,6 @@ impl SagaStep {
             }
             Self::Transaction(step) => {
                 let database = site.database_behind(&step.at);
-                if database != step.at && node.protocol != Protocol::Saga {
-                    let router = shorten(&step.at);
-                    let problem = format!(
-                        "a step at a router needs protocol saga; found {protocol}; name one of the shards of {router}"
-                    );
-                    return issues.add(&path.child("at"), problem);
-                }
                 let kind = site.scenario.nodes.get(database).map(|node| &node.kind);
                 if !matches!(kind, Some(Kind::Database(_))) {
                     return check_kind(
@@ -148,6 +142,37 @@ impl SagaStep {
             }
         }
     }
+}
+
+impl Orchestrator {
+    /// A notice if two 2PC steps lock the same value. They are separate transactions, so the second waits for the first one's decision.
+    pub(super) fn self_deadlock(&self, site: Site<'_>, path: &Path) -> Option<Notice> {
+        let mut locked = BTreeSet::new();
+        let mut steps = self.steps.iter().enumerate();
+        let (index, (at, column)) = steps.find_map(|(index, step)| {
+            let mut columns = written_columns(site, step)?.into_iter();
+            Some((index, columns.find(|column| !locked.insert(*column))?))
+        })?;
+        let (at, column) = (shorten(at), shorten(column));
+        let problem = format!(
+            "an earlier step locks the column {column} of the same row of {at} until the decision, so every transaction deadlocks with itself"
+        );
+        let path = path.child("steps").child(&index.to_string());
+        let fix = "merge the two steps into one transaction";
+        (self.protocol == Protocol::TwoPhase).then(|| Notice::new(&path, problem, fix))
+    }
+}
+
+/// The database and name of each column that a step writes; `None` unless the step is a transaction at a database.
+fn written_columns<'a>(site: Site<'a>, step: &'a SagaStep) -> Option<BTreeSet<(&'a str, &'a str)>> {
+    let SagaStep::Transaction(step) = step else {
+        return None;
+    };
+    let Kind::Database(database) = &site.scenario.nodes.get(&step.at)?.kind else {
+        return None;
+    };
+    let columns = database.written_columns(&step.transaction);
+    Some(columns.map(|column| (step.at.as_str(), column)).collect())
 }
 
 impl ServiceStep {

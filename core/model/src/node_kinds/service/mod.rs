@@ -9,6 +9,7 @@ mod observer;
 pub mod params;
 mod plan;
 mod registration;
+mod repeated_transactions;
 mod unused_limits;
 
 pub(super) use cpu::CPU;

@@ -11,7 +11,7 @@ use netsplit_machines::resilience::ProbeSettings;
 use netsplit_machines::traffic::Pace;
 
 use super::params::{Autoscale, Cpu, Service, Startup};
-use super::{authentication, handlers, registration, unused_limits};
+use super::{authentication, handlers, registration, repeated_transactions, unused_limits};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, slots};
 use crate::planner::{endpoints, health};
 use crate::scenario::{Deed, RequestType, Step};
@@ -146,6 +146,9 @@ impl NodeKind for Service {
         let mut notices = handlers::notices(self, site, path);
         notices.extend(authentication::notice(self, site, path));
         notices.extend(unused_limits::notices(self, site, path));
+        notices.extend(repeated_transactions::notices(self, site, path));
+        let registers = self.registers.as_ref();
+        notices.extend(registers.and_then(|own| registration::notice(own, site, path)));
         notices
     }
 

@@ -9,11 +9,13 @@ use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, 
 use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::plan::Notice;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
 use netsplit_machines::detection::Opinion;
 
 use super::params::Registers;
 use crate::node_kinds::contract::{Resolver, Site};
+use crate::scenario::Kind;
 
 /// The live values of a service that registers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,6 +41,25 @@ pub(super) fn check(own: &Registers, site: Site<'_>, path: &Path, issues: &mut I
             format!("expected a registry or a broker with a consumer group, found \"{found}\"");
         issues.add(&path.child("at"), problem);
     }
+}
+
+/// A notice if a healthy consumer's session expires between two heartbeats. `path` is that of the service.
+pub(super) fn notice(own: &Registers, site: Site<'_>, path: &Path) -> Option<Notice> {
+    let Kind::Broker(broker) = &site.scenario.nodes.get(&own.at)?.kind else {
+        return None;
+    };
+    let topics = broker.topics.values();
+    let topics = topics.filter(|topic| topic.to.iter().any(|name| name == site.name));
+    let sessions = topics.filter_map(|topic| Some(topic.group.as_ref()?.session));
+    let (every, session) = (own.every, sessions.min()?);
+    let problem = format!(
+        "the heartbeat interval ({every}) is not below the consumer group's session timeout ({session}), so healthy consumers are removed from the group"
+    );
+    let (path, fix) = (
+        path.child("registers").child("every"),
+        "lower `every`, or raise `session`",
+    );
+    (every >= session).then(|| Notice::new(&path, problem, fix))
 }
 
 /// Machine of the processes of a service, if they register.

@@ -3,7 +3,7 @@
 use netsplit_base::params::Path;
 use netsplit_engine::plan::Notice;
 
-use super::params::{Cpu, Service};
+use super::params::{Cpu, Service, Startup};
 use crate::node_kinds::contract::Site;
 use crate::scenario::{FaultKind, defaults};
 
@@ -16,7 +16,12 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     }
     let cpu = service.cpu.as_ref();
     let quota = cpu.and_then(|cpu| quota(cpu, &path.child("cpu")));
-    let all = [quota, memory(service, path), canary(service, path)];
+    let all = [
+        quota,
+        memory(service, path),
+        canary(service, path),
+        backoff(service, path),
+    ];
     all.into_iter().flatten().collect()
 }
 
@@ -51,4 +56,19 @@ fn canary(service: &Service, path: &Path) -> Option<Notice> {
     );
     let path = path.child("rollout").child("canary");
     (canaries > max).then(|| Notice::new(&path, problem, "lower `canary`"))
+}
+
+fn backoff(service: &Service, path: &Path) -> Option<Notice> {
+    let Startup {
+        back_off, longest, ..
+    } = service.startup.as_ref()?;
+    let problem = format!(
+        "the maximum restart backoff (`longest`, {longest}) is below the initial backoff ({back_off}), so the initial backoff never applies"
+    );
+    let (path, fix) = (
+        path.child("startup").child("back_off"),
+        "lower `back_off`, or raise `longest`",
+    );
+    let is_set = *back_off != defaults::<Startup>().back_off;
+    (is_set && longest < back_off).then(|| Notice::new(&path, problem, fix))
 }

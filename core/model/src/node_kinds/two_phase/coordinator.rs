@@ -1,6 +1,6 @@
 //! The process of a coordinator: requests in, orders out.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use netsplit_base::machine::Output;
@@ -34,6 +34,8 @@ pub(super) struct CoordinatorDriver {
     requests: BTreeSet<TaskId>,
     unanswered: Unanswered<Key>,
     under_way: BTreeSet<u64>,
+    /// By the route to each router: the route to the shard of each key.
+    directories: BTreeMap<u16, Vec<u16>>,
 }
 
 /// Tells which shard has each part of a transaction that has just begun.
@@ -87,6 +89,7 @@ impl CoordinatorDriver {
             timers: Alarms::new(timer),
             unanswered: Unanswered::default(),
             under_way: BTreeSet::new(),
+            directories: BTreeMap::new(),
         }
     }
 
@@ -257,6 +260,10 @@ impl CoordinatorDriver {
 
 impl Driver for CoordinatorDriver {
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        for router in &self.settings.routers {
+            let directory = self.directories.entry(router.route);
+            directory.or_insert_with(|| router.directory(run));
+        }
         self.log.recover(life, run);
         self.follow_log(run);
     }
@@ -270,10 +277,12 @@ impl Driver for CoordinatorDriver {
             let under_way = self.under_way.len() as u32;
             return run.reply(task, Outcome::Success, under_way);
         }
+        let Some(parts) = self.settings.parts_of(request, &self.directories) else {
+            return run.reply(task, Outcome::NotFound, 0);
+        };
         let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
         run.begin_conversation(transaction, request.fortune, request.traced);
         self.requests.insert(task);
-        let parts = self.settings.parts_of(request);
         let is_new = self.machine.phase(transaction).is_none();
         let begin = CoordinatorInput::Begin {
             request: task,
@@ -282,7 +291,7 @@ impl Driver for CoordinatorDriver {
             phases: self.settings.phases,
         };
         self.step(transaction, begin, run);
-        if is_new && !self.settings.shards.is_empty() {
+        if is_new && self.settings.is_sharded() {
             observe_routes(transaction, &parts, run);
         }
         self.follow_log(run);

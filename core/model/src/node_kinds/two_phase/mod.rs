@@ -20,6 +20,7 @@ pub(super) mod branch;
 mod coordinator;
 mod observer;
 mod participant;
+mod routing;
 mod settings;
 mod stored;
 #[cfg(test)]

@@ -14,6 +14,7 @@ use netsplit_machines::transactions::two_phase::{Patience, Phases};
 use super::branch::Coordinators;
 use super::coordinator::CoordinatorDriver;
 use super::participant::ParticipantDriver;
+use super::routing::{Routing, locate};
 use crate::node_kinds::contract::Resolver;
 use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
 use crate::node_kinds::saga::settings::{order_plan, participant};
@@ -33,6 +34,8 @@ pub(crate) struct CoordinatorSettings {
     pub(super) transactions: Vec<Option<u32>>,
     /// Participants among which accounts are divided.
     pub(super) shards: Vec<OrderPlan>,
+    /// The shard routers that its steps name.
+    pub(super) routers: Vec<Routing>,
     /// Amount that each part takes or gives.
     pub(super) amount: u32,
     /// Processes that keep its log.
@@ -84,19 +87,41 @@ impl CoordinatorSettings {
                 .map(|step| step.transaction(resolver.site))
                 .collect(),
             shards: node.shards.iter().filter_map(shard).collect(),
+            routers: node
+                .steps
+                .iter()
+                .filter_map(|step| Routing::new(resolver, step.participant()))
+                .collect(),
             amount: node.amount,
             copies: node.processes(),
         }
     }
 
-    /// The parts of the transaction that a request asks for, each with the route to its participant.
-    pub(super) fn parts_of(&self, request: &Request) -> Arc<[(u32, Command)]> {
+    /// The parts of the transaction that a request asks for, each with the route to its participant; `None` if a router lacks the
+    /// request's key. `directories` has the [directory](Routing::directory) of each router, by the route to that router.
+    pub(super) fn parts_of(
+        &self,
+        request: &Request,
+        directories: &BTreeMap<u16, Vec<u16>>,
+    ) -> Option<Arc<[(u32, Command)]>> {
         let part = |(order, place): (&OrderPlan, u64)| {
-            let sharded = self.at_shard(*order, request, place);
-            let (order, key) = sharded.unwrap_or((*order, request.key));
-            (u32::from(order.route), order.command(key, self.amount))
+            let (order, key) = if let Some(directory) = directories.get(&order.route) {
+                let earlier = self.parts[..place as usize].iter();
+                let earlier = earlier.filter(|own| own.route == order.route).count();
+                let (route, key) = locate(directory, request, earlier as u64)?;
+                (OrderPlan { route, ..*order }, key)
+            } else {
+                let sharded = self.at_shard(*order, request, place);
+                sharded.unwrap_or((*order, request.key))
+            };
+            Some((u32::from(order.route), order.command(key, self.amount)))
         };
         self.parts.iter().zip(0..).map(part).collect()
+    }
+
+    /// True if the participant of a part depends on the request.
+    pub(super) fn is_sharded(&self) -> bool {
+        !self.shards.is_empty() || !self.routers.is_empty()
     }
 
     /// A part at the shard that has its account, with the number of the account there; `None` if it is for no shard.

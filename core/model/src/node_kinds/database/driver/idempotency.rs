@@ -8,26 +8,30 @@ use netsplit_engine::vocabulary::{NO_REQUEST, Outcome, written_by};
 use super::wal::Committed;
 use super::{DatabaseDriver, Query};
 
-/// All attempts of a write have the same key, value and transaction.
+/// All attempts of a write have the same key, value, transaction and saga step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct IdempotencyKey {
     key: u32,
     value: u32,
     transaction: Option<u32>,
+    /// The step of a saga, and whether the write compensates it. Several steps may run the same transaction.
+    step: Option<(u32, bool)>,
 }
 
 impl IdempotencyKey {
     /// Reads have none, nor do transactions without a client request.
-    fn of(request: &Request) -> Option<Self> {
+    fn of(request: &Request, run: &dyn Runtime) -> Option<Self> {
         let (value, transaction) = match request.payload() {
             Payload::Transaction(_) if request.request == NO_REQUEST => return None,
             Payload::Transaction(order) => (written_by(request.request), Some(order.transaction)),
             _ => (request.written(), None),
         };
+        let step = run.saga_step(request);
         request.verb.mutates().then_some(Self {
             key: request.key,
             value,
             transaction,
+            step: step.map(|call| (call.key.step, call.compensates)),
         })
     }
 }
@@ -35,8 +39,10 @@ impl IdempotencyKey {
 impl DatabaseDriver {
     /// True if a write is to be executed. A retry gets the response of the first attempt instead, now or later.
     pub(super) fn is_first_attempt(&mut self, query: Query, run: &mut dyn Runtime) -> bool {
-        let (Some(keys), Some(key)) = (&mut self.idempotency, IdempotencyKey::of(&query.request))
-        else {
+        let Some(keys) = &mut self.idempotency else {
+            return true;
+        };
+        let Some(key) = IdempotencyKey::of(&query.request, run) else {
             return true;
         };
         run.note_seen(query.task, self.log.position());
@@ -49,13 +55,16 @@ impl DatabaseDriver {
         outcome: Outcome,
         run: &mut dyn Runtime,
     ) {
-        if let (Some(keys), Some(key)) = (&mut self.idempotency, IdempotencyKey::of(request)) {
+        if let Some(keys) = &mut self.idempotency
+            && let Some(key) = IdempotencyKey::of(request, run)
+        {
             keys.finish(key, request.request, (outcome, self.log.position()), run);
         }
     }
 
-    pub(super) fn restore_idempotency_key(&mut self, committed: &Committed) {
-        let key = IdempotencyKey::of(&committed.request).filter(|_| committed.branch.is_none());
+    pub(super) fn restore_idempotency_key(&mut self, committed: &Committed, run: &dyn Runtime) {
+        let key =
+            IdempotencyKey::of(&committed.request, run).filter(|_| committed.branch.is_none());
         if let (Some(keys), Some(key)) = (&mut self.idempotency, key) {
             keys.restore(key, committed.at);
         }

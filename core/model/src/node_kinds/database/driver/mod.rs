@@ -178,7 +178,7 @@ impl DatabaseDriver {
             if let Some(keys) = &mut self.keys {
                 keys.insert(request.key);
             }
-            self.restore_idempotency_key(own);
+            self.restore_idempotency_key(own, run);
         }
         let start = self.settings.start.clone();
         self.database = Database::recover(self.settings.isolation, start, writes);

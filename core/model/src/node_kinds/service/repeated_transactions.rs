@@ -1,0 +1,63 @@
+//! Notices of handlers that run a transaction several times at a database that deduplicates it.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Path, shorten};
+use netsplit_engine::plan::Notice;
+
+use super::params::Service;
+use crate::node_kinds::contract::Site;
+use crate::scenario::Step;
+
+/// The number of executions of each transaction, by its database and name.
+type Executions<'a> = BTreeMap<(&'a str, &'a str), u32>;
+
+/// One notice for each such transaction of each handler.
+pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    let mut notices = Vec::new();
+    for (handler, steps) in &service.handlers {
+        let all = executions(steps).into_iter();
+        let repeated = all.filter(|((at, name), count)| *count > 1 && deduplicates(site, at, name));
+        notices.extend(repeated.map(|((at, name), count)| {
+            let (at, name) = (shorten(at), shorten(name));
+            let problem = format!(
+                "the handler runs the transaction {name} up to {count} times, but {at} commits it only once, because all executions have the same idempotency key"
+            );
+            let fix = "give each execution its own transaction name, or remove `idempotency`";
+            Notice::new(&path.child("handlers").child(handler), problem, fix)
+        }));
+    }
+    notices
+}
+
+fn deduplicates(site: Site<'_>, at: &str, transaction: &str) -> bool {
+    let database = site.kind_of(site.database_behind(at));
+    database.is_some_and(|own| own.traits().remembers_requests && !own.is_read_only(transaction))
+}
+
+/// The maximum number of executions on any path through the steps. The `else` of a `try` counts as a retry.
+fn executions(steps: &[Step]) -> Executions<'_> {
+    let mut all = Executions::new();
+    for (transaction, count) in steps.iter().flat_map(executions_in) {
+        let sum = all.entry(transaction).or_default();
+        *sum = sum.saturating_add(count);
+    }
+    all
+}
+
+fn executions_in(step: &Step) -> Executions<'_> {
+    if let Step::Transaction(own) = step {
+        return Executions::from([((own.at.as_str(), own.transaction.as_str()), 1)]);
+    }
+    let mut all = Executions::new();
+    let bodies = step.bodies().into_iter();
+    for (transaction, count) in bodies.flat_map(|(_, steps)| executions(steps)) {
+        let total = all.entry(transaction).or_default();
+        *total = match step {
+            Step::Branch(_) | Step::Try(_) => count.max(*total),
+            Step::Repeat(own) => count.saturating_mul(own.repeat),
+            _ => count.saturating_add(*total),
+        };
+    }
+    all
+}

@@ -1,0 +1,54 @@
+//! 2PC steps at a shard router. The coordinator uses the router's key placement, and sends its messages directly to the shards.
+
+use netsplit_base::luck::mixed;
+use netsplit_engine::driver::Runtime;
+use netsplit_engine::packet::Request;
+
+use crate::node_kinds::contract::Resolver;
+use crate::node_kinds::router::RouterSettings;
+use crate::scenario::Kind;
+
+/// A router, as a coordinator uses it.
+#[derive(Clone, Debug)]
+pub(super) struct Routing {
+    /// The coordinator's route to the router, which carries no messages.
+    pub(super) route: u16,
+    router: RouterSettings,
+    /// The coordinator's route to each shard.
+    shards: Vec<u16>,
+}
+
+impl Routing {
+    /// `None` if the node with this name is not a router.
+    pub(super) fn new(resolver: &Resolver<'_>, name: &str) -> Option<Self> {
+        let Kind::Router(router) = &resolver.scenario.nodes.get(name)?.kind else {
+            return None;
+        };
+        let shape = resolver.shape;
+        let shards = router.shards.iter();
+        let shards = shards.map(|shard| shape.route(resolver.node, shard));
+        Some(Self {
+            route: shape.route(resolver.node, name)?,
+            router: RouterSettings::new(shape, shape.node(name)?, router),
+            shards: shards.collect::<Option<_>>()?,
+        })
+    }
+
+    /// The coordinator's route to the shard of each key.
+    pub(super) fn directory(&self, run: &dyn Runtime) -> Vec<u16> {
+        let salt = RouterSettings::salt(|purpose, key| run.callee_draw(self.route, purpose, key));
+        let places = self.router.places(salt).into_iter();
+        places.map(|place| self.shards[place as usize]).collect()
+    }
+}
+
+/// The route and key of a step that follows `earlier` steps at the same router; `None` if no shard has the request's key.
+///
+/// The first step uses the request's key, and the others use random keys.
+pub(super) fn locate(directory: &[u16], request: &Request, earlier: u64) -> Option<(u16, u32)> {
+    directory.get(request.key as usize)?;
+    let keys = directory.len() as u64;
+    let stride = 1 + mixed(request.fortune.as_u64()) % (keys - 1).max(1);
+    let key = (u64::from(request.key) + earlier * stride) % keys;
+    Some((directory[key as usize], key as u32))
+}
