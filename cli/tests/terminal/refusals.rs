@@ -158,7 +158,7 @@ fn scenarios_that_cannot_be() {
         ),
         (
             with("/nodes", "kv", quorum),
-            "nodes.kv.replication.write: expected 1 to 3 (the number of replicas), found 5",
+            "nodes.kv.replication.write: expected a value from 1 to 3 (the number of replicas), found 5",
         ),
         (
             with("/nodes", "<b>\u{1b}[2J", store.clone()),

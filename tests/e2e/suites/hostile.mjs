@@ -31,7 +31,7 @@ const FILES = {
     () => scenario((it) => Object.assign(it.nodes, Object.fromEntries(Array.from({ length: 60_000 }, (_, index) => [`n${index}`, { kind: "store" }])))),
     /nodes: expected 1 to 200 nodes, found 60003/,
   ],
-  "a quorum larger than N": [() => scenario((it) => (it.nodes.db = quorum({ write: 5, read: 1 }))), /nodes\.db\.replication\.write: expected 1 to 3 .*, found 5/],
+  "a quorum larger than N": [() => scenario((it) => (it.nodes.db = quorum({ write: 5, read: 1 }))), /nodes\.db\.replication\.write: expected a value from 1 to 3 .*, found 5/],
   "a call to nowhere": [() => scenario((it) => (it.nodes.app = calling("nowhere"))), /nodes\.app\.handlers\.any\.0: expected a node .*, found a call to "nowhere"/],
   "a circle of calls": [
     () => scenario((it) => Object.assign(it.nodes, { app: calling("b"), b: calling("app") })),

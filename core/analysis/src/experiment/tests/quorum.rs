@@ -111,7 +111,7 @@ fn a_quorum_larger_than_the_store_is_refused_at_the_start_and_in_the_middle() {
         .to_string();
     assert!(
         refused.contains("faults.0")
-            && refused.contains("expected 1 to 3 (the number of replicas), found 4"),
+            && refused.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
         "{refused}"
     );
     let network = json!({ "links": { "db->db": { "latency": "20ms" } } });
