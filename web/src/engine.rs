@@ -18,16 +18,10 @@ use crate::address;
 use crate::browser::{self, now};
 use crate::program;
 use crate::protocol::{self, Heard};
+use crate::run_pacing::RunPacing;
 
 /// Milliseconds without a word after which a worker that owes an answer is given up.
 pub(crate) const GIVEN_UP: f64 = 10_000.0;
-
-/// Milliseconds after which a run that is out is abandoned for a newer one.
-const OVERDUE: f64 = 300.0;
-
-/// Milliseconds without a complete result during which a run is abandoned after its early frame. A fast drag thus draws more
-/// pictures, and still updates its numbers.
-const FRAMES_ONLY: f64 = 250.0;
 
 /// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, figures, links, intentions.
 const LANES: usize = 12;
@@ -64,8 +58,7 @@ struct Line {
     completed: Option<u32>,
     /// Moment of its last message, or of the first question.
     heard: f64,
-    /// When the page began to wait for a complete result.
-    waiting_since: f64,
+    pacing: RunPacing,
     tell: Callback<Report>,
     watch: Option<Interval>,
 }
@@ -81,15 +74,8 @@ impl Drop for Line {
 /// Questions of one sort.
 #[derive(Default)]
 struct Lane {
-    out: Option<Out>,
+    out: Option<Request>,
     next: Option<Request>,
-}
-
-/// A question that is out.
-struct Out {
-    request: Request,
-    since: f64,
-    has_early_frame: bool,
 }
 
 impl PartialEq for Engine {
@@ -107,7 +93,7 @@ impl Engine {
             lanes: Default::default(),
             completed: None,
             heard: now(),
-            waiting_since: 0.0,
+            pacing: RunPacing::default(),
             tell,
             watch: None,
         })));
@@ -196,9 +182,12 @@ impl Engine {
         line.send_waiting();
     }
 
-    /// Gives the worker up if it owes an answer and has been silent for too long.
+    /// Gives the worker up if it owes an answer and has been silent for too long. Also replaces a run that has timed out.
     fn check(&self) {
-        let line = self.0.borrow();
+        let mut line = self.0.borrow_mut();
+        if line.greeted {
+            line.send_waiting();
+        }
         let owes = line.lanes.iter().any(|lane| lane.out.is_some());
         let waits = !line.greeted && line.lanes.iter().any(|lane| lane.next.is_some());
         let hangs = (owes || waits) && now() - line.heard > GIVEN_UP;
@@ -223,7 +212,7 @@ impl Engine {
             self.employ(hire());
         }
         for lane in unanswered {
-            if let Some(request) = lane.next.or(lane.out.map(|out| out.request)) {
+            if let Some(request) = lane.next.or(lane.out) {
                 self.stand_in(&request);
             }
         }
@@ -291,12 +280,7 @@ impl Line {
 
     /// True if a request may be sent on this lane now.
     fn is_free(&self, lane: usize) -> bool {
-        let is_replaceable = |out: &Out| {
-            now() - out.since > OVERDUE
-                || out.has_early_frame && now() - self.waiting_since < FRAMES_ONLY
-        };
-        let out = self.lanes[lane].out.as_ref();
-        out.is_none_or(|out| lane == RUNS && is_replaceable(out))
+        self.lanes[lane].out.is_none() || lane == RUNS && self.pacing.is_replaceable(now())
     }
 
     fn post(&self, message: &JsValue) {
@@ -310,17 +294,16 @@ impl Line {
         if self.lanes.iter().all(|lane| lane.out.is_none()) {
             self.heard = now();
         }
-        if self.lanes[RUNS].out.is_none() {
-            self.waiting_since = now();
+        if lane_of(&request) == RUNS {
+            self.pacing = match self.lanes[RUNS].out {
+                Some(_) => self.pacing.replaced(now()),
+                None => RunPacing::start(now()),
+            };
         }
         self.post(&protocol::ask(&request));
         let lane = &mut self.lanes[lane_of(&request)];
         lane.next = None;
-        lane.out = Some(Out {
-            request,
-            since: now(),
-            has_early_frame: false,
-        });
+        lane.out = Some(request);
     }
 
     fn send_waiting(&mut self) {
@@ -361,13 +344,12 @@ impl Line {
                 .for_each(|lane| *lane = Lane::default());
         }
         let out = &mut self.lanes[lane].out;
-        if let Some(answered) = out.take_if(|out| run_of(&out.request) == run)
-            && is_early
-        {
-            *out = Some(Out {
-                has_early_frame: true,
-                ..answered
-            });
+        if out.as_ref().is_some_and(|request| run_of(request) == run) {
+            if is_early {
+                self.pacing.note_early_frame(now());
+            } else {
+                *out = None;
+            }
         }
         self.send_waiting();
         self.tell.clone()

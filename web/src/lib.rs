@@ -26,6 +26,7 @@ pub mod program;
 pub mod protocol;
 pub mod reader;
 pub mod reel;
+mod run_pacing;
 pub mod sampler;
 pub mod scale;
 pub mod scene;
