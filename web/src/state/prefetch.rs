@@ -8,9 +8,6 @@ use super::State;
 use super::preview::HEAVY;
 use crate::scale::Scale;
 
-/// The most positions in one hint.
-const MAX_POSITIONS: usize = 48;
-
 /// A slider that is likely to move next.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ActiveSlider {
@@ -82,13 +79,13 @@ fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = 
 }
 
 impl State {
-    /// The hint for the worker. Nothing is prefetched for a page that is out of sight, plays, or has a heavy scenario.
-    pub fn hint(&self, is_visible: bool) -> Hint {
+    /// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is out of sight, plays, or has a heavy scenario.
+    pub fn hint(&self, is_visible: bool, limit: usize) -> Hint {
         let mut hint = Hint::default();
         hint.at = self.cursor;
         hint.wants_early_frame = is_visible && self.summary.is_some() && !self.playing;
         if hint.wants_early_frame && self.full_events <= HEAVY {
-            let changes = self.likely_changes().into_iter();
+            let changes = self.likely_changes(limit).into_iter();
             let resolved = changes.map(|change| self.resolve(&change).unwrap_or(change));
             hint.changes = resolved.collect();
             self.design().text().clone_into(&mut hint.scenario);
@@ -99,9 +96,9 @@ impl State {
 
     /// The neighbours of the active slider. A lab that has just opened has none, so its own sliders take turns; these runs also make
     /// the browser optimise the WebAssembly code.
-    fn likely_changes(&self) -> Vec<Intention> {
+    fn likely_changes(&self, limit: usize) -> Vec<Intention> {
         if let Some(slider) = &self.slider {
-            return slider.changes(MAX_POSITIONS);
+            return slider.changes(limit);
         }
         // A link that compares opens with two runs.
         if self.run > self.first_run + u32::from(self.baseline.is_some()) {
@@ -114,10 +111,10 @@ impl State {
         if sliders.is_empty() {
             sliders = sliders_of(&self.design().standard);
         }
-        let count = MAX_POSITIONS / sliders.len().max(1);
+        let count = limit.div_ceil(sliders.len().max(1));
         let lists: Vec<_> = sliders.iter().map(|slider| slider.changes(count)).collect();
         let ranks = (0..count).flat_map(|rank| lists.iter().filter_map(move |list| list.get(rank)));
-        ranks.cloned().collect()
+        ranks.take(limit).cloned().collect()
     }
 }
 

@@ -65,12 +65,15 @@ pub fn App(props: &AppProps) -> Html {
     };
     let on_step = {
         let state = state.clone();
-        Callback::from(move |forward| wiring::step(&state, &engine, forward))
+        // A new callback would draw the timeline again.
+        use_callback((state.shown, state.cursor), move |forward, _| {
+            wiring::step(&state, &engine, forward);
+        })
     };
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, step == Step::Shown && !embed.on);
     if embed.on {
-        return html! { <div class={classes!("app", "embed", outdated)} ref={place}>{ label }{ super::embedded::draw(&state, &embed, step) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated)} ref={place}>{ label }{ super::embedded::draw(&state, &embed, step, on_step) }</div> };
     }
     let is_selected = state.selection.is_some();
     let is_covered = sheet.is_some() || is_selected;
@@ -111,7 +114,7 @@ fn middle(state: &Handle, step: Step) -> Html {
     let why = why.map(|(_, why)| why);
     let has_panel = step >= Step::Panel;
     html! {
-        <main class="main" aria-busy={state.is_pending().then_some("true")}>
+        <main class={classes!("main", state.look.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
             { refused(state, "The current settings are invalid. The results shown are from the last run with valid settings.") }
             { preview_notice(state) }
             if let Some(baseline) = &state.baseline {
@@ -129,7 +132,8 @@ fn middle(state: &Handle, step: Step) -> Html {
             }
             if has_panel {
                 <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                    chart={state.chart.clone().filter(|_| step == Step::Shown)} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests} {dispatch} />
+                    chart={state.chart.clone().filter(|_| step == Step::Shown)} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests}
+                    is_sliding={state.is_dragging() && state.slider.is_some()} {dispatch} />
             }
         </main>
     }

@@ -11,6 +11,7 @@ use super::charts::{Charts, Latencies};
 use super::log::Log;
 use super::operations::Operations;
 use super::space_time::SpaceTime;
+use super::turn::use_sight;
 use super::why::Why;
 use super::{Dispatch, coarse};
 use crate::browser;
@@ -42,6 +43,9 @@ pub struct PanelProps {
     pub why: Option<Shared<views::Explanation>>,
     /// The requests that are shown one by one with it.
     pub requests: WantedRequests,
+    /// True while a slider is dragged.
+    #[prop_or_default]
+    pub is_sliding: bool,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -62,6 +66,8 @@ pub fn Panel(props: &PanelProps) -> Html {
     let proof = props.look.proof.as_ref().map(|proof| proof.badge.clone());
     let drawn = props.look.evidence().is_some() && props.stretch.is_some();
     use_evidence_in_sight(&place, proof, drawn);
+    let body_ref = use_node_ref();
+    let charted = use_charted(&body_ref, props);
     let chosen = TABS.iter().find(|(tab, ..)| *tab == props.tab);
     let id = chosen.map_or("", |(_, _, id)| *id);
     html! {
@@ -70,22 +76,33 @@ pub fn Panel(props: &PanelProps) -> Html {
             <div class="tabs" role="tablist" aria-label="Charts and log" onkeydown={arrows(props)}>
                 { for TABS.iter().map(|(tab, name, id)| tab_button(props, *tab, name, id)) }
             </div>
-            <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id}>{ body(props) }</div>
+            <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id} ref={body_ref}>{ body(props, charted) }</div>
         </section>
     }
 }
 
-fn body(props: &PanelProps) -> Html {
+/// The results that the charts show. Off screen, they keep their results until a drag ends.
+#[hook]
+fn use_charted(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
+    let is_in_sight = use_sight(body);
+    let charted = use_mut_ref(|| props.summary.clone());
+    if is_in_sight || !props.is_sliding {
+        charted.replace(props.summary.clone());
+    }
+    charted.borrow().clone()
+}
+
+fn body(props: &PanelProps, charted: Shared<Summary>) -> Html {
     let (summary, dispatch) = (props.summary.clone(), props.dispatch.clone());
     let (look, stretch, cursor) = (props.look.clone(), props.stretch, props.cursor);
     match props.tab {
         Tab::Charts => {
-            let cursor = coarse(cursor, summary.duration);
-            html! { <Charts {summary} baseline={props.baseline.clone()} {cursor} wanted={props.chart.clone()} {dispatch} /> }
+            let cursor = coarse(cursor, charted.duration);
+            html! { <Charts summary={charted} baseline={props.baseline.clone()} {cursor} wanted={props.chart.clone()} {dispatch} /> }
         }
         Tab::Latencies => {
             let why = props.why.clone();
-            html! { <><Why {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies {summary} baseline={props.baseline.clone()} {dispatch} /></> }
+            html! { <><Why {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies summary={charted} baseline={props.baseline.clone()} {dispatch} /></> }
         }
         Tab::Operations => {
             html! { <Operations {summary} {look} {stretch} {cursor} {dispatch} /> }

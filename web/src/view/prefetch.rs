@@ -11,6 +11,9 @@ use crate::engine::Engine;
 /// Positions that are prefetched while a slider moves. More would take the processor from the drawing.
 const NEAREST: usize = 3;
 
+/// Positions that are prefetched once the slider rests.
+const MAX_POSITIONS: usize = 48;
+
 /// Milliseconds without a move after which the other positions are prefetched.
 const REST: u32 = 200;
 
@@ -25,14 +28,17 @@ pub(super) fn use_hint(state: &Handle, engine: &Engine, place: &NodeRef, is_draw
     });
     let is_visible = is_drawn && is_in_sight && !*is_hidden;
     // Cached results are for one cursor and figure. Scrubbing alone starts no prefetching.
-    let slider = state.slider.clone().filter(|_| !state.playing);
-    let slider = slider.map(|slider| (slider, state.cursor, state.wanted_figure().to_owned()));
+    // A move sends one hint, after its run request, so the slider's position is no dependency.
+    let slider = state.slider.as_ref().filter(|_| !state.playing);
+    let slider = slider.map(|slider| {
+        let figure = state.wanted_figure().to_owned();
+        (slider.name.clone(), state.cursor, figure)
+    });
     use_memo((is_visible, state.playing, state.run, slider), |_| {
-        let mut hint = state.hint(is_visible);
-        let all = (hint.changes.len() > NEAREST).then(|| hint.clone());
-        hint.changes.truncate(NEAREST);
+        let hint = state.hint(is_visible, NEAREST);
         engine.hint(&hint);
-        let engine = engine.clone();
-        all.map(|all| Timeout::new(REST, move || engine.hint(&all)))
+        let (state, engine) = (state.clone(), engine.clone());
+        let send_all = move || engine.hint(&state.hint(is_visible, MAX_POSITIONS));
+        (!hint.changes.is_empty()).then(|| Timeout::new(REST, send_all))
     });
 }

@@ -3,6 +3,7 @@
 use netsplit_core::scenario::ControlState;
 use yew::prelude::*;
 
+use super::Dispatch;
 use super::controls::Control;
 use super::faults::Faults;
 use super::icon::Icon;
@@ -31,7 +32,7 @@ pub(super) fn draw(state: &Handle, step: Step) -> Html {
                 <p class="hint">{ "Select a node or call in the architecture diagram to inspect it or inject a fault." }</p>
             }
             { faults(state) }
-            { compare(state) }
+            <Compare has_baseline={state.baseline.is_some()} violated={state.violated()} dispatch={state.dispatcher()} />
         </aside>
     }
 }
@@ -83,18 +84,27 @@ fn definition(state: &Handle, name: &str) -> Html {
     }
 }
 
+#[derive(Properties, PartialEq)]
+struct CompareProps {
+    has_baseline: bool,
+    /// An SLO or verdict that failed.
+    violated: Option<String>,
+    dispatch: Dispatch,
+}
+
 /// The baseline: pinned, let go of, exchanged; and questions that one run cannot answer.
-fn compare(state: &Handle) -> Html {
-    let dispatch = state.dispatcher();
+#[component]
+fn Compare(props: &CompareProps) -> Html {
+    let dispatch = props.dispatch.clone();
     let send = |action: fn() -> Action| {
-        let dispatch = state.dispatcher();
+        let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
     html! {
         <section class="compare">
             <h2>{ "Compare and analyse" }</h2>
             <div class="buttons">
-                if state.baseline.is_some() {
+                if props.has_baseline {
                     <button type="button" onclick={send(|| Action::Swap)}>{ Icon::Swap.draw() }{ "Swap A and B" }</button>
                     <button type="button" onclick={send(|| Action::Unpin)}>{ Icon::Close.draw() }{ "Stop comparing" }</button>
                 } else {
@@ -106,7 +116,7 @@ fn compare(state: &Handle) -> Html {
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Check)))}>{ "Check 30 seeds" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Sweep(Range::default()))))}>{ "Sweep a control" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Search(None))))}>{ "Find a failure" }</button>
-                if let Some(want) = state.violated() {
+                if let Some(want) = props.violated.clone() {
                     <button type="button" data-study="" onclick={move |_| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want.clone()))))}>
                         { "When was failure inevitable?" }
                     </button>

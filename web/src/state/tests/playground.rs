@@ -165,13 +165,22 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
 #[test]
 fn only_a_visible_paused_page_prefetches() {
     let state = opened().after(ran(1, 0.0));
-    assert!(!state.hint(true).changes.is_empty());
-    assert!(state.hint(false).changes.is_empty());
+    assert!(!state.hint(true, 3).changes.is_empty());
+    assert!(state.hint(false, 3).changes.is_empty());
     let playing = state.clone().after(Action::Play(true));
-    assert!(playing.hint(true).changes.is_empty());
+    assert!(playing.hint(true, 3).changes.is_empty());
     let reseeded = state.after(Action::Seed(2));
     assert!(
-        reseeded.hint(true).changes.is_empty(),
+        reseeded.hint(true, 3).changes.is_empty(),
         "no slider is in use"
     );
+}
+
+#[test]
+fn a_short_hint_is_the_start_of_a_long_one() {
+    let state = opened().after(ran(1, 0.0));
+    let mut long = state.hint(true, 48);
+    assert!((4..=48).contains(&long.changes.len()));
+    long.changes.truncate(3);
+    assert_eq!(state.hint(true, 3), long);
 }

@@ -16,7 +16,7 @@ use crate::embed::Embed;
 use crate::state::{Entry, State};
 
 /// The content of an embed.
-pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
+pub(super) fn draw(state: &Handle, embed: &Embed, step: Step, on_step: Callback<bool>) -> Html {
     let dispatch = state.dispatcher();
     html! {
         <main class="e-frame" aria-busy={state.is_pending().then_some("true")}>
@@ -30,7 +30,7 @@ pub(super) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
             if let Some(summary) = &state.summary {
                 <CompactTimeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
                     changed={state.lab.is_some() && state.is_changed()}
-                    playing={state.playing} speed={state.speed()} on_step={Callback::noop()} dispatch={dispatch.clone()} />
+                    playing={state.playing} speed={state.speed()} {on_step} dispatch={dispatch.clone()} />
             }
             { controls(state, embed) }
             if let Some(baseline) = &state.baseline {
