@@ -105,6 +105,7 @@ pub struct Session {
     /// The page's last known cursor and figure. The figure is sent ahead of each result, which saves a slider one round trip.
     view: View,
     wants_early_frame: bool,
+    expects_move: bool,
     counters: Counters,
     documents: Documents,
 }
@@ -149,6 +150,7 @@ impl Session {
     /// Accepts a hint about the page's next requests.
     pub fn hint(&mut self, hint: Hint) {
         self.wants_early_frame = hint.wants_early_frame;
+        self.expects_move = hint.expects_move;
         self.view.at = Instant::from_secs(hint.at);
         self.prefetcher.follow(hint);
     }
@@ -316,12 +318,12 @@ impl Session {
             self.restore(events);
         } else if self.inquiry.is_some() {
             self.advance_inquiry(events);
-        } else if self.prefetcher.is_idle() {
-            self.restore(events);
-        } else {
+        } else if !self.prefetcher.is_idle() {
             let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
             let is_cached = self.prefetcher.work(events, view, documents, cache);
             self.counters.prefetched += u32::from(is_cached);
+        } else if !self.expects_move {
+            self.restore(events);
         }
         self.next_reply()
     }
@@ -432,6 +434,7 @@ impl Session {
 
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
-        !self.is_awaited() && self.prefetcher.is_idle() && self.restoring.is_none()
+        let restores = self.restoring.is_some() && !self.expects_move;
+        !self.is_awaited() && self.prefetcher.is_idle() && !restores
     }
 }

@@ -21,6 +21,8 @@ const EVENTS_PER_RUN: u64 = 500_000;
 pub struct Hint {
     /// True if a run should send an [`EarlyFrame`](super::EarlyFrame) before its result.
     pub wants_early_frame: bool,
+    /// True if another run request is likely soon. A cached result's recording is then simulated only on request.
+    pub expects_move: bool,
     /// The cursor, in seconds.
     pub at: f64,
     /// Text of the current scenario.

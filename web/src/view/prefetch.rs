@@ -35,10 +35,11 @@ pub(super) fn use_hint(state: &Handle, engine: &Engine, place: &NodeRef, is_draw
         (slider.name.clone(), state.cursor, figure)
     });
     use_memo((is_visible, state.playing, state.run, slider), |_| {
-        let hint = state.hint(is_visible, NEAREST);
+        let mut hint = state.hint(is_visible, NEAREST);
+        hint.expects_move = !hint.changes.is_empty();
         engine.hint(&hint);
         let (state, engine) = (state.clone(), engine.clone());
         let send_all = move || engine.hint(&state.hint(is_visible, MAX_POSITIONS));
-        (!hint.changes.is_empty()).then(|| Timeout::new(REST, send_all))
+        hint.expects_move.then(|| Timeout::new(REST, send_all))
     });
 }

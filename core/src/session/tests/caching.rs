@@ -118,6 +118,26 @@ fn a_request_takes_over_or_interrupts_prefetching() {
 }
 
 #[test]
+fn a_moving_slider_gets_recordings_only_on_request() {
+    let moving = || {
+        let mut session = Session::new();
+        session.hint(Hint {
+            expects_move: true,
+            ..hint(&["20/s"])
+        });
+        settle(&mut session);
+        session
+    };
+    assert_eq!(transcript(&mut moving()), transcript(&mut Session::new()));
+    let mut session = moving();
+    slide(&mut session, 1, "20/s");
+    replies(&mut session);
+    assert!(session.is_idle());
+    session.hint(hint(&[]));
+    assert!(!session.is_idle());
+}
+
+#[test]
 fn an_empty_hint_stops_prefetching() {
     let mut session = Session::new();
     session.hint(hint(&["20/s", "25/s"]));
