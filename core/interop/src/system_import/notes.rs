@@ -85,6 +85,13 @@ pub(super) fn of(
         "--sampling applies only to traces that do not state their own sampling probability."
             .to_owned(),
     );
+    let unnamed = counted(forest.unnamed, "span");
+    note(
+        forest.unnamed > 0,
+        format!(
+            "Found {unnamed} without a service name, which the model assigns to the service `unknown`. Set `service.name` in the tracer; export Zipkin traces as v2, not v1."
+        ),
+    );
     notes.extend(fit.graph.keep_alive.iter().map(|pools| format!(
         "After an idle period of {}, calls take longer to reach their callee. The extra delay after an idle period is assumed to be connection set-up, so calls between services use connection pools with that period as the idle timeout. If you know the real idle timeout, set `connections.idle`.",
         Unit::Seconds.print(pools.timeout as f64 / 1e9)

@@ -396,3 +396,49 @@ fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
     let pool = &model.document.value()["calls"]["a->b"]["connections"];
     assert_eq!(pool["idle"], "3.81s");
 }
+
+#[test]
+fn the_metadata_of_an_envelope_is_ignored_but_a_span_is_checked() {
+    let mut spans = recording(2, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
+    let export = |spans: &[Value]| {
+        let file = json!({ "data": spans, "result": "ok", "traces": 2, "tags": ["prod"], "duration": "5m" });
+        import(file.to_string().as_bytes())
+    };
+    assert_eq!(median(&export(&spans).unwrap()), 0.03);
+    spans[1]["duration"] = json!("5m");
+    assert!(
+        export(&spans)
+            .unwrap_err()
+            .contains("expected a time as a number")
+    );
+}
+
+#[test]
+fn one_database_is_one_node_however_its_tags_are_written() {
+    let mut spans = recording(3, |_| {
+        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
+    });
+    spans[1]["tags"] = json!({ "db.system": "mysql", "server.address": "db", "error": "False" });
+    spans[3]["tags"] = json!({ "db.system": "mysql", "server.address": "db", "server.port": 3306, "peer.service": "" });
+    spans[5]["tags"] = json!([
+        { "key": "db.system", "value": { "stringValue": "mysql", "stringValueIndex": null } },
+        { "key": "server.address", "value": { "stringValue": "db:3306" } },
+    ]);
+    let model = model(&spans);
+    let scenario = model.document.value();
+    assert_eq!(model.report.leaf_calls["a -> mysql"], 3);
+    assert_eq!(scenario["nodes"]["mysql"]["kind"], "database");
+    assert_eq!(scenario.get("faults"), None);
+}
+
+#[test]
+fn spans_without_a_service_are_reported() {
+    let model = model(&recording(2, |_| vec![(1, 0, "", "SERVER", 0, 30)]));
+    assert!(
+        model
+            .report
+            .notes
+            .concat()
+            .contains("2 spans without a service name")
+    );
+}

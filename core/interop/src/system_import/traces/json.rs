@@ -11,7 +11,7 @@ const MICRO: u64 = 1000;
 /// Passes a string, number or boolean to a function as text, without copying a string. Any other value is empty.
 struct Scalar<F> {
     convert: F,
-    /// True if an object stands for the value of its entry, like OTLP's `{"stringValue": "a"}`.
+    /// True if an object stands for its entry that has a value, like OTLP's `{"stringValue": "a"}`.
     unwraps: bool,
 }
 
@@ -61,7 +61,9 @@ impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for Scalar<F> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<T, A::Error> {
         let mut last = String::new();
         while let Some((IgnoredAny, Text(text))) = map.next_entry()? {
-            last = text;
+            if !text.is_empty() {
+                last = text;
+            }
         }
         Ok((self.convert)(if self.unwraps { &last } else { "" }))
     }

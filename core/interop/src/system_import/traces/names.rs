@@ -14,10 +14,12 @@ pub(super) fn without_credentials(peer: &str) -> &str {
     // An unescaped password may contain any character.
     let is_cut_password = !authority.contains('@')
         && (authority.rsplit_once(':')).is_some_and(|(_, port)| port.parse::<u16>().is_err());
-    match if is_cut_password { peer } else { &peer[..end] }.rfind('@') {
+    let host = match if is_cut_password { peer } else { &peer[..end] }.rfind('@') {
         Some(at) => &peer[at + 1..end_from(at)],
         None => &peer[..end],
-    }
+    };
+    // Any setting of a `key=value` connection string may be the password.
+    host.split_once('=').map_or(host, |(key, _)| key)
 }
 
 /// A host without the path that some tracers append. A URL and the path of a socket stay as they are.
@@ -99,6 +101,7 @@ mod tests {
             ("https://images:443/@ann/photos", "https://images:443"),
             ("postgres://ann:p/w?@orders/shop", "orders"),
             ("ann:pw@orders;ssl=true", "orders"),
+            ("host=orders password=pw", "host"),
             ("main/api_proxy", "main/api_proxy"),
         ] {
             assert_eq!(without_credentials(peer), expected);

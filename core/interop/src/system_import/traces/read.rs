@@ -58,8 +58,9 @@ fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> 
     let (first, mut zipkin) = (spans.all.len(), ZipkinSpan::default());
     let (mut resource, mut processes) = (None::<Resource>, None);
     json.object(|json, key| {
+        let mismatch = &mut zipkin.mismatch;
         match key {
-            Key::Data => envelope(json, spans, false)?,
+            Key::Data if matches!(json.peek()?, Some(b'{' | b'[')) => envelope(json, spans, false)?,
             Key::ResourceSpans => envelope(json, spans, true)?,
             Key::Resource => resource = json.value()?,
             Key::Spans => json.list("a list of spans", |json| {
@@ -76,12 +77,12 @@ fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> 
             Key::ParentId => zipkin.parent = json.value()?,
             Key::Name => zipkin.name = json.value()?,
             Key::Kind => zipkin.kind = json.value()?,
-            Key::Timestamp => zipkin.timestamp = json.value()?,
-            Key::Duration => zipkin.duration = json.value()?,
+            Key::Timestamp => zipkin.timestamp = json.value_or_default(mismatch)?,
+            Key::Duration => zipkin.duration = json.value_or_default(mismatch)?,
             Key::LocalEndpoint => zipkin.local = json.value()?,
             Key::RemoteEndpoint => zipkin.remote = json.value()?,
-            Key::Tags => zipkin.tags = json.value()?,
-            Key::Other => _ = json.value::<IgnoredAny>()?,
+            Key::Tags => zipkin.tags = json.value_or_default(mismatch)?,
+            Key::Data | Key::Other => _ = json.value::<IgnoredAny>()?,
         }
         Ok(())
     })?;
@@ -91,5 +92,8 @@ fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> 
     if let Some(processes) = processes {
         jaeger::resolve(spans, first, &processes);
     }
-    (zipkin.add(spans)).map_or(Ok(()), |added| json.after_span(added))
+    match zipkin.mismatch {
+        Some(problem) if zipkin.trace.and(zipkin.id).is_some() => Err(problem),
+        _ => (zipkin.add(spans)).map_or(Ok(()), |added| json.after_span(added)),
+    }
 }

@@ -138,15 +138,37 @@ impl<R: Read> Stream<R> {
 
     /// Parses the next value as a whole.
     pub(super) fn value<T: DeserializeOwned>(&mut self) -> Result<T, String> {
+        self.parse()?
+    }
+
+    /// Like [`Self::value`], but skips a value of another type and keeps the first such error in `mismatch`.
+    pub(super) fn value_or_default<T: DeserializeOwned + Default>(
+        &mut self,
+        mismatch: &mut Option<String>,
+    ) -> Result<T, String> {
+        self.parse()?.or_else(|problem| {
+            mismatch.get_or_insert(problem);
+            self.value::<IgnoredAny>().map(|_| T::default())
+        })
+    }
+
+    /// The inner error is for JSON of another type than `T`, which is not consumed.
+    fn parse<T: DeserializeOwned>(&mut self) -> Result<Result<T, String>, String> {
         loop {
             let rest = &self.window[self.offset..];
             let mut values = serde_json::Deserializer::from_str(rest).into_iter();
             match values.next() {
                 Some(Ok(value)) => {
                     self.offset += values.byte_offset();
-                    return Ok(value);
+                    return Ok(Ok(value));
                 }
-                Some(Err(error)) if !error.is_eof() => return Err(self.invalid(&error)),
+                Some(Err(error)) if error.is_data() => return Ok(Err(self.invalid(&error))),
+                Some(Err(error)) if !error.is_eof() => {
+                    let Some(repaired) = without_lone_surrogates(rest) else {
+                        return Err(self.invalid(&error));
+                    };
+                    self.window.replace_range(self.offset.., &repaired);
+                }
                 _ if self.is_exhausted => return Err(self.truncated()),
                 _ => self.advance()?,
             }
@@ -222,6 +244,37 @@ impl<R: Read> Stream<R> {
     }
 }
 
+/// JSON text with U+FFFD for each unpaired surrogate escape; `None` if it has none. A tracer that truncates UTF-16 text writes
+/// these, and `serde_json` refuses them. A pair that may continue after the end of the text stays.
+fn without_lone_surrogates(text: &str) -> Option<String> {
+    const LENGTH: usize = r"\u0000".len();
+    let unit = |at: usize| {
+        let digits = text.get(at..at + LENGTH)?.strip_prefix(r"\u")?;
+        u16::from_str_radix(digits, 16).ok()
+    };
+    let (mut repaired, mut next) = (None::<String>, 0);
+    for (at, _) in text.match_indices('\\') {
+        if at < next {
+            continue;
+        }
+        next = at + 2;
+        let may_continue = || {
+            let after = &text[at + LENGTH..];
+            after.len() < LENGTH && (after.starts_with(r"\u") || r"\u".starts_with(after))
+        };
+        match (unit(at), unit(at + LENGTH)) {
+            (Some(0xd800..=0xdbff), Some(0xdc00..=0xdfff)) => next = at + 2 * LENGTH,
+            (Some(0xd800..=0xdbff), _) if may_continue() => {}
+            (Some(0xd800..=0xdfff), _) => {
+                let repaired = repaired.get_or_insert_with(|| text.to_owned());
+                repaired.replace_range(at..at + LENGTH, r"\ufffd");
+            }
+            _ => {}
+        }
+    }
+    repaired
+}
+
 /// The message for an error in reading or decompressing a file.
 pub(crate) fn damaged(error: &io::Error) -> String {
     let cause = error.to_string();
@@ -251,6 +304,16 @@ mod tests {
             let text = format!("[{}{tokens}", " ".repeat(CHUNK - 1 - inside));
             let expected: Vec<Value> = serde_json::from_str(&text).unwrap();
             assert_eq!(elements(&text), Ok(expected), "{inside}");
+        }
+    }
+
+    #[test]
+    fn an_unpaired_surrogate_becomes_a_replacement_character() {
+        let tokens = r#""a\ud83d", "\ude42\ud83d\n", "\\ud83d", "\ud83d\ud83d\ude42"]"#;
+        let expected = ["a\u{fffd}", "\u{fffd}\u{fffd}\n", r"\ud83d", "\u{fffd}🙂"];
+        for inside in 0..tokens.len() {
+            let text = format!("[{}{tokens}", " ".repeat(CHUNK - 1 - inside));
+            assert_eq!(elements(&text).unwrap(), expected, "{inside}");
         }
     }
 

@@ -1,6 +1,6 @@
 //! The allow-list of tags. Any other tag is dropped while it is parsed, so no token, query or user data gets further.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
 
 use serde::Deserialize;
 use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -8,6 +8,11 @@ use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use super::json::{TagValue, Text};
 use super::names::{template, without_credentials, without_owners, without_path};
 use super::span::{Kind, Name, Names, Peer, Role, Span};
+
+/// The default ports of databases and caches. Some tracers state them and others do not.
+const DEFAULT_PORTS: [&str; 8] = [
+    "1433", "3306", "5432", "6379", "9042", "9200", "11211", "27017",
+];
 
 /// The meaning of a tag, under its old and new semantic conventions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
@@ -82,7 +87,9 @@ pub(super) struct Tags(Vec<(Key, String)>);
 
 impl Tags {
     fn add(&mut self, key: Key, value: String) {
-        if key != Key::Other && self.get(key).is_none() {
+        // An empty name must not hide the tag that would be used without it.
+        let is_set = !value.is_empty() || matches!(key, Key::Error | Key::Query);
+        if is_set && key != Key::Other && self.get(key).is_none() {
             let is_kept = key.keeps_value();
             self.0
                 .push((key, if is_kept { value } else { String::new() }));
@@ -96,9 +103,7 @@ impl Tags {
 
     /// Adds the peer that Zipkin names outside the tags.
     pub(super) fn name_peer(&mut self, name: String) {
-        if !name.is_empty() {
-            self.add(Key::Peer, name);
-        }
+        self.add(Key::Peer, name);
     }
 
     /// The service that a resource names.
@@ -114,8 +119,9 @@ impl Tags {
 
     /// Completes a span from its name and tags.
     pub(super) fn describe(&self, mut span: Span, name: &str, names: &mut Names) -> Span {
+        let is_false = |value: &str| value == "0" || value.eq_ignore_ascii_case("false");
         span.kind = self.get(Key::Kind).map_or(span.kind, Kind::parse);
-        span.is_error |= self.get(Key::Error).is_some_and(|error| error != "false")
+        span.is_error |= self.get(Key::Error).is_some_and(|error| !is_false(error))
             || self.get(Key::OtelStatus) == Some("ERROR")
             || (self.get(Key::Status)).is_some_and(|code| code.len() == 3 && code.starts_with('5'));
         if self.get(Key::Sampler) == Some("probabilistic") {
@@ -160,14 +166,13 @@ impl Tags {
             role => role,
         };
         let address = if matches!(role, Role::Database | Role::Cache) {
-            let is_local = matches!(host, Some("localhost" | "127.0.0.1" | "::1"));
-            let mut store = if is_local {
-                String::new()
-            } else {
-                address.clone()
+            let server = match (host, address.rsplit_once(':')) {
+                (Some("localhost" | "127.0.0.1" | "::1"), _) => "",
+                (_, Some((host, port))) if DEFAULT_PORTS.contains(&port) => host,
+                _ => &address,
             };
-            let _ = write!(store, " {}", self.get(Key::Database).unwrap_or_default());
-            names.intern(&store)
+            let database = without_credentials(self.get(Key::Database).unwrap_or_default());
+            names.intern(&format!("{server} {database}"))
         } else {
             Name::default()
         };
@@ -189,11 +194,11 @@ impl Tags {
                 let is_verb = verb.chars().all(|letter| letter.is_ascii_alphabetic());
                 if is_verb { verb } else { "query" }.to_owned()
             }
-            (_, Some(route)) if !route.is_empty() && !name.contains(route) => {
+            (_, Some(route)) if !name.contains(route) => {
                 let method = self.get(Key::Method).unwrap_or_default();
                 template(&format!("{method} {route}"))
             }
-            (_, Some(route)) if !route.is_empty() => template(name),
+            (_, Some(_)) => template(name),
             _ => without_owners(&template(name)),
         }
     }

@@ -21,6 +21,8 @@ pub(crate) struct Forest {
     pub(crate) duplicates: u64,
     /// Spans whose parent is missing.
     pub(crate) orphans: u64,
+    /// Spans that name no service.
+    pub(crate) unnamed: u64,
     pub(super) roots: Vec<u32>,
     /// Parent and child, sorted.
     links: Vec<(u32, u32)>,
@@ -32,8 +34,10 @@ impl Forest {
     /// Fails if a trace has cyclic parents or is too deep.
     pub(crate) fn new(spans: Spans) -> Result<Self, String> {
         let (mut names, mut spans) = (spans.names, spans.all);
+        let mut unnamed = 0;
         for span in spans.iter_mut().filter(|span| span.service.is_empty()) {
             span.service = names.intern("unknown");
+            unnamed += 1;
         }
         let duplicates = deduplicate(&mut spans);
         let mut forest = Self {
@@ -42,6 +46,7 @@ impl Forest {
             traces: 0,
             duplicates,
             orphans: 0,
+            unnamed,
             roots: Vec::new(),
             links: Vec::new(),
             first_link: Vec::new(),

@@ -18,6 +18,8 @@ pub(super) struct ZipkinSpan {
     pub(super) local: Option<Endpoint>,
     pub(super) remote: Option<Endpoint>,
     pub(super) tags: Tags,
+    /// The error for a field of the wrong type. It applies only to a span: an envelope may have its own `timestamp` or `tags`.
+    pub(super) mismatch: Option<String>,
 }
 
 #[derive(Default, Deserialize)]
