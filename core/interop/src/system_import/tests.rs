@@ -442,3 +442,54 @@ fn spans_without_a_service_are_reported() {
             .contains("2 spans without a service name")
     );
 }
+
+#[test]
+fn a_call_whose_server_span_is_lost_goes_to_the_same_service() {
+    let mut spans = recording(5, |_| {
+        vec![
+            (1, 0, "a", "SERVER", 0, 30),
+            (2, 1, "a", "CLIENT", 0, 20),
+            (3, 2, "b", "SERVER", 0, 20),
+        ]
+    });
+    for trace in spans.chunks_mut(3) {
+        trace[1]["tags"] = json!({ "server.address": "backend", "server.port": 80 });
+    }
+    spans.pop();
+    let model = model(&spans);
+    let nodes = model.document.value()["nodes"].as_object().unwrap();
+    assert_eq!(nodes.keys().collect::<Vec<_>>(), ["a", "b", "users"]);
+    assert_eq!(model.report.leaf_calls["a -> backend:80"], 1);
+    assert_eq!(median(&model), 0.03);
+}
+
+#[test]
+fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
+    let mut traces = recording(1, |_| {
+        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "PRODUCER", 0, 1)]
+    });
+    traces[1]["tags"] =
+        json!({ "messaging.system": "kafka", "messaging.destination.name": "orders" });
+    let otlp = json!({ "resourceSpans": [{
+        "resource": { "attributes": { "service.name": "b" } },
+        "scopeSpans": [{ "spans": [{
+            "traceId": "b", "spanId": "1", "kind": 5, "startTimeUnixNano": 0, "endTimeUnixNano": 9_000_000,
+            "links": [{ "traceId": "1", "spanId": "2" }],
+        }] }],
+    }] });
+    let jaeger = json!({ "spans": [{
+        "traceID": "c", "spanID": "1", "startTime": 0, "duration": 9000, "process": { "serviceName": "c" },
+        "tags": { "span.kind": "consumer" },
+        "references": [{ "refType": "FOLLOWS_FROM", "traceID": "1", "spanID": "2" }],
+    }] });
+    let mut unlinked = jaeger.clone();
+    unlinked["spans"][0]["traceID"] = json!("d");
+    unlinked["spans"][0]["references"][0]["traceID"] = json!("e");
+    traces.extend([otlp, jaeger, unlinked]);
+    let model = model(&traces);
+    let topic = &model.document.value()["nodes"]["kafka"]["topics"]["orders"];
+    assert_eq!(topic["to"], json!(["b", "c"]));
+    assert_eq!(model.report.entries.len(), 1);
+    assert_eq!(model.report.leaf_calls["a -> kafka"], 1);
+    assert!(model.report.edges.is_empty());
+}

@@ -75,6 +75,11 @@ impl JaegerSpan {
             ..Span::default()
         };
         let span = (self.tags).describe(span, &self.operation_name.0, &mut spans.names);
+        let link = self.references.iter().flatten().next();
+        spans.add_link(
+            &span,
+            link.and_then(|link| Some((link.trace?.0, link.span.span()))),
+        );
         spans.push("Jaeger JSON", span)?;
         if let Some(process) = &self.process {
             process.assign(spans.all.len() - 1, spans);

@@ -28,6 +28,16 @@ pub(super) struct OtlpSpan {
     #[serde(default)]
     attributes: Tags,
     status: Option<Status>,
+    links: Option<Vec<Link>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default, expecting = "a span link")]
+struct Link {
+    #[serde(alias = "trace_id")]
+    trace_id: Id,
+    #[serde(alias = "span_id")]
+    span_id: Id,
 }
 
 #[derive(Deserialize)]
@@ -71,6 +81,11 @@ impl OtlpSpan {
             ..Span::default()
         };
         let span = (self.attributes).describe(span, &self.name.0, &mut spans.names);
+        let link = self.links.iter().flatten().next();
+        spans.add_link(
+            &span,
+            link.map(|link| (link.trace_id.0, link.span_id.span())),
+        );
         spans.push("OTLP JSON", span)
     }
 }

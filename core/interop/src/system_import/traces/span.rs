@@ -191,11 +191,16 @@ impl Span {
     }
 }
 
+/// A trace id and a span id.
+pub(super) type SpanContext = (u128, u64);
+
 /// The spans of all files.
 #[derive(Default, Debug)]
 pub(crate) struct Spans {
     pub(crate) all: Vec<Span>,
     pub(crate) names: Names,
+    /// For each consumer span that starts a trace, the span in another trace that it links to.
+    pub(super) span_links: BTreeMap<SpanContext, SpanContext>,
     /// The index of the file that is being read.
     pub(crate) file: u32,
     /// The format of the last span.
@@ -203,6 +208,14 @@ pub(crate) struct Spans {
 }
 
 impl Spans {
+    /// Records a span link, if it may lead from a consumer to its producer.
+    pub(super) fn add_link(&mut self, span: &Span, target: Option<SpanContext>) {
+        let starts_trace = span.kind == Kind::Consumer && span.parent == 0;
+        if let Some(target) = target.filter(|target| starts_trace && target.0 != span.trace) {
+            self.span_links.insert((span.trace, span.id), target);
+        }
+    }
+
     pub(super) fn push(&mut self, format: &'static str, span: Span) -> Result<(), String> {
         if self.all.len() == MAX_SPANS {
             return Err(format!(

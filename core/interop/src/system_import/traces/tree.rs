@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::span::{Kind, Names, Span, Spans};
+use super::span::{Kind, Name, Names, Role, Span, SpanContext, Spans};
 
 /// Maximum number of ancestors of a span.
 const MAX_DEPTH: u32 = 1000;
@@ -24,16 +24,18 @@ pub(crate) struct Forest {
     /// Spans that name no service.
     pub(crate) unnamed: u64,
     pub(super) roots: Vec<u32>,
-    /// Parent and child, sorted.
+    /// Parent and child, sorted. A consumer is also the child of a producer in another trace that it links to.
     links: Vec<(u32, u32)>,
     /// The index of each span's first link.
     first_link: Vec<u32>,
+    /// The service that serves the calls of a service to a peer; `None` if several do.
+    servers: BTreeMap<(Name, Name), Option<Name>>,
 }
 
 impl Forest {
     /// Fails if a trace has cyclic parents or is too deep.
     pub(crate) fn new(spans: Spans) -> Result<Self, String> {
-        let (mut names, mut spans) = (spans.names, spans.all);
+        let (mut names, span_links, mut spans) = (spans.names, spans.span_links, spans.all);
         let mut unnamed = 0;
         for span in spans.iter_mut().filter(|span| span.service.is_empty()) {
             span.service = names.intern("unknown");
@@ -50,20 +52,24 @@ impl Forest {
             roots: Vec::new(),
             links: Vec::new(),
             first_link: Vec::new(),
+            servers: BTreeMap::new(),
         };
-        forest.link()?;
+        forest.link(&span_links)?;
+        forest.drop_unlinked_consumers(&span_links);
+        forest.find_servers();
         Ok(forest)
     }
 
-    fn link(&mut self) -> Result<(), String> {
+    fn link(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) -> Result<(), String> {
         let mut first = 0;
         for trace in self.spans.chunk_by(|one, other| one.trace == other.trace) {
             let parents: Vec<_> = (0..trace.len()).map(|span| parent(trace, span)).collect();
             check_depth(trace, &parents)?;
             for (place, (span, parent)) in trace.iter().zip(parents).enumerate() {
                 let child = first + place as u32;
-                match parent {
-                    Some(parent) => self.links.push((first + parent as u32, child)),
+                let linked = || producer(&self.spans, *span_links.get(&(span.trace, span.id))?);
+                match parent.map(|parent| first + parent as u32).or_else(linked) {
+                    Some(parent) => self.links.push((parent, child)),
                     None if span.parent == 0 && span.duration.is_some() => self.roots.push(child),
                     None => self.orphans += 1,
                 }
@@ -82,16 +88,50 @@ impl Forest {
         Ok(())
     }
 
+    /// A consumer whose producer was not recorded is an orphan, if other spans show its subscription. As a root, it would add load.
+    fn drop_unlinked_consumers(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) {
+        let handler = |place: u32| {
+            let span = &self.spans[place as usize];
+            let has_link = span_links.contains_key(&(span.trace, span.id));
+            has_link.then_some((span.service, span.operation))
+        };
+        let children = self.links.iter().map(|link| link.1);
+        let subscribed: BTreeSet<_> = children.filter_map(handler).collect();
+        let before = self.roots.len();
+        (self.roots).retain(|root| handler(*root).is_none_or(|own| !subscribed.contains(&own)));
+        self.orphans += (before - self.roots.len()) as u64;
+    }
+
+    fn find_servers(&mut self) {
+        for (parent, child) in &self.links {
+            let [client, server] = [parent, child].map(|span| &self.spans[*span as usize]);
+            let names_service = client.peer.role == Role::Service && !client.peer.name.is_empty();
+            if names_service && server.service != client.service {
+                let known = self.servers.entry((client.service, client.peer.name));
+                let known = known.or_insert(Some(server.service));
+                *known = known.filter(|service| *service == server.service);
+            }
+        }
+    }
+
+    /// The peer of a client span. A call whose server span is lost goes to the service that serves the other calls to its address.
+    pub(super) fn peer_name(&self, client: &Span) -> Name {
+        let server = self.servers.get(&(client.service, client.peer.name));
+        let server = server.filter(|_| client.peer.role == Role::Service);
+        server.copied().flatten().unwrap_or(client.peer.name)
+    }
+
     pub(super) fn children(&self, span: u32) -> impl ExactSizeIterator<Item = u32> {
         let [from, to] = [span, span + 1].map(|span| self.first_link[span as usize] as usize);
         self.links[from..to].iter().map(|link| link.1)
     }
 
-    /// True if the span is a call to a peer that has no spans of its own.
+    /// True if the span is a call to a peer that has no spans of its own in this trace.
     pub(super) fn is_leaf_call(&self, place: u32) -> bool {
         let span = &self.spans[place as usize];
         let peer = span.peer.name;
-        !peer.is_empty() && peer != span.service && self.children(place).len() == 0
+        let is_linked = |child: u32| self.spans[child as usize].trace != span.trace;
+        !peer.is_empty() && peer != span.service && self.children(place).all(is_linked)
     }
 
     pub(crate) fn services(&self) -> Vec<String> {
@@ -103,11 +143,13 @@ impl Forest {
         services
     }
 
-    /// Counts parents and children in different services.
+    /// Counts parents and children of one trace in different services.
     pub(crate) fn edges(&self) -> BTreeMap<String, u64> {
-        let service = |span: u32| self.spans[span as usize].service;
-        let pairs = (self.links.iter()).map(|(parent, child)| (service(*parent), service(*child)));
-        self.count(pairs.filter(|(caller, callee)| caller != callee))
+        self.count(self.links.iter().filter_map(|(parent, child)| {
+            let [parent, child] = [parent, child].map(|span| &self.spans[*span as usize]);
+            let is_edge = parent.trace == child.trace && parent.service != child.service;
+            is_edge.then_some((parent.service, child.service))
+        }))
     }
 
     /// Counts calls to peers that have no spans of their own.
@@ -116,10 +158,7 @@ impl Forest {
         self.count(leaves.map(|span| (self.spans[span].service, self.spans[span].peer.name)))
     }
 
-    fn count(
-        &self,
-        pairs: impl Iterator<Item = (super::Name, super::Name)>,
-    ) -> BTreeMap<String, u64> {
+    fn count(&self, pairs: impl Iterator<Item = (Name, Name)>) -> BTreeMap<String, u64> {
         let mut counts = BTreeMap::new();
         for pair in pairs {
             *counts.entry(pair).or_default() += 1;
@@ -150,6 +189,15 @@ fn deduplicate(spans: &mut Vec<Span>) -> u64 {
         is_same
     });
     (before - spans.len()) as u64
+}
+
+/// The index of the producer span that a link names.
+fn producer(spans: &[Span], link: SpanContext) -> Option<u32> {
+    let place = spans.binary_search_by_key(&link, |span| (span.trace, span.id));
+    let place = place
+        .ok()
+        .filter(|place| spans[*place].kind == Kind::Producer);
+    place.map(|place| place as u32)
 }
 
 fn with_id(trace: &[Span], id: u64) -> Range<usize> {

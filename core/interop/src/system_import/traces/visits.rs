@@ -91,9 +91,10 @@ impl Visit {
 
     /// The visit of the peer that a client or producer span names.
     fn of_peer(forest: &Forest, place: u32) -> Self {
-        let peer = forest.spans[place as usize].peer;
+        let span = &forest.spans[place as usize];
+        let peer = span.peer;
         Self {
-            node: (peer.name, peer.address),
+            node: (forest.peer_name(span), peer.address),
             role: peer.role,
             instance: Name::default(),
             is_async: peer.role == Role::Broker,
