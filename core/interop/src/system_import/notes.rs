@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_base::params::{counted, listed, shorten};
+use netsplit_base::params::{counted, listed};
 use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
@@ -16,6 +16,8 @@ use super::traces::{Forest, Role, Vocabulary};
 const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so results above the recorded load are optimistic. To estimate thread counts, add traces recorded at a different load.";
 
 const POLICIES: &str = "Traces do not show timeouts or retry policies. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise or the callee is a cache.";
+
+const REDACTION: &str = "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario and in this report, unless they appear in a route template (`http.route`) or service name.";
 
 /// What the traces reveal about capacity.
 fn capacity(fit: Fit<'_>) -> Vec<String> {
@@ -103,18 +105,12 @@ pub(super) fn of(
 
 /// Explains the names that lost a word.
 fn hidden_words(fit: Fit<'_>) -> Option<String> {
-    let is_redacted = |one: &&Endpoint| {
+    let is_redacted = |one: &Endpoint| {
         let has_handlers = fit.graph.nodes[one.node].role != Role::Cache;
         has_handlers && one.id.contains(Vocabulary::HIDDEN)
     };
-    fit.graph.endpoints.iter().find(is_redacted)?;
-    let entries = fit.load.entries.iter();
-    let entries = entries.map(|entry| &fit.graph.endpoints[entry.endpoint]);
-    let example = |one: &Endpoint| format!(" Request type {} is {}.", one.id, shorten(&one.label));
-    let examples: String = entries.filter(is_redacted).take(5).map(example).collect();
-    Some(format!(
-        "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario, unless they appear in a route template (`http.route`) or service name. This report shows the original, unredacted span names.{examples}"
-    ))
+    let has_any = fit.graph.endpoints.iter().any(is_redacted);
+    has_any.then(|| REDACTION.to_owned())
 }
 
 fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {

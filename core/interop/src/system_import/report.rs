@@ -65,7 +65,7 @@ pub struct FileRead {
 #[derive(Clone, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct EntryFit {
-    /// The service and operation, as the traces name them.
+    /// The service and operation, as the traces name them. Words that may be user data are `hidden`, and the request type then follows.
     pub name: String,
     /// Its request type in the scenario.
     pub request_type: String,

@@ -344,7 +344,7 @@ fn raw_paths_and_peer_names_lose_their_user_data() {
 }
 
 #[test]
-fn a_frequent_user_name_does_not_reach_the_scenario() {
+fn a_frequent_user_name_reaches_neither_the_scenario_nor_the_report() {
     for (name, tags) in [
         ("GET /shelf/annika/books", json!({})),
         ("GET /annika", json!({})),
@@ -361,8 +361,9 @@ fn a_frequent_user_name_does_not_reach_the_scenario() {
         for span in &mut spans {
             (span["name"], span["tags"]) = (json!(name), tags.clone());
         }
-        let scenario = model(&spans).document.text().to_lowercase();
-        assert!(!scenario.contains("annika"), "{scenario}");
+        let model = model(&spans);
+        let text = (model.document.text() + &json!(model.report).to_string()).to_lowercase();
+        assert!(!text.contains("annika"), "{text}");
     }
 }
 
@@ -376,7 +377,12 @@ fn hidden_names_stay_distinct_and_route_templates_stay_readable() {
     let report = model(&spans).report;
     let types: Vec<_> = report.entries.iter().map(|one| &one.request_type).collect();
     assert_eq!(types, ["hidden", "hidden-2", "zither"]);
-    assert!(report.notes.concat().contains("hidden-2 is /oboe"));
+    let names: Vec<_> = report.entries.iter().map(|one| &one.name).collect();
+    assert_eq!(
+        names,
+        ["a /hidden as hidden", "a /hidden as hidden-2", "a /zither"]
+    );
+    assert!(report.notes.concat().contains("redacted as `hidden`"));
 }
 
 #[test]

@@ -14,7 +14,7 @@ use super::load::Entry;
 use super::scenario::Fit;
 use super::statistics::Sorted;
 use crate::system_import::report::{EntryFit, QuantileFit};
-use crate::system_import::traces::{Visit, Visits};
+use crate::system_import::traces::{Visit, Visits, Vocabulary};
 
 /// The number of visits that the check simulates, within its bounds on requests.
 const VISITS: f64 = 200_000.0;
@@ -87,11 +87,16 @@ fn at_level(
                 .as_ref()
                 .map(|own| seconds(own.quantile(probability))),
         };
+        let mut name = format!(
+            "{} {}",
+            fit.graph.nodes[endpoint.node].label, endpoint.label
+        );
+        // Redacted names may be equal.
+        if endpoint.label.contains(Vocabulary::HIDDEN) {
+            name = format!("{name} as {}", endpoint.id);
+        }
         EntryFit {
-            name: format!(
-                "{} {}",
-                fit.graph.nodes[endpoint.node].label, endpoint.label
-            ),
+            name,
             request_type: endpoint.id.clone(),
             traces,
             rate: entry.rate * factor,

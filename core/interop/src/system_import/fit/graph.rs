@@ -44,7 +44,7 @@ pub(crate) struct Endpoint {
     pub(crate) node: NodeId,
     /// The name of its handler, transaction or topic.
     pub(crate) id: String,
-    /// Its name in the traces. It may contain user data, so it must not reach the scenario.
+    /// Its name in the traces, without the words that may be user data.
     pub(crate) label: String,
     pub(crate) visits: Vec<VisitId>,
 }
@@ -282,7 +282,7 @@ fn split_recursion(keys: &mut [Key], visits: &Visits) {
 fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Vec<Endpoint> {
     let labels = nodes.iter().map(|node| node.label.as_str());
     let vocabulary = Vocabulary::new(names.identities().chain(labels));
-    let redacted = |key: &Key| vocabulary.redact(&names[key.operation]);
+    let redacted = |key: &Key| vocabulary.handler_name(&names[key.operation]);
     let groups = group(keys.iter().copied().enumerate());
     // Request types and topics share one namespace, and every service handles them by name.
     let mut global = Slugs::reserving(&["read", "write", "any"]);
@@ -296,7 +296,7 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Ve
     }
     let mut local = BTreeMap::new();
     let endpoint = |(key, visits): (Key, Vec<VisitId>)| {
-        let label = names[key.operation].to_owned();
+        let label = vocabulary.redact(&names[key.operation]);
         let named = Key {
             node: key.broker.unwrap_or(key.node),
             broker: None,

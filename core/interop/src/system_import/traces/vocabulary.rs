@@ -1,4 +1,4 @@
-//! The allow-list of words in the handler names of a scenario.
+//! The allow-list of words in the handler names of a scenario, and in the entry points of a fit report.
 //!
 //! No rule can tell a user name from a route in `GET /shelf/ann`, however often it occurs. So a word is kept only if an identity
 //! tag has it too, or if it is a common word of APIs.
@@ -22,15 +22,26 @@ impl Vocabulary {
         Self(identities.chain([COMMON]).flat_map(words).collect())
     }
 
-    /// Replaces each word or path segment that has an unknown part with [`Self::HIDDEN`], and drops ports.
+    /// Replaces each word or path segment that has an unknown part with [`Self::HIDDEN`]. Only a leading host keeps its port.
     pub(crate) fn redact(&self, name: &str) -> String {
         let is_known = |segment: &str| words(segment).all(|word| self.knows(&word));
-        let segments = name.split(['/', ' ']).map(|segment| {
-            let host = segment.rsplit_once(':');
-            let host = host.filter(|(_, port)| port.parse::<u16>().is_ok());
-            let host = host.map_or(segment, |(host, _)| host);
-            if is_known(host) { host } else { Self::HIDDEN }
-        });
+        let mut redacted = String::with_capacity(name.len());
+        for part in name.split_inclusive(['/', ' ']) {
+            let segment = part.trim_end_matches(['/', ' ']);
+            let kept = match without_port(segment) {
+                host if !is_known(host) => Self::HIDDEN,
+                host if redacted.contains('/') => host,
+                _ => segment,
+            };
+            redacted.extend([kept, &part[segment.len()..]]);
+        }
+        redacted
+    }
+
+    /// The redacted name without ports, from which the name of a handler is made.
+    pub(crate) fn handler_name(&self, name: &str) -> String {
+        let redacted = self.redact(name);
+        let segments = redacted.split(['/', ' ']).map(without_port);
         segments.collect::<Vec<_>>().join(" ")
     }
 
@@ -44,6 +55,12 @@ impl Vocabulary {
         let mut parts = splits.filter_map(|place| word.split_at_checked(place));
         is_version || has(word) || parts.any(|(first, second)| has(first) && has(second))
     }
+}
+
+fn without_port(segment: &str) -> &str {
+    let host = segment.rsplit_once(':');
+    let host = host.filter(|(_, port)| port.parse::<u16>().is_ok());
+    host.map_or(segment, |(host, _)| host)
 }
 
 /// The words and numbers of a text in lowercase: `getUser_v2` has `get`, `user`, `v` and `2`.
@@ -74,7 +91,9 @@ mod tests {
             ("get/user12x", "get hidden"),
             ("zither.svc:9080/cart", "zither.svc cart"),
         ] {
-            assert_eq!(vocabulary.redact(name), expected);
+            assert_eq!(vocabulary.handler_name(name), expected);
         }
+        let name = "GET zither.svc:9080/ann/cart:4711";
+        assert_eq!(vocabulary.redact(name), "GET zither.svc:9080/hidden/cart");
     }
 }
