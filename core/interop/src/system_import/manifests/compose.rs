@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::system::{
-    Identity, Notes, Service, System, Workload, items, pairs, printable, text, whole,
+    Identity, MEMORY_LIMITS, Notes, Service, System, Workload, items, pairs, printable, text, whole,
 };
 use super::{images, pod};
 
@@ -84,10 +84,14 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
         ..Workload::default()
     };
     let resources = &deploy["resources"];
-    let limit = resources["limits"].get("cpus").unwrap_or(&service["cpus"]);
+    // The quota and its period are microseconds.
+    let period = whole(&service["cpu_period"]).filter(|period| *period > 0);
+    let quota = whole(&service["cpu_quota"]);
+    let quota = json!(quota.map(|quota| f64::from(quota) / f64::from(period.unwrap_or(100_000))));
+    let limit = resources["limits"].get("cpus").or(service.get("cpus"));
     pod::set_cpu(
         &resources["reservations"]["cpus"],
-        limit,
+        limit.unwrap_or(&quota),
         &mut workload,
         notes,
     );
@@ -140,11 +144,16 @@ fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
             &service["extends"]["file"],
             "The `extends` file of these services is not read; import the output of `docker compose config` to include it",
         ),
+        (&resources["limits"]["memory"], MEMORY_LIMITS),
+        (&service["mem_limit"], MEMORY_LIMITS),
         (
-            &resources["limits"]["memory"],
-            "Memory limits are not modelled for",
+            &service["profiles"],
+            "Compose starts these services only if one of their `profiles` is active, but they are always imported",
         ),
-        (&service["mem_limit"], "Memory limits are not modelled for"),
+        (
+            &service["healthcheck"]["start_period"],
+            "The `start_period` of a health check is not modelled for",
+        ),
         (
             &service["depends_on"],
             "`depends_on` only sets the start order, so no calls are inferred from it for",

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::images::Role;
 use super::own_time::{self, Pool};
-use super::system::{System, Workload, WorkloadId};
+use super::system::{STORE_SETTINGS, System, Workload, WorkloadId};
 use crate::system_import::draft::Draft;
 use crate::system_import::fit::graph::Node;
 use crate::system_import::fit::scenario::Fit;
@@ -90,8 +90,7 @@ impl System {
     fn attach(&mut self, draft: &mut Draft, node: &Node, workloads: &[WorkloadId]) {
         let fitted = &draft.scenario["nodes"][&node.id];
         if fitted["kind"] != "service" {
-            let introduction = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
-            return self.notes.list(introduction, &node.label);
+            return self.notes.list(STORE_SETTINGS, &node.label);
         }
         let traced = fitted["replicas"].clone();
         self.declare(draft, &node.id, workloads, node.limit.is_some());

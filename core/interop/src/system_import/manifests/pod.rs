@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::images;
 use super::kubernetes::find;
-use super::system::{Notes, Workload, items, pairs, text, whole};
+use super::system::{MEMORY_LIMITS, Notes, Workload, items, pairs, text, whole};
 
 /// A CPU quantity such as `250m` or `0.5`, in cores.
 pub(super) fn cores(quantity: &Value) -> Option<f64> {
@@ -49,7 +49,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
     let [request, limit] = ["requests", "limits"].map(|key| &main["resources"][key]["cpu"]);
     set_cpu(request, limit, workload, notes);
     if !main["resources"]["limits"]["memory"].is_null() {
-        notes.list("Memory limits are not modelled for", &name);
+        notes.list(MEMORY_LIMITS, &name);
     }
     for container in containers {
         let has_cpu =
@@ -79,10 +79,10 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
     let mut shutdown = json!({ "grace": format!("{grace}s") });
     let hook = &main["lifecycle"]["preStop"];
     if let Some(delay) = sleep(hook) {
-        if delay > grace {
+        if delay > f64::from(grace) {
             notes.mistake(&format!("the preStop hook of {name} sleeps for {delay} s, but the pod is killed after {grace} s"));
         }
-        shutdown["delay"] = json!(format!("{}s", delay.min(grace)));
+        shutdown["delay"] = json!(format!("{}s", delay.min(f64::from(grace))));
     } else if !hook.is_null() {
         notes.list(
             "The preStop hooks of these workloads finish instantly in the simulation, because only hooks that sleep are supported",
@@ -147,8 +147,8 @@ fn probe(declared: &Value, is_startup: bool) -> Value {
 }
 
 /// The seconds for which a hook sleeps.
-fn sleep(hook: &Value) -> Option<u32> {
-    whole(&hook["sleep"]["seconds"]).or_else(|| {
+fn sleep(hook: &Value) -> Option<f64> {
+    whole(&hook["sleep"]["seconds"]).map(f64::from).or_else(|| {
         let command: Vec<_> = items(&hook["exec"]["command"])
             .iter()
             .filter_map(text)
@@ -158,7 +158,8 @@ fn sleep(hook: &Value) -> Option<u32> {
             .split([' ', ';', '&', '\n'])
             .filter(|word| !word.is_empty());
         words.find(|word| word.rsplit('/').next() == Some("sleep"))?;
-        words.next()?.trim_end_matches('s').parse().ok()
+        let seconds = words.next()?.trim_end_matches('s').parse().ok();
+        seconds.filter(|seconds: &f64| *seconds >= 0.0)
     })
 }
 

@@ -24,6 +24,8 @@ pub(crate) struct Manifests {
     resources: Vec<Value>,
     /// The services of all Compose files; a later file overrides an earlier one.
     compose: Value,
+    /// True if a Compose file includes other files.
+    has_include: bool,
 }
 
 /// Reads the start of a file.
@@ -66,6 +68,7 @@ impl Manifests {
             problem
         })?;
         let (mut resources, mut services) = (Vec::new(), Vec::new());
+        let has_include = documents.iter().any(|one| one.get("include").is_some());
         unpack(documents, &mut resources, &mut services);
         let count: usize = (services.iter().filter_map(Value::as_object))
             .map(serde_json::Map::len)
@@ -75,6 +78,7 @@ impl Manifests {
             (0, _) => format!("Compose, {}", counted(count, "service")),
             (count, _) => format!("Kubernetes, {}", counted(count, "resource")),
         };
+        self.has_include |= has_include;
         self.resources.append(&mut resources);
         for file in services {
             compose::merge(&mut self.compose, file);
@@ -86,6 +90,10 @@ impl Manifests {
         let mut system = System::default();
         kubernetes::read(&self.resources, &mut system);
         compose::read(&self.compose, &mut system);
+        if self.has_include {
+            let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
+            system.notes.others.push(note.to_owned());
+        }
         let found = system.workloads.len();
         if found > MAX_WORKLOADS {
             return Err(format!(

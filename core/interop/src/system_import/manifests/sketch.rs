@@ -8,7 +8,7 @@ use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::{Value, json};
 
 use super::images::Role;
-use super::system::{System, WorkloadId};
+use super::system::{STORE_SETTINGS, System, WorkloadId};
 use crate::system_import::draft::Draft;
 use crate::system_import::slug::Slugs;
 use crate::system_import::{FileRead, FitReport, Model};
@@ -227,10 +227,7 @@ impl System {
                 &label,
             );
         }
-        self.notes.list(
-            "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers",
-            &label,
-        );
+        self.notes.list(STORE_SETTINGS, &label);
     }
 
     /// A call to the workloads of a Service, through its balancer or in proportion to their replicas.

@@ -13,6 +13,12 @@ use super::subsets::Split;
 use crate::system_import::draft::Draft;
 use crate::system_import::report::{FitReport, WorkloadRead};
 
+/// Introduces the stores whose settings are left out.
+pub(super) const STORE_SETTINGS: &str = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
+
+/// Introduces the workloads that have a memory limit.
+pub(super) const MEMORY_LIMITS: &str = "Memory limits are not modelled for";
+
 /// An index into [`System::workloads`].
 pub(super) type WorkloadId = usize;
 

@@ -401,3 +401,23 @@ fn subset_weights_are_compared_with_the_traced_split() {
         "web-b 10 % of 200 calls. The traced split matches",
     );
 }
+
+#[test]
+fn a_cpu_quota_is_a_limit_and_unread_compose_settings_are_listed() {
+    let model = import(&["include: [more.yaml]
+services:
+  web: {image: web, cpu_quota: 25000, cpu_period: 50000, healthcheck: {start_period: 40s}}
+  tool: {image: tool, cpu_quota: 25000, profiles: [debug]}"])
+    .unwrap();
+    assert_eq!(model.report.workloads["web"].cpu_limit, Some(0.5));
+    assert_eq!(model.report.workloads["tool"].cpu_limit, Some(0.25));
+    for setting in ["`include`", "`profiles`", "`start_period`"] {
+        assert_note(&model, setting);
+    }
+}
+
+#[test]
+fn a_pre_stop_hook_may_sleep_for_a_fraction_of_a_second() {
+    let model = import(&[&SHOP.replace("sleep 5", "sleep 2.5")]).unwrap();
+    assert_eq!(node(&model, "web-v1")["shutdown"]["delay"], "2.5s");
+}
