@@ -310,6 +310,11 @@ impl Finding {
         if finding.weakness == Weakness::Bottleneck {
             finding.note_bottleneck(sample);
         }
+        let mut processes = sample.plan.shape.topology.processes.iter();
+        if finding.weakness == Weakness::Zone && processes.all(|one| one.zone == finding.target) {
+            let caveat = "The scenario has only this zone. If the real system spans several, set `zones` on its nodes.";
+            finding.evidence.push(caveat.to_owned());
+        }
         Outcome::Harmed(Box::new(finding))
     }
 

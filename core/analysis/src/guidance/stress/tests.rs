@@ -83,7 +83,9 @@ fn own_faults_are_removed_and_missing_slos_are_assumed() {
         assert!(
             report.notes[0].contains("1 fault") && report.notes[1].contains("availability >= 99%")
         );
-        assert_eq!(targets(&report, Weakness::Zone)[0].target, "home/a");
+        let zone = targets(&report, Weakness::Zone)[0];
+        assert_eq!(zone.target, "home/a");
+        assert!(zone.evidence.concat().contains("only this zone"));
     });
 }
 

@@ -51,6 +51,10 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
     if !main["resources"]["limits"]["memory"].is_null() {
         notes.list(MEMORY_LIMITS, &name);
     }
+    if pod["topologySpreadConstraints"].is_array() || pod["affinity"]["podAntiAffinity"].is_object()
+    {
+        notes.list("Topology spread constraints and pod anti-affinity are not modelled, so all pods run in one zone for", &name);
+    }
     for container in containers {
         let has_cpu =
             |key: &str| cores(&container["resources"][key]["cpu"]).is_some_and(|cores| cores > 0.0);

@@ -421,3 +421,12 @@ fn a_pre_stop_hook_may_sleep_for_a_fraction_of_a_second() {
     let model = import(&[&SHOP.replace("sleep 5", "sleep 2.5")]).unwrap();
     assert_eq!(node(&model, "web-v1")["shutdown"]["delay"], "2.5s");
 }
+
+#[test]
+fn a_spread_over_zones_is_listed_as_not_modelled() {
+    let text = SHOP.replace(
+        "terminationGracePeriodSeconds: 20",
+        "topologySpreadConstraints: [{maxSkew: 1}]",
+    );
+    assert_note(&import(&[&text]).unwrap(), "in one zone for: web-v1");
+}
