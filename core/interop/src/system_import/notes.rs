@@ -87,6 +87,13 @@ pub(super) fn of(
         "--sampling applies only to traces that do not state their own sampling probability."
             .to_owned(),
     );
+    let assumed_roots = counted(forest.assumed_roots, "trace");
+    note(
+        forest.assumed_roots > 0,
+        format!(
+            "No trace has a root span, so the top server span is assumed to be the entry point in {assumed_roots}. Its caller, such as a browser, proxy or load generator, propagated the trace context but exported no span."
+        ),
+    );
     let unnamed = counted(forest.unnamed, "span");
     note(
         forest.unnamed > 0,

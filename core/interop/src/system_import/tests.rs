@@ -499,3 +499,25 @@ fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
     assert_eq!(model.report.leaf_calls["a -> kafka"], 1);
     assert!(model.report.edges.is_empty());
 }
+
+#[test]
+fn a_top_server_span_is_the_entry_point_if_no_trace_has_a_root() {
+    let mut spans = recording(4, |trace| {
+        let parent = if trace == 3 { 8 } else { 1 };
+        vec![
+            (1, 9, "a", "SERVER", 0, 30),
+            (2, parent, "b", "SERVER", 0, 20),
+        ]
+    });
+    let rootless = model(&spans);
+    assert_eq!(rootless.report.entries.len(), 1);
+    assert_eq!(rootless.report.entries[0].traces, 3);
+    assert_eq!(median(&rootless), 0.03);
+    let notes = rootless.report.notes.concat();
+    assert!(notes.contains("entry point in 3 traces") && notes.contains("Skipped 2 spans"));
+
+    spans[0]["parentId"] = json!("0");
+    let rooted = model(&spans).report;
+    assert_eq!(rooted.entries[0].traces, 1);
+    assert!(rooted.notes.concat().contains("Skipped 4 spans"));
+}

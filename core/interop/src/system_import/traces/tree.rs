@@ -21,6 +21,8 @@ pub(crate) struct Forest {
     pub(crate) duplicates: u64,
     /// Spans whose parent is missing.
     pub(crate) orphans: u64,
+    /// Server spans that are roots although they name a parent, because the recording has no other root.
+    pub(crate) assumed_roots: u64,
     /// Spans that name no service.
     pub(crate) unnamed: u64,
     pub(super) roots: Vec<u32>,
@@ -48,30 +50,43 @@ impl Forest {
             traces: 0,
             duplicates,
             orphans: 0,
+            assumed_roots: 0,
             unnamed,
             roots: Vec::new(),
             links: Vec::new(),
             first_link: Vec::new(),
             servers: BTreeMap::new(),
         };
-        forest.link(&span_links)?;
+        let top_servers = forest.link(&span_links)?;
         forest.drop_unlinked_consumers(&span_links);
+        if forest.roots.is_empty() {
+            forest.assumed_roots = top_servers.len() as u64;
+            forest.orphans -= forest.assumed_roots;
+            forest.roots = top_servers;
+        }
         forest.find_servers();
         Ok(forest)
     }
 
-    fn link(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) -> Result<(), String> {
-        let mut first = 0;
+    /// Returns the orphans that are server spans and the only top span of their trace.
+    fn link(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) -> Result<Vec<u32>, String> {
+        let (mut first, mut top_servers) = (0, Vec::new());
         for trace in self.spans.chunk_by(|one, other| one.trace == other.trace) {
             let parents: Vec<_> = (0..trace.len()).map(|span| parent(trace, span)).collect();
             check_depth(trace, &parents)?;
+            let has_one_top = parents.iter().filter(|parent| parent.is_none()).count() == 1;
             for (place, (span, parent)) in trace.iter().zip(parents).enumerate() {
                 let child = first + place as u32;
                 let linked = || producer(&self.spans, *span_links.get(&(span.trace, span.id))?);
                 match parent.map(|parent| first + parent as u32).or_else(linked) {
                     Some(parent) => self.links.push((parent, child)),
                     None if span.parent == 0 && span.duration.is_some() => self.roots.push(child),
-                    None => self.orphans += 1,
+                    None => {
+                        self.orphans += 1;
+                        if has_one_top && span.kind == Kind::Server && span.duration.is_some() {
+                            top_servers.push(child);
+                        }
+                    }
                 }
             }
             first += trace.len() as u32;
@@ -85,7 +100,7 @@ impl Forest {
             next as u32
         };
         self.first_link = (0..=first).map(first_link).collect();
-        Ok(())
+        Ok(top_servers)
     }
 
     /// A consumer whose producer was not recorded is an orphan, if other spans show its subscription. As a root, it would add load.
