@@ -521,3 +521,29 @@ fn a_top_server_span_is_the_entry_point_if_no_trace_has_a_root() {
     assert_eq!(rooted.entries[0].traces, 1);
     assert!(rooted.notes.concat().contains("Skipped 4 spans"));
 }
+
+#[test]
+fn a_database_span_is_one_call_whatever_its_kind() {
+    for (tag, kinds) in [
+        ("db.type", vec![""]),
+        ("db.system.name", vec!["INTERNAL"]),
+        ("db.system", vec!["CLIENT", ""]),
+        ("db.system", vec!["", "CLIENT"]),
+    ] {
+        let mut spans = recording(1, |_| {
+            let mut rows = vec![(1, 0, "a", "SERVER", 0, 30)];
+            for (kind, parent) in kinds.iter().zip(1..) {
+                let duration = if *kind == "CLIENT" || kinds.len() == 1 { 20 } else { 15 };
+                rows.push((parent + 1, parent, "a", *kind, 0, duration));
+            }
+            rows
+        });
+        for span in &mut spans[1..] {
+            span["tags"] = json!({ tag: "mysql" });
+        }
+        let model = model(&spans);
+        assert_eq!(model.report.leaf_calls["a -> mysql"], 1, "{kinds:?}");
+        assert_eq!(model.document.value()["nodes"]["mysql"]["kind"], "database");
+        assert_eq!(steps(&model, "a")[0]["work"], "10ms", "{kinds:?}");
+    }
+}

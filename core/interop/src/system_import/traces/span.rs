@@ -138,7 +138,7 @@ impl Role {
     }
 }
 
-/// The peer that a client or producer span names.
+/// The peer that a client, producer or database span names.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(crate) struct Peer {
     pub(crate) name: Name,

@@ -55,6 +55,9 @@ enum Key {
     Port,
     #[serde(rename = "db.system", alias = "db.system.name")]
     DatabaseSystem,
+    /// The predecessor of `db.system`, whose value may be just `sql`.
+    #[serde(rename = "db.type")]
+    DatabaseType,
     #[serde(rename = "db.name", alias = "db.namespace")]
     Database,
     #[serde(rename = "db.operation", alias = "db.operation.name")]
@@ -101,6 +104,11 @@ impl Tags {
         found.map(|tag| tag.1.as_str())
     }
 
+    fn database_system(&self) -> Option<&str> {
+        self.get(Key::DatabaseSystem)
+            .or_else(|| self.get(Key::DatabaseType))
+    }
+
     /// Adds the peer that Zipkin names outside the tags.
     pub(super) fn name_peer(&mut self, name: String) {
         self.add(Key::Peer, name);
@@ -128,7 +136,8 @@ impl Tags {
             let probability = self.get(Key::Probability).and_then(|p| p.parse().ok());
             span.sampling = probability.filter(|p| (1e-9..=1.0).contains(p));
         }
-        if matches!(span.kind, Kind::Client | Kind::Producer) {
+        let is_query = span.kind == Kind::Internal && self.database_system().is_some();
+        if is_query || matches!(span.kind, Kind::Client | Kind::Producer) {
             span.peer = self.peer(span.kind, names);
         }
         if let Some(pod) = self.get(Key::Proxy).and_then(|id| id.split('~').nth(2)) {
@@ -153,11 +162,12 @@ impl Tags {
             (Some(host), Some(port)) => format!("{host}:{port}"),
             (host, _) => host.unwrap_or_default().to_owned(),
         };
-        let mut keys = [Key::Peer, Key::DatabaseSystem, Key::MessagingSystem].into_iter();
-        let name = keys
-            .find_map(|key| self.get(key))
+        let system = self.database_system();
+        let name = self
+            .get(Key::Peer)
+            .or(system)
+            .or_else(|| self.get(Key::MessagingSystem))
             .map_or(address.as_str(), without_credentials);
-        let system = self.get(Key::DatabaseSystem);
         let role = match Role::of(system.unwrap_or(name)) {
             _ if kind == Kind::Producer => Role::Broker,
             Role::Service if system.is_some() || self.get(Key::Query).is_some() => Role::Database,

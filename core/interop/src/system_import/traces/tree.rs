@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::span::{Kind, Name, Names, Role, Span, SpanContext, Spans};
+use super::span::{Kind, Name, Names, Peer, Role, Span, SpanContext, Spans};
 
 /// Maximum number of ancestors of a span.
 const MAX_DEPTH: u32 = 1000;
@@ -93,6 +93,7 @@ impl Forest {
             self.traces += 1;
         }
         self.links.sort_unstable();
+        self.drop_nested_queries();
         let mut next = 0;
         let first_link = |span| {
             let earlier = self.links[next..].iter().take_while(|link| link.0 < span);
@@ -101,6 +102,24 @@ impl Forest {
         };
         self.first_link = (0..=first).map(first_link).collect();
         Ok(top_servers)
+    }
+
+    /// An internal database span under a client span for that database describes the same call, so only the client span counts.
+    fn drop_nested_queries(&mut self) {
+        let nested = self.links.iter().filter_map(|&(parent, child)| {
+            let [client, query] = [parent, child].map(|span| &self.spans[span as usize]);
+            let is_same_call = (client.kind, query.kind) == (Kind::Client, Kind::Internal)
+                && (client.service, client.peer.role) == (query.service, query.peer.role)
+                && !client.peer.name.is_empty()
+                && !query.peer.name.is_empty();
+            let is_leaf = || self.links.binary_search_by_key(&child, |link| link.0).is_err();
+            (is_same_call && is_leaf()).then_some(child)
+        });
+        let nested: BTreeSet<_> = nested.collect();
+        self.links.retain(|link| !nested.contains(&link.1));
+        for query in nested {
+            self.spans[query as usize].peer = Peer::default();
+        }
     }
 
     /// A consumer whose producer was not recorded is an orphan, if other spans show its subscription. As a root, it would add load.
