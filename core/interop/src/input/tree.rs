@@ -6,7 +6,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use netsplit_base::params::shorten;
-use serde_json::Value;
+use serde_json::{Map, Value};
 use yaml_rust2::parser::{Event, Parser, Tag};
 use yaml_rust2::scanner::{Marker, ScanError, TScalarStyle};
 
@@ -45,6 +45,24 @@ pub(super) struct Node {
     pub(super) position: Position,
     pub(super) content: Rc<Content>,
     size: Size,
+    tag: Option<MergeTag>,
+}
+
+/// The tags with which a Compose file replaces or removes a value of an earlier file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MergeTag {
+    Override,
+    Reset,
+}
+
+impl MergeTag {
+    fn of(tag: Option<&Tag>) -> Option<Self> {
+        match tag?.suffix.as_str() {
+            "override" => Some(Self::Override),
+            "reset" => Some(Self::Reset),
+            _ => None,
+        }
+    }
 }
 
 pub(super) enum Content {
@@ -86,8 +104,29 @@ impl Node {
             Content::List(items) => items.iter().map(Self::to_value).collect(),
             Content::Map(entries) => {
                 let pair = |entry: &Entry| (entry.key.clone(), entry.value.to_value());
-                Value::Object(entries.iter().map(pair).collect())
+                let is_kept = |entry: &&Entry| entry.value.tag != Some(MergeTag::Reset);
+                Value::Object(entries.iter().filter(is_kept).map(pair).collect())
             }
+        }
+    }
+
+    /// Nested maps that lead to `true` at each value with a [`MergeTag`]; null if there is none.
+    pub(super) fn replaced(&self) -> Value {
+        if self.tag.is_some() {
+            return Value::Bool(true);
+        }
+        let Content::Map(entries) = &*self.content else {
+            return Value::Null;
+        };
+        let mask: Map<_, _> = entries
+            .iter()
+            .map(|entry| (entry.key.clone(), entry.value.replaced()))
+            .filter(|(_, inner)| !inner.is_null())
+            .collect();
+        if mask.is_empty() {
+            Value::Null
+        } else {
+            Value::Object(mask)
         }
     }
 }
@@ -117,6 +156,7 @@ fn number(text: &str) -> Option<Value> {
 struct Open {
     position: Position,
     anchor: usize,
+    tag: Option<MergeTag>,
     children: Vec<Node>,
 }
 
@@ -184,8 +224,8 @@ impl Builder {
         match event {
             Event::Alias(anchor) => self.alias(anchor, position)?,
             Event::Scalar(text, style, anchor, tag) => {
-                let is_string = |tag: Tag| tag.suffix == "str";
-                let is_plain = style == TScalarStyle::Plain && !tag.is_some_and(is_string);
+                let is_string = |tag: &Tag| tag.suffix == "str";
+                let is_plain = style == TScalarStyle::Plain && !tag.as_ref().is_some_and(is_string);
                 let size = Size {
                     values: 1,
                     bytes: text.len(),
@@ -197,15 +237,17 @@ impl Builder {
                         position,
                         content,
                         size,
+                        tag: MergeTag::of(tag.as_ref()),
                     },
                     anchor,
                 );
             }
-            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
+            Event::SequenceStart(anchor, tag) | Event::MappingStart(anchor, tag) => {
                 self.check_depth(1, position)?;
                 self.open.push(Open {
                     position,
                     anchor,
+                    tag: MergeTag::of(tag.as_ref()),
                     children: Vec::new(),
                 });
             }
@@ -268,6 +310,7 @@ impl Builder {
                 position,
                 content,
                 size,
+                tag: open.tag,
             },
             open.anchor,
         );

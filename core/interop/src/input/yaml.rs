@@ -18,16 +18,23 @@ const MAX_BYTES: usize = 2_000_000;
 /// # Errors
 /// A sentence with the line and column, if the text is neither YAML nor JSON, or exceeds a limit.
 pub(crate) fn read(text: &str) -> Result<Vec<Value>, String> {
+    let documents = read_with_tags(text)?;
+    Ok(documents.into_iter().map(|(value, _)| value).collect())
+}
+
+/// Like [`read`], but pairs each document with a mask: nested maps that lead to `true` at each `!override` or `!reset` tag.
+pub(crate) fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
     check_size(text)?;
     let text = text.trim_start_matches('\u{feff}');
-    let yaml = || tree::parse(text).map(|documents| documents.iter().map(Node::to_value).collect());
+    let document = |node: &Node| (node.to_value(), node.replaced());
+    let yaml = || tree::parse(text).map(|documents| documents.iter().map(document).collect());
     let json = strict_json(text);
     let Some(inside) = json.trim_start().strip_prefix(['{', '[']) else {
         return yaml();
     };
     // YAML's flow style also starts with a bracket. It would read a JSON comment as part of a key.
     match read_json(&json) {
-        Ok(value) => Ok(vec![value]),
+        Ok(value) => Ok(vec![(value, Value::Null)]),
         Err(_) if !inside.trim_start().starts_with(['"', '{']) => yaml(),
         Err(problem) if json.matches('/').count() < text.matches('/').count() => Err(problem),
         Err(problem) => yaml().map_err(|_| problem),

@@ -533,7 +533,11 @@ fn a_database_span_is_one_call_whatever_its_kind() {
         let mut spans = recording(1, |_| {
             let mut rows = vec![(1, 0, "a", "SERVER", 0, 30)];
             for (kind, parent) in kinds.iter().zip(1..) {
-                let duration = if *kind == "CLIENT" || kinds.len() == 1 { 20 } else { 15 };
+                let duration = if *kind == "CLIENT" || kinds.len() == 1 {
+                    20
+                } else {
+                    15
+                };
                 rows.push((parent + 1, parent, "a", *kind, 0, duration));
             }
             rows

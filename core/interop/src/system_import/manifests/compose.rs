@@ -46,7 +46,21 @@ pub(super) fn merge(earlier: &mut Value, later: Value) {
     }
 }
 
-pub(super) fn read(services: &Value, system: &mut System) {
+/// Removes the entries that a mask marks with `true`: those that a later definition tags `!override` or `!reset`.
+pub(super) fn clear(earlier: &mut Value, mask: &Value) {
+    let (Some(earlier), Some(mask)) = (earlier.as_object_mut(), mask.as_object()) else {
+        return;
+    };
+    for (key, inner) in mask {
+        if inner.is_boolean() {
+            earlier.remove(key);
+        } else if let Some(value) = earlier.get_mut(key) {
+            clear(value, inner);
+        }
+    }
+}
+
+pub(super) fn read(services: &Value, replaced: &Value, system: &mut System) {
     for (name, declared) in services.as_object().into_iter().flatten() {
         let mut service = Value::Null;
         if declared["extends"]["file"].is_null() {
@@ -54,6 +68,7 @@ pub(super) fn read(services: &Value, system: &mut System) {
                 .as_str()
                 .or(declared["extends"]["service"].as_str());
             service = base.map_or(Value::Null, |base| services[base].clone());
+            clear(&mut service, &replaced[name]);
         }
         merge(&mut service, declared.clone());
         interpolate(&mut service, &mut system.notes);

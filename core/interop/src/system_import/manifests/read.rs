@@ -24,6 +24,8 @@ pub(crate) struct Manifests {
     resources: Vec<Value>,
     /// The services of all Compose files; a later file overrides an earlier one.
     compose: Value,
+    /// The mask of the settings tagged `!override` or `!reset`, which a service does not inherit through `extends`.
+    replaced: Value,
     /// True if a Compose file includes other files.
     has_include: bool,
 }
@@ -67,21 +69,36 @@ impl Manifests {
             }
             problem
         })?;
-        let (mut resources, mut services) = (Vec::new(), Vec::new());
-        let has_include = documents.iter().any(|one| one.get("include").is_some());
-        unpack(documents, &mut resources, &mut services);
-        let count: usize = (services.iter().filter_map(Value::as_object))
+        let (mut resources, mut layers) = (Vec::new(), Vec::new());
+        let has_include = documents.iter().any(|one| one.0.get("include").is_some());
+        let has_tags = documents.iter().any(|one| !one.1["services"].is_null());
+        for (document, mask) in documents {
+            let mut services = Vec::new();
+            unpack(vec![document], &mut resources, &mut services);
+            layers.push((services, mask["services"].clone()));
+        }
+        let count: usize = layers
+            .iter()
+            .flat_map(|layer| &layer.0)
+            .filter_map(Value::as_object)
             .map(serde_json::Map::len)
             .sum();
         let contents = match (resources.len(), count) {
-            (0, 0) => return Err("expected traces (OTLP, Jaeger or Zipkin v2 JSON), Kubernetes resources with `apiVersion` and `kind`, or a Compose file with `services`; found none of these".to_owned()),
+            (0, 0) if !has_tags => return Err("expected traces (OTLP, Jaeger or Zipkin v2 JSON), Kubernetes resources with `apiVersion` and `kind`, or a Compose file with `services`; found none of these".to_owned()),
             (0, _) => format!("Compose, {}", counted(count, "service")),
             (count, _) => format!("Kubernetes, {}", counted(count, "resource")),
         };
         self.has_include |= has_include;
         self.resources.append(&mut resources);
-        for file in services {
-            compose::merge(&mut self.compose, file);
+        for (services, mask) in layers {
+            if mask.is_boolean() {
+                self.compose = Value::Null;
+            }
+            compose::clear(&mut self.compose, &mask);
+            compose::merge(&mut self.replaced, mask);
+            for file in services {
+                compose::merge(&mut self.compose, file);
+            }
         }
         Ok(contents)
     }
@@ -89,7 +106,7 @@ impl Manifests {
     pub(crate) fn system(&self) -> Result<System, String> {
         let mut system = System::default();
         kubernetes::read(&self.resources, &mut system);
-        compose::read(&self.compose, &mut system);
+        compose::read(&self.compose, &self.replaced, &mut system);
         if self.has_include {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
             system.notes.others.push(note.to_owned());
@@ -106,13 +123,13 @@ impl Manifests {
 }
 
 /// Docker and kubectl accept a closing bracket in the column of its key, which the YAML specification does not.
-fn parse(text: &str) -> Result<Vec<Value>, String> {
-    yaml::read(text).or_else(|problem| {
+fn parse(text: &str) -> Result<Vec<(Value, Value)>, String> {
+    yaml::read_with_tags(text).or_else(|problem| {
         let lines = text.lines().flat_map(|line| {
             let closes = line.trim_start().starts_with([']', '}']);
             [if closes { "  " } else { "" }, line, "\n"]
         });
-        yaml::read(&lines.collect::<String>()).map_err(|_| problem)
+        yaml::read_with_tags(&lines.collect::<String>()).map_err(|_| problem)
     })
 }
 

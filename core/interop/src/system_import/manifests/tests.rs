@@ -430,3 +430,21 @@ fn a_spread_over_zones_is_listed_as_not_modelled() {
     );
     assert_note(&import(&[&text]).unwrap(), "in one zone for: web-v1");
 }
+
+#[test]
+fn compose_tags_replace_and_remove_earlier_values() {
+    let base = "services:
+  web: {image: web, deploy: {replicas: 3, resources: {limits: {cpus: 0.5}}}}
+  api: {image: api, cpus: 0.5}
+  job: {extends: api, cpus: !reset null}
+  old: {image: old}";
+    let changes = "services:
+  web: {deploy: !override {replicas: 2}}
+  api: {scale: 2}";
+    let model = import(&[base, changes, "services: {old: !reset null}"]).unwrap();
+    let workloads = &model.report.workloads;
+    let limits = ["web", "api", "job"].map(|name| workloads[name].cpu_limit);
+    assert_eq!(limits, [None, Some(0.5), None]);
+    assert_eq!(node(&model, "web")["replicas"], 2);
+    assert!(!workloads.contains_key("old"));
+}

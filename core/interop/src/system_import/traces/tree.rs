@@ -69,7 +69,10 @@ impl Forest {
     }
 
     /// Returns the orphans that are server spans and the only top span of their trace.
-    fn link(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) -> Result<Vec<u32>, String> {
+    fn link(
+        &mut self,
+        span_links: &BTreeMap<SpanContext, SpanContext>,
+    ) -> Result<Vec<u32>, String> {
         let (mut first, mut top_servers) = (0, Vec::new());
         for trace in self.spans.chunk_by(|one, other| one.trace == other.trace) {
             let parents: Vec<_> = (0..trace.len()).map(|span| parent(trace, span)).collect();
@@ -112,7 +115,11 @@ impl Forest {
                 && (client.service, client.peer.role) == (query.service, query.peer.role)
                 && !client.peer.name.is_empty()
                 && !query.peer.name.is_empty();
-            let is_leaf = || self.links.binary_search_by_key(&child, |link| link.0).is_err();
+            let is_leaf = || {
+                self.links
+                    .binary_search_by_key(&child, |link| link.0)
+                    .is_err()
+            };
             (is_same_call && is_leaf()).then_some(child)
         });
         let nested: BTreeSet<_> = nested.collect();
