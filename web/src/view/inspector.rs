@@ -8,7 +8,7 @@ use netsplit_core::session::Design;
 use netsplit_core::summary::Summary;
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
-use web_sys::HtmlElement;
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use super::Dispatch;
@@ -169,9 +169,23 @@ fn use_in_sight(props: &InspectorProps) {
 
 /// Scrolls to the selected part in the diagram: on a phone the sheet below would cover it.
 fn show_selected() {
-    let part = browser::document().query_selector("[data-diagram] [aria-pressed=true]");
-    if let Some(part) = part.ok().flatten() {
-        browser::bring_into_sight(&part);
+    let Some(part) = browser::find("[data-diagram] [aria-pressed=true]") else {
+        return;
+    };
+    browser::bring_into_sight(&part);
+    // Firefox scrolls to the corner of the `svg` instead of to an element in it.
+    let Ok(Some(stage)) = part.closest(".stage") else {
+        return;
+    };
+    let [inner, outer] = [&part, &stage].map(Element::get_bounding_client_rect);
+    let hidden = (inner.bottom() - outer.bottom()).min(inner.top() - outer.top());
+    if hidden > 1.0 {
+        stage.set_scroll_top(stage.scroll_top() + hidden.ceil() as i32);
+    }
+    let sheet = browser::find(".inspector").filter(|_| super::sheets::is_phone());
+    let bottom = part.get_bounding_client_rect().bottom();
+    if sheet.is_some_and(|sheet| bottom > sheet.get_bounding_client_rect().top() + 1.0) {
+        browser::bring_into_sight(&stage);
     }
 }
 

@@ -76,15 +76,19 @@ pub(super) fn use_sheet(state: &Handle) -> Open {
     sheet
 }
 
-/// Scrolls to the view that a sheet acts on, so that it stays in sight above the sheet; only a phone has sheets.
+/// True in the layout for phones, the only one with sheets.
+pub(super) fn is_phone() -> bool {
+    browser::find(".sheets").is_some_and(|buttons| buttons.client_height() > 0)
+}
+
+/// Scrolls to the view that a sheet acts on, so that it stays in sight above the sheet.
 fn show_above(sheet: Sheet) {
-    let is_phone = browser::find(".sheets").is_some_and(|buttons| buttons.client_height() > 0);
     let preferred = match sheet {
         Sheet::Controls => ".main > .diagram",
         Sheet::Story => ".main > .tiles",
         Sheet::Charts => ".main > .verdicts",
     };
-    if let Some(view) = browser::find(preferred).filter(|_| is_phone) {
+    if let Some(view) = browser::find(preferred).filter(|_| is_phone()) {
         view.scroll_into_view();
     }
 }
