@@ -499,17 +499,17 @@ export type Scenario = {
     backups?: number;
     /** Load-balancing algorithm that picks an instance of the callee. Default: `"round-robin"`. */
     balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash";
-    /** Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean per instance. Requests above an instance's load bound go to other instances. A `balance_factor` of 1.25 corresponds to `hash-balance-factor 125` in HAProxy. Unbounded if omitted. Range: 1 to 100. */
+    /** Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean per instance. When an instance reaches its load bound, further requests for its keys spill over to other instances. A `balance_factor` of 1.25 corresponds to `hash-balance-factor 125` in HAProxy. Unbounded if omitted. Range: 1 to 100. */
     balance_factor?: number | null;
     /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
     breaker?: {
       /** Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call. Default: `"attempts"`. */
       counts?: "attempts" | "calls";
-      /** Enables the circuit breaker. A disabled circuit breaker lets every call through. Default: `true`. */
+      /** Enables the circuit breaker. Whether the circuit breaker is enabled; a disabled breaker lets every call through. Default: `true`. */
       enabled?: boolean;
       /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
-      /** Failure threshold: the number of consecutive failures that opens the breaker. A circuit breaker with a failure `rate` threshold ignores `failures`. Range: 1 to 1000. Default: `5`. */
+      /** Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`). Range: 1 to 1000. Default: `5`. */
       failures?: number;
       /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
@@ -521,13 +521,13 @@ export type Scenario = {
       probes?: number;
       /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
       rate?: {
-        /** Size of a count-based sliding window: the circuit breaker computes the failure rate over this many recent calls instead of a time window. Range: 1 to 100000. */
+        /** Size of a count-based sliding window, which replaces the time window: the number of recent calls over which the failure rate is computed. Range: 1 to 100000. */
         calls?: number | null;
         /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
         failures?: string;
         /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
-        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. With a slow call rate threshold, a slow but successful call does not count towards the failure rate. Range: 0.1% to 100%. */
+        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. */
         slow?: string | null;
         /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. Default: `"10s"`. */
         window?: string;
@@ -546,21 +546,21 @@ export type Scenario = {
       /** Maximum time that a request waits for a free slot in the bulkhead. Range: 10us to 3600s. Default: `"1s"`. */
       wait?: string;
     } | null;
-    /** Cancellation: the callee stops processing a request when the caller gives up on it. A cancellation reaches services further downstream only if each call along the way sets `cancel`. Default: `false`. */
+    /** Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further downstream only if each call along the way sets `cancel`. Default: `false`. */
     cancel?: boolean;
     /** Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool, connections are unlimited and take no time to open. */
     connections?: {
-      /** Idle timeout: how long a connection may stay unused before the pool closes it, down to the minimum pool size. Range: 1ms to 86400s. Default: `"600s"`. */
+      /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
       idle?: string;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
       /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
       least?: number;
-      /** Maximum connection lifetime: the age at which the pool stops using a connection and closes it once its requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
+      /** Maximum connection lifetime: a connection of this age takes no new requests and is closed once its in-flight requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
       lifetime?: string | null;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, `reconnect`, `backups` or `eject.half_open` always have one connection pool per instance. Pinning retries to the same or an untried instance (`retry.host`) also gives each instance its own connection pool. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
@@ -587,7 +587,7 @@ export type Scenario = {
       /** Time to live (TTL) of a DNS record. Range: 1ms to 86400s. Default: `"30s"`. */
       ttl?: string;
     } | null;
-    /** Outlier detection: temporarily removes instances that keep failing from load balancing. Off if omitted. */
+    /** Outlier detection: temporarily stops sending requests to instances that keep failing. Off if omitted. */
     eject?: {
       /** Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage. Default: `true`. */
       always_one?: boolean;
@@ -595,9 +595,9 @@ export type Scenario = {
       failures?: number;
       /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
       half_open?: boolean;
-      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each time outlier detection finds an instance healthy, the instance's next ejection becomes shorter by one base ejection time. Without a sweep interval, an instance returns as soon as its ejection ends, and its ejection time never shrinks. Range: 1ms to 3600s. */
+      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`lasts`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
       interval?: string | null;
-      /** Base ejection time: how long a failing instance is removed from load balancing the first time. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
+      /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
       lasts?: string;
       /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
       longest?: string;
@@ -607,7 +607,7 @@ export type Scenario = {
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
       panic?: string | null;
-      /** Failure window: the time that must pass after an instance's last failure before a success resets its failure count. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
       window?: string;
     } | null;
     /** Fallback: the response that the caller uses when the call fails or the circuit breaker rejects the call. Default: `"none"`. */
@@ -618,7 +618,7 @@ export type Scenario = {
       check?: "tcp" | "http";
       /** Timeout of one health check, independent of the `timeout` for regular requests. By default, the health check timeout equals the interval between checks. Range: 100us to 3600s. */
       check_timeout?: string | null;
-      /** The name of the handler that an HTTP health check runs on the callee. Without an endpoint, an HTTP health check waits for a free thread and then returns immediately. */
+      /** The name of the handler that an HTTP health check runs on the callee. If `endpoint` is omitted, an HTTP health check still waits for a free thread on the callee, but runs no handler. */
       endpoint?: string | null;
       /** Unhealthy threshold: the number of consecutive failed health checks after which an instance is marked unhealthy. Range: 1 to 1000. Default: `3`. */
       fall?: number;
@@ -633,7 +633,7 @@ export type Scenario = {
     hedge?: {
       /** Hedge delay: how long the caller waits for a response before it sends a second attempt. Range: 10us to 3600s. Default: `"50ms"`. */
       after?: string;
-      /** Hedge budget: the maximum number of hedged attempts, as a percentage of the calls in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
+      /** Hedge budget: the maximum number of hedged requests, as a percentage of all calls made in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
       budget?: string;
       /** Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency of 20 attempts, it uses the fixed hedge delay (`after`). Range: 0% to 100%. */
       quantile?: string | null;
@@ -695,14 +695,14 @@ export type Scenario = {
       slow?: string;
     } | {
       by: "throttle";
-      /** The caller starts to throttle itself when its requests exceed this multiple of the requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
+      /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     } | null;
     /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `propagate`. Default: `false`. */
     propagate?: boolean;
-    /** Reconnection with backoff, as in gRPC: the caller avoids an instance with a broken connection until it has reconnected. Off if omitted. */
+    /** Reconnection with backoff, as in gRPC: when the connection to an instance breaks, the caller skips that instance until the connection is restored. Off if omitted. */
     reconnect?: {
       /** Initial reconnection backoff: the delay after the first failed connection attempt. Range: 1ms to 3600s. Default: `"1s"`. */
       base?: string;
@@ -721,7 +721,7 @@ export type Scenario = {
     response_size?: string;
     /** The retry policy. */
     retry?: {
-      /** Limits retries to a percentage of the calls in flight, as in Envoy. Unlimited if omitted. */
+      /** Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted. */
       active?: {
         /** Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`share`). Range: 0 to 100000. Default: `3`. */
         minimum?: number;
@@ -749,15 +749,15 @@ export type Scenario = {
       factor?: number;
       /** Which instance of the callee receives a retry. Default: `"other"`. */
       host?: "other" | "any" | "same" | "untried";
-      /** Retries only idempotent requests: reads, and writes to stores that deduplicate. With `idempotent_only`, a non-idempotent write is retried only if the failed attempt is known to have had no effect. Default: `false`. */
+      /** Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent write is retried only if the failed attempt is known to have had no effect. Default: `false`. */
       idempotent_only?: boolean;
       /** Jitter: randomises delays so that callers that failed together do not retry together. Default: `"none"`. */
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
       /** The failure types that trigger a retry. By default, the caller retries all transient failures. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
-      /** Honours the Retry-After header: the caller waits at least as long as a rate limiter asks before it retries. Default: `true`. */
+      /** Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified. Default: `true`. */
       retry_after?: boolean;
-      /** Retry throttling, as in gRPC: failures drain a token bucket, and retries stop while the bucket is at most half full. Off if omitted. */
+      /** Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if omitted. */
       tokens?: {
         /** Capacity of the retry token bucket, which is full at the start of the run. Range: 1 to 1000. Default: `10`. */
         most?: number;
@@ -772,9 +772,9 @@ export type Scenario = {
   }>;
   /** Statements about the lab's results, which are tested over many runs with different random seeds. */
   claims?: {
-    /** An SLO that the lab is claimed to meet, in at least the percentage of seeded runs given by `share`. */
+    /** An SLO that the lab is claimed to meet; `share` sets the minimum percentage of runs that must meet it. */
     holds?: string | null;
-    /** Ids of the metrics or verdicts that the settings in `set` must improve, compared with the baseline in `than`. Each comparison runs the changed design and the baseline with the same seed. A claimed improvement fails if a headline metric gets clearly worse, unless that metric is listed as an accepted trade-off in `price`. */
+    /** IDs of the metrics or pass/fail verdicts that must be better with the settings in `set` than with the baseline settings in `than`. Each comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a key metric, such as availability, goodput or p99 latency, gets clearly worse and is not listed as an accepted trade-off in `price`. */
     improves?: string[];
     /** Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement. */
     price?: string[];
@@ -784,11 +784,11 @@ export type Scenario = {
     seeds?: number;
     /** Settings to apply before the claim is tested, keyed by control name or parameter path. */
     set?: Record<string, unknown>;
-    /** Percentage of the seeded runs in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
+    /** Minimum percentage of runs, each with a different random seed, in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     share?: string;
     /** The baseline settings against which an `improves` claim is compared. By default, the baseline is the unchanged scenario. */
     than?: Record<string, unknown>;
-    /** An SLO that the lab is claimed to miss, with the default seed and in at least the percentage of seeded runs given by `share`. */
+    /** An SLO that the lab is claimed to miss, both in the run with the default seed and in at least `share` (a percentage) of all runs. */
     violates?: string | null;
   }[];
   /** The sliders, switches and choices that the page offers for changing this scenario. */
@@ -797,7 +797,7 @@ export type Scenario = {
     also?: string[];
     /** Name of another control whose value is the upper bound of this control. */
     at_most?: string | null;
-    /** Initial value of the control. A control normally starts at its parameter's value, and needs its own default only with a `template` or a `when` condition. For a control with a `template`, the default value also determines the slider's unit. */
+    /** Initial value of the control. Set `default` only if the control has a `template` or a `when` condition; other controls start at the value of the parameter that they change. For a control with a `template`, the slider uses the unit in which `default` is written. */
     default?: unknown;
     /** Lowest value on the slider. Users can type a value below the slider's range, down to the parameter's minimum. */
     from?: unknown;
@@ -805,7 +805,7 @@ export type Scenario = {
     help?: string;
     /** The label that the page shows beside the control. */
     label: string;
-    /** Display labels for particular values of the control, keyed by value. A label given here overrides the built-in label for that value, such as `unbounded` for `none`. */
+    /** Display labels for particular values of the control, keyed by value. A label given here overrides the value's built-in label (for example, the value `none` is labelled `unbounded` by default). */
     labels?: Record<string, string>;
     /** The name that identifies this control in shared links and in the `--set` flag. Renaming a control breaks existing links to its lab. */
     name: string;
@@ -829,7 +829,7 @@ export type Scenario = {
     /** Shows the control only while the listed parameters have the given values, keyed by parameter path. A control whose `when` condition is not met is hidden and cannot be set. */
     when?: Record<string, unknown>;
   }[];
-  /** Cool-down period: the time at the end of the run whose requests are excluded from the metrics, because they may not finish. Range: 0s to 86400s. Default: `"1s"`. */
+  /** Cool-down period: requests that start in this final part of the run are excluded from the metrics, because they may not finish in time. Range: 0s to 86400s. Default: `"1s"`. */
   cool_down?: string;
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string;
@@ -896,7 +896,7 @@ export type Scenario = {
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "outages";
-    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Any instance that is still down recovers when the outage period ends. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When this fault ends, every instance that it has taken down recovers. Range: 0s to 86400s. */
     lasts?: string | null;
     /** Mean time to failure (MTTF) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"99s"`. */
     mttf?: string;
@@ -960,7 +960,7 @@ export type Scenario = {
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     fault: "cut";
-    /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` means the current leader of the node `db` together with the next replica. */
+    /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -968,7 +968,7 @@ export type Scenario = {
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
-    /** The nodes, instances, zones or regions on the other side of the network partition from `from`. By default, the `from` side is partitioned from all other nodes. */
+    /** The second side of the network partition: the nodes, instances, zones or regions that are cut off from those in `from`. By default, the `from` side is partitioned from all other nodes. */
     to?: string[] | null;
   } | {
     /** One-way latency added to each message. Range: 0s to 3600s. Default: `"100ms"`. */
@@ -1000,7 +1000,7 @@ export type Scenario = {
     name?: string | null;
     /** Applies the packet loss in one direction only: to messages sent from the `from` side to the `to` side. Default: `false`. */
     one_way?: boolean;
-    /** Packet loss rate during the fault. The fault never lowers the packet loss rate of a link that already loses more. Range: 0% to 100%. Default: `"10%"`. */
+    /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
     /** The nodes, instances, zones or regions at the other end of the links that lose packets. By default, packets are lost between the `from` nodes and all other nodes. */
     to?: string[] | null;
@@ -1032,7 +1032,7 @@ export type Scenario = {
     name?: string | null;
     /** How far the skewed clock is from the true time. The skewed clock is ahead of the true time unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
     offset?: string;
-    /** Clock drift, as the clock's speed relative to true time. A clock with rate 1 is accurate, and a clock with rate 1.1 gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
+    /** Clock drift: the clock's speed as a multiple of the speed of an accurate clock. A clock with rate 1 is accurate, and a clock with rate 1.1 gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
     rate?: number;
     /** The instances whose clocks are skewed. */
     target: string;
@@ -1073,7 +1073,7 @@ export type Scenario = {
     links?: Record<string, {
       /** Bandwidth of this link in each direction, in bytes per second. Defaults to `network.bandwidth`. Range: 1B to 1000GB. */
       bandwidth?: string | null;
-      /** Extra one-way delay on this link for specific message types. Message types are named as in the event log, such as `write` or `vote`. A delay for one message type models processing or disk time at the sender. */
+      /** Extra one-way delay on this link for specific message types. Message types are named as in the event log, such as `write` or `vote`. Use a per-message-type delay to model the processing or disk time that the sender needs before it sends the message. */
       kinds?: Record<string, string>;
       /** One-way latency of this link. By default, a link's latency depends on the zones of its two nodes, as set in `network`. */
       latency?: string | null;
@@ -1112,11 +1112,11 @@ export type Scenario = {
     /** The client's availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
   } | {
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     kind: "balancer";
@@ -1133,7 +1133,7 @@ export type Scenario = {
     price?: string;
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
-    /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a random pool, in proportion to the weights. If no pools are listed, the balancer forwards to its only callee in `calls`. */
+    /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
     to?: Record<string, number>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -1145,7 +1145,7 @@ export type Scenario = {
     } | null;
     /** Horizontal autoscaling by CPU or thread utilisation, like the Kubernetes Horizontal Pod Autoscaler (HPA). Off if omitted. */
     autoscale?: {
-      /** The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up at most doubles the replica count or raises it to 4, whichever is more. By default, the autoscaler waits 5 minutes before it scales down. */
+      /** The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up can raise the replica count to twice the current count or to 4 replicas, whichever is higher. By default, the autoscaler waits 5 minutes before it scales down. */
       behavior?: {
         /** The autoscaler's rules for scaling down. By default, the autoscaler may remove any number of replicas after a stabilisation window of 5 minutes. */
         down?: {
@@ -1157,9 +1157,9 @@ export type Scenario = {
           pods?: number | null;
           /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
           select?: "max" | "min" | "disabled";
-          /** How far utilisation may differ from the target before the autoscaler scales up (under `up`) or down (under `down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
+          /** How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
           tolerance?: string | null;
-          /** Stabilisation window: how long the autoscaler must keep recommending a change before it scales up (under `up`) or down (under `down`). The autoscaler scales up to the lowest replica count recommended during the window, and down to the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
+          /** Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
           window?: string | null;
         };
         /** The autoscaler's rules for scaling up. By default, the autoscaler may add 4 replicas or double the replica count every 15 s, whichever adds more. */
@@ -1172,9 +1172,9 @@ export type Scenario = {
           pods?: number | null;
           /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
           select?: "max" | "min" | "disabled";
-          /** How far utilisation may differ from the target before the autoscaler scales up (under `up`) or down (under `down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
+          /** How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
           tolerance?: string | null;
-          /** Stabilisation window: how long the autoscaler must keep recommending a change before it scales up (under `up`) or down (under `down`). The autoscaler scales up to the lowest replica count recommended during the window, and down to the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
+          /** Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
           window?: string | null;
         };
       } | null;
@@ -1186,21 +1186,21 @@ export type Scenario = {
       period?: string;
       /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. Default: `"80%"`. */
       target?: string;
-      /** The autoscaler does not scale while utilisation differs from the target by no more than this percentage. Range: 0% to 100%. Default: `"10%"`. */
+      /** Tolerance: the autoscaler scales only if utilisation deviates from the target by more than this percentage of the target. Range: 0% to 100%. Default: `"10%"`. */
       tolerance?: string;
     } | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request keeps its thread while it waits for a downstream call to return. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** The CPU cores and CPU limit of each replica, shared by all its threads. Without `cpu` settings, every thread has its own core. */
     cpu?: {
-      /** Number of CPU cores per replica. By default, a replica has 4 cores, or enough cores to cover a larger CPU `request` or `limit`. Range: 1 to 1024. */
+      /** Number of CPU cores per replica. By default, a replica has 4 cores, or more if its CPU `request` or `limit` exceeds 4 cores. Range: 1 to 1024. */
       cores?: number | null;
       /** CPU limit per replica, in cores (CFS quota). A replica that uses up its CPU quota (`limit` times `period`) is throttled until the next period begins. Unlimited if omitted. Range: 0.001 to 1024. */
       limit?: number | null;
@@ -1209,7 +1209,7 @@ export type Scenario = {
       /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
     } | null;
-    /** The service's request handlers, each a named list of steps. A request runs the handler named after its request type, or else after its operation (`read` or `write`), or else the handler `any`. An event runs the handler named after its topic or, if there is none, the handler that a write request would run. A call that sets `endpoint` runs the handler with that name. */
+    /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
       work: string;
     } | {
@@ -1230,13 +1230,13 @@ export type Scenario = {
       branch: {
         /** The steps to run if the handler takes this branch. */
         do: Step[];
-        /** Relative weight of this branch: the handler takes it with a probability of its weight divided by the sum of all weights. Range: 0 to 1000000000000. Default: `1.0`. */
+        /** Relative weight of this branch; the probability of taking the branch is its weight divided by the sum of all branch weights. Range: 0 to 1000000000000. Default: `1.0`. */
         weight?: number;
       }[];
     } | {
       poison: string;
     } | {
-      /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps give a full response, such as a failover to another region. Default: `true`. */
+      /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */
       degraded?: boolean;
       /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
       else?: Step[];
@@ -1247,7 +1247,7 @@ export type Scenario = {
       cached: string;
       /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
       load: Step[];
-      /** How a read proceeds if its cache lookup fails. The handler always ignores a failure to store or invalidate a cache entry. Default: `"load"`. */
+      /** How a read proceeds if its cache lookup fails. If storing or invalidating a cache entry fails, the handler always ignores the error. Default: `"load"`. */
       on_error?: "load" | "fail";
       /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
       on_write?: "invalidate" | "event" | "update" | "nothing";
@@ -1258,7 +1258,7 @@ export type Scenario = {
       fan_out: string;
       /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
       need?: number | null;
-      /** How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
+      /** How long a fan-out waits for all responses; after this time, the handler continues once it has `need` responses. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
       within?: string | null;
     } | {
       /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
@@ -1268,10 +1268,10 @@ export type Scenario = {
     } | {
       /** The database that runs the transaction. */
       at: string;
-      /** Name of the transaction to run, from the database's `transactions`. */
+      /** Name of the transaction to run, which must be defined in the database's `transactions` parameter. */
       transaction: string;
     } | {
-      /** Makes the handler wait until the broker acknowledges the published event. The handler fails if it waits for the broker's acknowledgement and none arrives. Default: `true`. */
+      /** Makes the handler wait until the broker acknowledges the published event. When `confirmed` is true, the handler fails if the broker does not acknowledge the event. Default: `true`. */
       confirmed?: boolean;
       /** The topic to which this step publishes an event. */
       publish: string;
@@ -1298,12 +1298,12 @@ export type Scenario = {
       /** Lists of steps that the handler starts in the background, without waiting for their results. */
       async: Step[][];
     } | {
-      /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
+      /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
       correlation: string;
       /** Processing time of this handler step. */
       work: string;
     } | {
-      /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
+      /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
       correlation: string;
       /** Time for which this step holds the thread without using the CPU. */
       wait: string;
@@ -1317,7 +1317,7 @@ export type Scenario = {
       check?: "tcp" | "http";
       /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. Without an endpoint, an HTTP probe waits for a free thread and then returns immediately. */
+      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler. */
       endpoint?: string | null;
       /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
       failures?: number;
@@ -1328,7 +1328,7 @@ export type Scenario = {
       /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
       timeout?: string;
     } | null;
-    /** Out-of-memory kill: a replica crashes and restarts when its running and queued requests exceed a limit. Off if omitted. */
+    /** Out-of-memory (OOM) kill: a replica crashes and restarts when its number of running and queued requests exceeds a limit. Off if omitted. */
     out_of_memory?: {
       /** Maximum number of running and queued requests that a replica can hold before it runs out of memory. Range: 1 to 10000000. Default: `1000`. */
       requests?: number;
@@ -1362,7 +1362,7 @@ export type Scenario = {
       check?: "tcp" | "http";
       /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. Without an endpoint, an HTTP probe waits for a free thread and then returns immediately. */
+      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler. */
       endpoint?: string | null;
       /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
       failures?: number;
@@ -1373,7 +1373,7 @@ export type Scenario = {
       /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
       timeout?: string;
     } | null;
-    /** Registers each replica, by periodic heartbeats, with a service registry or with a broker's consumer group. Off if omitted. */
+    /** Service registration: each replica sends periodic heartbeats to stay in a service registry or in a broker's consumer group. Off if omitted. */
     registers?: {
       /** The service registry or broker to which each replica sends heartbeats. */
       at: string;
@@ -1384,7 +1384,7 @@ export type Scenario = {
     replicas?: number;
     /** The deployment strategy that the service follows when a `rollout` fault deploys a new version. Without a deployment strategy, a rollout stops each replica and restarts it with the new version. */
     rollout?: {
-      /** Automatic rollback based on the new version's error rate. If `analysis` is omitted, only a canary release rolls back automatically, using the default thresholds. */
+      /** Automatic rollback based on the new version's error rate. If `analysis` is omitted, a canary release uses the default rollback thresholds, and other deployment strategies never roll back automatically. */
       analysis?: {
         /** Number of error rate checks that the new version must pass during a rollout. Range: 1 to 1000. Default: `1`. */
         checks?: number;
@@ -1395,9 +1395,9 @@ export type Scenario = {
         /** Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the new version has received too few requests, the check is postponed by one interval. Range: 1 to 1000000. Default: `1`. */
         min_requests?: number;
       } | null;
-      /** Number of canary replicas, which run the new version until its error rate has been checked. Defaults to 1. Range: 1 to 1000. */
+      /** Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. Defaults to 1. Range: 1 to 1000. */
       canary?: number | null;
-      /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). The default surge is 25% of the replicas, rounded up. Range: 0 to 1000. */
+      /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). By default, `max_surge` is 25% of the replica count, rounded up. Range: 0 to 1000. */
       max_surge?: number | null;
       /** Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in Kubernetes). By default, 25% of the replicas, rounded down, may be unavailable. Range: 0 to 1000. */
       max_unavailable?: number | null;
@@ -1413,7 +1413,7 @@ export type Scenario = {
     } | null;
     /** The boot time and startup probe of replicas that start during the run. Without `startup` settings, a new replica is ready to serve requests immediately. */
     startup?: {
-      /** Restart backoff: the delay before a replica that keeps failing is restarted for the second time. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
+      /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       back_off?: string;
       /** Initial delay: the time between a replica finishing its boot and its first startup probe. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
@@ -1443,15 +1443,15 @@ export type Scenario = {
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Time that a follower or another leader takes to apply a replicated write. Defaults to `write`. */
+    /** Time that a replica takes to apply a write that it receives from a leader. Defaults to `write`. */
     apply?: string | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
@@ -1488,9 +1488,9 @@ export type Scenario = {
     replication?: {
       /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
       durability?: "fsync" | "memory";
-      /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes every retry again. */
+      /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes each retry as a new write, so a write can be applied more than once. */
       idempotency?: {
-        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the retry of a completed write fails with a conflict error. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
         answers?: boolean;
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
@@ -1507,13 +1507,13 @@ export type Scenario = {
       check_quorum?: boolean;
       /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. Default: `1.1`. */
       drift_bound?: number;
-      /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
+      /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
-      /** Pipelining limit: the maximum number of unacknowledged log entries per follower. Log entries above the pipelining limit wait at the leader and are later sent as one batch. Range: 1 to 10000. Default: `256`. */
+      /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
       /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
       learners?: boolean;
@@ -1526,18 +1526,18 @@ export type Scenario = {
       reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Log compaction: the number of log entries between snapshots. Raft always waits for at least as many log entries between snapshots as the store has keys. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
+      /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** How Raft changes its membership: by joint consensus, one server at a time, or directly. Default: `"joint"`. */
+      /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
       /** Number of dedicated coordinator nodes, which forward requests to the replicas but store no data. With 0 dedicated coordinators, the replicas coordinate requests themselves. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff interval: how often a spare node tries to deliver the writes that it holds for an unreachable replica. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
@@ -1546,7 +1546,7 @@ export type Scenario = {
       patience?: string;
       /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
-      /** Makes each write first read the current version from a read quorum, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
+      /** Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
       read_before_write?: boolean;
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
@@ -1565,33 +1565,33 @@ export type Scenario = {
     } | {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers check their lag only at each heartbeat, so a staleness bound below the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
       bound?: string;
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string;
-      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Log entries that the leader has not yet sent are lost in a failover. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "leader-follower";
-      /** Which replicas may serve reads. A follower that may not serve a read redirects it to the leader. Default: `"leader"`. */
+      /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
       reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is missing the maximum number of writes, the leader blocks new writes until that follower catches up or has been unresponsive for the staleness bound. Range: 0 to 1000000. */
+      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. */
       versions?: number | null;
       /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
-      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. A write depends on all writes that were already visible at the replica that accepted it. Default: `false`. */
+      /** Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived. Default: `false`. */
       causal?: boolean;
       /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       /** The type of value stored under each key: a register, a counter or a set. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
@@ -1602,7 +1602,7 @@ export type Scenario = {
       mode: "multi-leader";
       /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Provides the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has seen. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
+      /** Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
       /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. Default: `"1s"`. */
       wait?: string;
@@ -1612,7 +1612,7 @@ export type Scenario = {
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       mode: "paxos";
-      /** Number of dedicated Paxos proposers, which do not vote. With 0 dedicated proposers, the acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
       /** Number of Paxos acceptors, which vote on proposed values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
@@ -1623,9 +1623,9 @@ export type Scenario = {
       batch?: number;
       /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write quorum defaults to a majority of the replicas. Range: 1 to 9. */
       commit_quorum?: number | null;
-      /** Election quorum: the number of replicas whose Paxos promise a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
+      /** Election quorum (Paxos phase 1): the number of replicas that must send a promise before a candidate becomes leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
-      /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
+      /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string;
@@ -1639,7 +1639,7 @@ export type Scenario = {
     };
     /** Time that the store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the replicas' zones fail. To give the failover monitor its own zone, add one extra zone after the replicas' zones. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. To run the failover monitor in its own zone, list one zone per replica and then one extra zone. */
     zones?: string[];
   } | {
     /** Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router uses all shards. With range partitioning and explicit split points, the number of active shards defaults to the number of key ranges. Range: 1 to 50. */
@@ -1652,18 +1652,18 @@ export type Scenario = {
     bound?: number | null;
     /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
     by?: "modulo" | "ring" | "range" | "region";
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`. The default distance is half the number of keys. Range: 1 to 99999. */
     distance?: number | null;
     /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
-    /** Time that the router takes to write a key migration or a commit to its log on disk (fsync). Default: `"1ms"`. */
+    /** Time that the router takes to flush a key migration record or a commit record to its on-disk log (fsync). Default: `"1ms"`. */
     fsync?: string;
     /** Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key wait meanwhile. Range: 1B to 10GB. Default: `"1MB"`. */
     key_size?: string;
@@ -1674,9 +1674,9 @@ export type Scenario = {
     label?: string | null;
     /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
     neighbours?: string[];
-    /** Migration rate: the number of keys per second that the router starts to move during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
     pace?: string;
-    /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. Cross-shard transactions need shards that support compare-and-set and that only this router calls. */
+    /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. For cross-shard transactions, every shard must support compare-and-set and must have no caller other than this router. */
     pairs?: string[];
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -1693,7 +1693,7 @@ export type Scenario = {
     replicas?: number;
     /** The ordered list of stores or databases that the router uses as shards. */
     shards: string[];
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -1704,16 +1704,16 @@ export type Scenario = {
     coalesce?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Flush delay: how long a write-behind cache holds a write before it sends it to the store. Range: 100us to 3600s. Default: `"1s"`. */
+    /** Flush delay: how long a write-behind cache buffers a write before sending the write to the backing store. Range: 100us to 3600s. Default: `"1s"`. */
     delay?: string;
-    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh, and 1 is typical. Range: 0 to 100. Default: `0.0`. */
+    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. Default: `0.0`. */
     eagerness?: number;
     /** In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing `store`. Default: `false`. */
     in_process?: boolean;
@@ -1722,7 +1722,7 @@ export type Scenario = {
     kind: "cache";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Load lease: how long coalesced requests wait for a missing value before another request takes over loading it. Range: 100us to 3600s. Default: `"1s"`. */
+    /** Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load. Range: 100us to 3600s. Default: `"1s"`. */
     lease?: string;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -1749,9 +1749,9 @@ export type Scenario = {
     };
     /** Number of cache instances. Range: 1 to 200. Default: `1`. */
     replicas?: number;
-    /** Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is an independent cache, as in a CDN. A write or invalidation reaches only one instance of an unsharded cache. Default: `true`. */
+    /** Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is an independent cache, as in a CDN. In an unsharded cache, a write or invalidation reaches only one instance, so the other instances can serve stale values. Default: `true`. */
     sharded?: boolean;
-    /** The backing store, which the cache reads and writes itself (read-through). Without a backing store, callers load missing values themselves with the `cached` step (cache-aside). */
+    /** The backing store, from which the cache loads missing values (read-through) and to which it forwards writes. Without a backing store, callers load missing values themselves with the `cached` step (cache-aside). */
     store?: string | null;
     /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
     ttl?: string | null;
@@ -1761,23 +1761,23 @@ export type Scenario = {
     work?: string;
     /** How the cache passes writes to its backing store: write-through, write-behind or write-around. Default: `"through"`. */
     write?: "through" | "behind" | "around";
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A broker uses threads only for publish requests, not for deliveries. Range: 1 to 100000. Default: `64`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Only publish requests occupy a broker thread; deliveries to subscribers do not. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
-    /** Idempotent producer: the broker detects a retried publish request and stores the event once. With an idempotent producer, the broker never removes consumed events from its log. Default: `false`. */
+    /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling the idempotent producer also makes the broker keep consumed events in its log. Default: `false`. */
     idempotent?: boolean;
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
     keeps?: "disk" | "memory";
@@ -1813,7 +1813,7 @@ export type Scenario = {
       acknowledge?: "none" | "leader" | "all";
       /** Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers. Range: 1ms to 60s. Default: `"500ms"`. */
       heartbeat?: string;
-      /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers at intervals of half the maximum replication lag. Range: 10ms to 3600s. Default: `"30s"`. */
+      /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers twice per `lag` period. Range: 10ms to 3600s. Default: `"30s"`. */
       lag?: string;
       /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
       minimum?: number;
@@ -1823,7 +1823,7 @@ export type Scenario = {
       timeout?: string;
       /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
       unclean?: boolean;
-      /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To give the controller that elects the leader its own zone, add one extra zone at the end of the list. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
+      /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
       zones?: string[];
     } | null;
     /** The broker's topics, keyed by name. Two brokers cannot use the same topic name. */
@@ -1836,7 +1836,7 @@ export type Scenario = {
       delivery?: "log" | "queue";
       /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
       group?: {
-        /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. The broker redelivers a removed consumer's events. A removed consumer rejoins the group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
+        /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
         max_poll_interval?: string | null;
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
         rebalance?: "all" | "moved";
@@ -1847,7 +1847,7 @@ export type Scenario = {
         /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
-      /** Number of partitions of a log topic. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
       parallel?: number;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string;
@@ -1858,7 +1858,7 @@ export type Scenario = {
     }>;
     /** Time that the broker takes to process one published event. Default: `"100us"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -1870,11 +1870,11 @@ export type Scenario = {
     kind: "table";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Transactional outbox: writes an event in the same transaction as each row. Without an outbox, the table publishes no events. */
+    /** Transactional outbox: each write stores the row and its event in one transaction. Without an outbox, the table publishes no events. */
     outbox?: {
       /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
       capture?: {
-        /** Number of events after which the change data capture (CDC) relay saves its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
       /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish after one polling interval. Range: 100us to 3600s. Default: `"100ms"`. */
@@ -1911,20 +1911,20 @@ export type Scenario = {
     read?: string;
     /** Time that the table takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** A confirmation topic, such as payment approvals: the ledger reserves stock or funds only after events from both this topic and `takes` have arrived. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
+    /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`takes`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
     confirms?: string | null;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
@@ -1957,13 +1957,13 @@ export type Scenario = {
     };
     /** Percentage of orders that the ledger rejects, for example because an item is out of stock. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** The topics whose events make the ledger release the stock or funds that a `takes` event reserved. */
+    /** The topics whose events make the ledger release an order's reserved stock or funds. */
     returns?: string[];
     /** How the ledger handles events that arrive twice or out of order. Default: `"trust"`. */
     rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
     /** The states that an order can be in. Every order starts in the first state of the list. */
     states?: string[];
-    /** The topic whose events make the ledger reserve stock or funds. Naming this topic is a shorthand for a simple order state machine, and replaces `states` and `transitions`. */
+    /** The topic whose events make the ledger reserve stock or funds. Setting `takes` defines a simple state machine for orders, so `states` and `transitions` are not needed. */
     takes?: string | null;
     /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
     tells?: {
@@ -1978,31 +1978,31 @@ export type Scenario = {
       /** The broker to which the ledger publishes its events. */
       to: string;
     } | null;
-    /** The transitions of the order state machine, each triggered by an event. */
+    /** The state transitions of an order, each triggered by an event. */
     transitions?: {
       /** Whether this state transition reserves stock or funds, releases them, or does neither. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";
       /** The order states from which this transition is allowed. */
       from: string[];
-      /** The state that the order enters after this transition. An order changes state even if the ledger refuses to reserve stock or funds for it. */
+      /** The state that the order enters after this transition. The order enters the `into` state even if the ledger refuses to reserve stock or funds for the order. */
       into: string;
       /** The topic whose events trigger this state transition. */
       on: string;
     }[];
     /** Time that the ledger takes to process one event. Default: `"5ms"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     kind: "limiter";
@@ -2063,7 +2063,7 @@ export type Scenario = {
       slow?: string;
     } | {
       by: "throttle";
-      /** The caller starts to throttle itself when its requests exceed this multiple of the requests that the callee accepted. Range: 1 to 100. Default: `2.0`. */
+      /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
@@ -2095,7 +2095,7 @@ export type Scenario = {
     };
     /** Time that the rate limiter takes to process one request. Default: `"200us"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -2104,17 +2104,17 @@ export type Scenario = {
     amount?: number;
     /** Runs all steps of a saga, and their compensations, in parallel instead of in sequence. Default: `false`. */
     at_once?: boolean;
-    /** Maximum number of times that the orchestrator sends a saga command or a 2PC prepare request to a participant. When the attempts run out, the orchestrator compensates the saga or aborts the transaction. A saga step that calls a service or a database follows that call's retry policy instead of `attempts`. Range: 1 to 100. Default: `5`. */
+    /** Maximum number of times that the orchestrator sends a saga command or a 2PC prepare request to a participant. When the attempts run out, the orchestrator compensates the saga or aborts the transaction. If a saga step calls a service or a database, the call's retry policy applies instead of `attempts`. Range: 1 to 100. Default: `5`. */
     attempts?: number;
     /** Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted. Range: 1 to 1000. */
     compensations?: number | null;
-    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request holds its thread until its transaction ends. Range: 1 to 100000. Default: `256`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. Each request occupies one orchestrator thread until its saga or transaction ends. Range: 1 to 100000. Default: `256`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Number of orchestrator or coordinator replicas; an alias of `replicas`. Range: 1 to 7. Default: `1`. */
@@ -2126,7 +2126,7 @@ export type Scenario = {
     label?: string | null;
     /** Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has no deadline. Range: 1ms to 86400s. */
     limit?: string | null;
-    /** Maximum timeout of an attempt at a step. The timeout doubles with each retry until it reaches this value. Range: 1ms to 3600s. Default: `"30s"`. */
+    /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -2155,7 +2155,7 @@ export type Scenario = {
     };
     /** Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader resumes all open transactions after a failover. Defaults to `copies`. Range: 1 to 7. */
     replicas?: number | null;
-    /** The participant nodes over which accounts are sharded by modulo hashing, for two-phase commit (2PC) only. A transaction step addressed to any of the `shards` goes to the shard that owns the step's account. In a sharded transaction, the request's key selects the account of the first step, and the other steps use random accounts. */
+    /** The participant nodes that share the accounts, which are assigned by modulo hashing (two-phase commit only). If a transaction step names any node in `shards`, the step is routed to the shard that owns its account. In a sharded transaction, the request's key selects the account of the first step, and the other steps use random accounts. */
     shards?: string[];
     /** The steps of each distributed transaction, in order. The steps `{"debit": node}` and `{"credit": node}` withdraw and deposit money at a participant node. The step `{"action": node}` runs at a participant node but moves no money. The step `{"call": node}` calls a service, and `{"transaction": name, "at": node}` runs a database transaction. */
     steps: ({
@@ -2169,27 +2169,27 @@ export type Scenario = {
       call: string;
       /** The service that compensates (undoes) this saga step. If `compensate` is omitted, the step is not undone when the saga rolls back. */
       compensate?: string | null;
-      /** The name of the handler that undoes this saga step in the `compensate` service. By default, the compensation runs the handler that matches the client's request type. */
+      /** The handler in the `compensate` service that undoes this saga step. By default, the compensation runs the handler that matches the client's request type. */
       compensate_endpoint?: string | null;
       /** The name of the service handler that performs this saga step. By default, the step runs the handler that matches the client's request type. */
       endpoint?: string | null;
-      /** Idempotent step: the callee records each step's idempotency key: it applies a duplicate once, skips the compensation of a step that it never started, and rejects a step that arrives after its compensation. Default: `true`. */
+      /** Idempotent step: the callee uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never started, and reject a step that arrives after its compensation. Default: `true`. */
       idempotent?: boolean;
     } | {
-      /** The database that runs the transaction. A saga step may also name a router in front of databases. */
+      /** The database that runs the transaction. `at` may also name a shard router whose shards are databases. */
       at: string;
       /** The compensating transaction that undoes this saga step in the same database (sagas only). If `compensate` is omitted, the step is not undone when the saga rolls back. */
       compensate?: string | null;
-      /** Idempotent step: the transaction records the step's idempotency key (sagas only): a duplicate is applied once, the compensation of a step that never committed is skipped, and a step that arrives after its compensation is rejected. Default: `true`. */
+      /** Idempotent step (sagas only): the database uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never committed, and reject a step that arrives after its compensation. Default: `true`. */
       idempotent?: boolean;
       /** The name of the database transaction that performs the step. */
       transaction: string;
     })[];
-    /** How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, plus up to 50 % jitter. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout. Range: 1ms to 3600s. Default: `"1s"`. */
+    /** How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, and jitter lengthens each timeout by up to 50 %. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout. Range: 1ms to 3600s. Default: `"1s"`. */
     timeout?: string;
     /** The orchestrator's processing time before each transaction starts. Default: `"1ms"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -2198,7 +2198,7 @@ export type Scenario = {
     accounts?: number;
     /** Initial balance of each account, in dollars. A debit that would overdraw the account is rejected. Range: 0 to 1000000000. Default: `1000000`. */
     balance?: number;
-    /** A service that the participant calls with a write request before it votes in two-phase commit (2PC). If its call to the service fails, the participant votes to abort. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
+    /** A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
     call?: string | null;
     /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. Default: `"1ms"`. */
     fsync?: string;
@@ -2216,26 +2216,26 @@ export type Scenario = {
     price?: string;
     /** Percentage of transaction steps that the participant rejects even if the account has enough money. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after the coordinator's timeout. Without a timeout, a call to a remote store whose host has failed waits forever. Saga participants cannot keep their log in a remote store. */
+    /** A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed waits forever. Saga participants cannot keep their log in a remote store. */
     store?: string | null;
     /** The participant's processing time per command, before the disk write. Default: `"1ms"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Time that a follower takes to apply a replicated write or commit. Defaults to `write`. */
     apply?: string | null;
-    /** Invariants that every row must satisfy at the end of the run. These end-of-run invariants suit operations that span several transactions, such as sagas. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. */
+    /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. */
     at_rest?: string[];
-    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction that waits for a lock keeps its thread. Range: 1 to 100000. Default: `100`. */
+    /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction occupies its database thread even while it waits for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. Default: `"0s"`. */
@@ -2246,7 +2246,7 @@ export type Scenario = {
     fsync?: string;
     /** Idempotency keys, which deduplicate retried writes and transactions. Without idempotency keys, the database executes every retry again. */
     idempotency?: {
-      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the retry of a completed write fails with a conflict error. Default: `true`. */
+      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
       answers?: boolean;
       /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
       durable?: boolean;
@@ -2260,11 +2260,11 @@ export type Scenario = {
     kind: "database";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Transactional outbox: the database stores an event with every commit, and its primary then publishes the event to a broker. Without an outbox, the database publishes no events. */
+    /** Transactional outbox: the database stores an event with every commit, and the primary replica then publishes the event to a broker. Without an outbox, the database publishes no events. */
     outbox?: {
       /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
       capture?: {
-        /** Number of events after which the change data capture (CDC) relay saves its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
       /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish after one polling interval. Range: 100us to 3600s. Default: `"100ms"`. */
@@ -2303,9 +2303,9 @@ export type Scenario = {
     replication?: {
       /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
       durability?: "fsync" | "memory";
-      /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes every retry again. */
+      /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes each retry as a new write, so a write can be applied more than once. */
       idempotency?: {
-        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored, the retry of a completed write fails with a conflict error. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
         answers?: boolean;
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
@@ -2322,13 +2322,13 @@ export type Scenario = {
       check_quorum?: boolean;
       /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. Default: `1.1`. */
       drift_bound?: number;
-      /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
+      /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
-      /** Pipelining limit: the maximum number of unacknowledged log entries per follower. Log entries above the pipelining limit wait at the leader and are later sent as one batch. Range: 1 to 10000. Default: `256`. */
+      /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
       /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
       learners?: boolean;
@@ -2341,18 +2341,18 @@ export type Scenario = {
       reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Log compaction: the number of log entries between snapshots. Raft always waits for at least as many log entries between snapshots as the store has keys. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
+      /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** How Raft changes its membership: by joint consensus, one server at a time, or directly. Default: `"joint"`. */
+      /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
       /** Number of dedicated coordinator nodes, which forward requests to the replicas but store no data. With 0 dedicated coordinators, the replicas coordinate requests themselves. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
-      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff interval: how often a spare node tries to deliver the writes that it holds for an unreachable replica. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
@@ -2361,7 +2361,7 @@ export type Scenario = {
       patience?: string;
       /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
-      /** Makes each write first read the current version from a read quorum, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
+      /** Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
       read_before_write?: boolean;
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
@@ -2380,33 +2380,33 @@ export type Scenario = {
     } | {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers check their lag only at each heartbeat, so a staleness bound below the heartbeat interval sends most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
       bound?: string;
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string;
-      /** Replication lag: how long the leader holds a log entry before sending it to the followers. Log entries that the leader has not yet sent are lost in a failover. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
       mode: "leader-follower";
-      /** Which replicas may serve reads. A follower that may not serve a read redirects it to the leader. Default: `"leader"`. */
+      /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
       reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is missing the maximum number of writes, the leader blocks new writes until that follower catches up or has been unresponsive for the staleness bound. Range: 0 to 1000000. */
+      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. */
       versions?: number | null;
       /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
-      /** Causal delivery: a replica makes a write visible only after its dependencies are visible. A write depends on all writes that were already visible at the replica that accepted it. Default: `false`. */
+      /** Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived. Default: `false`. */
       causal?: boolean;
       /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       /** The type of value stored under each key: a register, a counter or a set. Default: `"register"`. */
       data?: "register" | "counter" | "set";
-      /** Causal dependency tracking: each write records the earlier writes that its user had seen, directly or indirectly. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
+      /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string;
@@ -2417,7 +2417,7 @@ export type Scenario = {
       mode: "multi-leader";
       /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
-      /** Provides the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has seen. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
+      /** Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
       /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. Default: `"1s"`. */
       wait?: string;
@@ -2427,7 +2427,7 @@ export type Scenario = {
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       mode: "paxos";
-      /** Number of dedicated Paxos proposers, which do not vote. With 0 dedicated proposers, the acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
+      /** Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
       /** Number of Paxos acceptors, which vote on proposed values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
@@ -2438,9 +2438,9 @@ export type Scenario = {
       batch?: number;
       /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write quorum defaults to a majority of the replicas. Range: 1 to 9. */
       commit_quorum?: number | null;
-      /** Election quorum: the number of replicas whose Paxos promise a candidate needs to become leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
+      /** Election quorum (Paxos phase 1): the number of replicas that must send a promise before a candidate becomes leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
-      /** Maximum random time added to each election timeout, so that candidates rarely compete. Range: 0s to 60s. Default: `"150ms"`. */
+      /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string;
@@ -2452,7 +2452,7 @@ export type Scenario = {
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
     };
-    /** Number of rows in the database. A request's key modulo this number selects its row. Range: 1 to 100000. Default: `1`. */
+    /** Number of rows in the database. A request with key k operates on row k modulo `rows`. Range: 1 to 100000. Default: `1`. */
     rows?: number;
     /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. */
     rules?: string[];
@@ -2473,18 +2473,18 @@ export type Scenario = {
     values?: Record<string, number>;
     /** Service time of a key-value write outside a transaction, excluding the fsync. Default: `"1ms"`. */
     write?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
-    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. By default, the failover monitor, which promotes a follower when the leader fails, goes down only if a majority of the replicas' zones fail. */
+    /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. */
     zones?: string[];
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. Default: `"1ms"`. */
@@ -2517,11 +2517,11 @@ export type Scenario = {
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
     };
-    /** Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its replicas have logged the grant. After a failover, all locks stay with their holders and their leases start again. Range: 1 to 9. Default: `1`. */
+    /** Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its replicas have logged the grant. After a failover, every lock stays with its holder, and its lease is renewed for the full lease duration. Range: 1 to 9. Default: `1`. */
     replicas?: number;
     /** Time that the lock service takes to process one request. Default: `"200us"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -2530,11 +2530,11 @@ export type Scenario = {
     bug?: string;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
@@ -2569,7 +2569,7 @@ export type Scenario = {
     read?: string;
     /** Time to replay one event after a restart. A restarted event store serves no requests until it has replayed its log. Range: 0s to 1s. Default: `"100us"`. */
     replay?: string;
-    /** Time per entity that the event store takes to write or load a snapshot. The event store appends no events while it writes a snapshot. Range: 0s to 1s. Default: `"20us"`. */
+    /** Time that the event store takes to write or load one entity's state in a snapshot. The event store appends no events while it writes a snapshot. Range: 0s to 1s. Default: `"20us"`. */
     save?: string;
     /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshots` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
     snapshots?: number | null;
@@ -2577,7 +2577,7 @@ export type Scenario = {
     trusts?: "same-code" | "any";
     /** Time that the event store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -2586,15 +2586,15 @@ export type Scenario = {
     apply?: string;
     /** Maximum number of events that the projection fetches in one poll. Range: 1 to 100000. Default: `100`. */
     batch?: number;
-    /** Time after the start of the run at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint the first time that it polls the event store after the configured time. A projection that loses its state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the whole event log. Range: 0s to 86400s. */
+    /** The time, measured from the start of the run, at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint at its first poll of the event store after the `checkpoint` time. A projection that loses its state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the whole event log. Range: 0s to 86400s. */
     checkpoint?: string | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** The event store whose events the projection applies. */
@@ -2640,11 +2640,11 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     /** The failure detector with which the members monitor each other. */
@@ -2656,9 +2656,9 @@ export type Scenario = {
       by: "phi";
       /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
-      /** Suspicion threshold of the phi accrual failure detector: a higher value gives fewer false alarms but slower detection. A cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi. Range: 0.1 to 100. Default: `8.0`. */
+      /** Suspicion threshold of the phi accrual failure detector: a higher threshold causes fewer false positives but detects failures later. A cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
-      /** Number of heartbeat intervals in the sliding window from which the detector estimates their distribution. Range: 2 to 10000. Default: `100`. */
+      /** Sliding window size: the number of recent heartbeat intervals from which the detector estimates the interval distribution. Range: 2 to 10000. Default: `100`. */
       window?: number;
     } | {
       by: "probe";
@@ -2709,7 +2709,7 @@ export type Scenario = {
     };
     /** Number of cluster members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
-    /** Synchronizes the cluster members, so that members that start together send their heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
+    /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     together?: boolean;
     /** Service time of a request at the cluster's leader. Default: `"1ms"`. */
     work?: string;
@@ -2718,11 +2718,11 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
-    /** Each instance's connection limit, and the processing time to accept a connection. By default, an instance accepts any number of connections at no cost. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
-      /** Time for which accepting one new connection occupies a server thread. Default: `"5ms"`. */
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
     kind: "registry";
@@ -2755,7 +2755,7 @@ export type Scenario = {
     ttl?: string;
     /** Time that the service registry takes to process one request. Default: `"200us"`. */
     work?: string;
-    /** The availability zone of all instances, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
@@ -2765,7 +2765,7 @@ export type Scenario = {
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
     want: string;
   }[];
-  /** Records whether each value of an imported scenario was measured, declared or assumed, keyed by parameter path. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked as assumed rather than measured or declared. */
+  /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
   /** Named request types, such as `checkout` or `search`, each of which can have its own handler in a service. */
   requests?: Record<string, {
@@ -2779,7 +2779,7 @@ export type Scenario = {
     priority?: number;
     /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
     share?: number;
-    /** Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+    /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
     skew?: number;
     /** Cost in dollars of one stale read, such as a refund to a customer who was charged an outdated price. Range: $0 to $1000000. Default: `"$0"`. */
     stale_cost?: string;
@@ -2792,7 +2792,7 @@ export type Scenario = {
     cues?: {
       /** Simulated time at which this event is marked on the timeline. Range: 0s to 86400s. */
       at: string;
-      /** Duration of the event that is marked on the timeline. Playback slows down during a short marked event, so that it stays on screen for a few seconds. Range: 0s to 86400s. */
+      /** Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
       lasts?: string | null;
       /** The caption that the timeline shows for this event. */
       says: string;
@@ -2805,7 +2805,7 @@ export type Scenario = {
     keywords?: string[];
     /** Aspects of real systems that the lab does not model. */
     not_modelled?: string[];
-    /** The simulated time that the timeline shows when the lab opens. By default, a lab opens half a second after the first event marked on its timeline. Range: 0s to 86400s. */
+    /** The simulated time that the timeline shows when the lab opens. By default, a lab opens with its timeline positioned half a second after the first marked event. Range: 0s to 86400s. */
     opens_at?: string | null;
     /** The source material that the lab is based on. Default: `""`. */
     source?: string;
@@ -2836,7 +2836,7 @@ export type Scenario = {
     tries?: (string | {
       /** The answer to the experiment's question, revealed after the user runs the experiment. Default: `""`. */
       answer?: string;
-      /** The simulated time to which the timeline jumps when the user runs this experiment. If the experiment opens the evidence for a failed check, the timeline jumps to that evidence instead. Range: 0s to 86400s. */
+      /** The simulated time to which the timeline jumps when the user runs this experiment. If the experiment shows the evidence for a failed check, the timeline jumps to the time of that evidence instead of to `at`. Range: 0s to 86400s. */
       at?: string | null;
       /** The visualisation that the page opens when the user runs this experiment. By default, running an experiment keeps the current visualisation open. */
       figure?: string | null;
@@ -2844,7 +2844,7 @@ export type Scenario = {
       says: string;
       /** The settings that this experiment applies, keyed by control name or parameter path. */
       set?: Record<string, unknown>;
-      /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the value of every metric listed in `shows`. A verdict listed in `shows` must either change in the experiment or have evidence to display. */
+      /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the value of every metric listed in `shows`. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
       shows?: ({
         metric: string;
       } | {
@@ -2862,7 +2862,7 @@ export type Scenario = {
   title?: string;
   /** Version of the scenario format. Range: 1 to 1. */
   v: number;
-  /** Warm-up period: the time at the start of the run whose requests are excluded from the metrics. Range: 0s to 86400s. Default: `"0s"`. */
+  /** Warm-up period: requests made during this initial part of the run are excluded from the metrics. Range: 0s to 86400s. Default: `"0s"`. */
   warm_up?: string;
   /** The traffic that each client sends, keyed by client name. */
   workload: Record<string, {
@@ -2879,7 +2879,7 @@ export type Scenario = {
       reads?: string;
       /** The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
-      /** Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+      /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
     };
     /** A load ramp: the request rate changes linearly to a new value over a period of time. */
@@ -2920,7 +2920,7 @@ export type Scenario = {
       reads?: string;
       /** The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
-      /** Skew of key popularity, as a Zipf exponent: 0 makes all keys equally popular, and 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+      /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
     };
     /** Number of requests that each user sends. Unlimited if omitted. Range: 1 to 1000000000. */
@@ -2929,7 +2929,7 @@ export type Scenario = {
     think?: string;
     /** The node to which this client sends its requests. */
     to: string;
-    /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until it has applied the write in the read's token. Only projections honour read-your-writes tokens; all other nodes ignore them. Default: `false`. */
+    /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens; all other nodes ignore them. Default: `false`. */
     tokens?: boolean;
     /** Number of concurrent users. Range: 1 to 100000. Default: `10`. */
     users?: number;
@@ -2957,13 +2957,13 @@ export type Step = {
   branch: {
     /** The steps to run if the handler takes this branch. */
     do: Step[];
-    /** Relative weight of this branch: the handler takes it with a probability of its weight divided by the sum of all weights. Range: 0 to 1000000000000. Default: `1.0`. */
+    /** Relative weight of this branch; the probability of taking the branch is its weight divided by the sum of all branch weights. Range: 0 to 1000000000000. Default: `1.0`. */
     weight?: number;
   }[];
 } | {
   poison: string;
 } | {
-  /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps give a full response, such as a failover to another region. Default: `true`. */
+  /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */
   degraded?: boolean;
   /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
   else?: Step[];
@@ -2974,7 +2974,7 @@ export type Step = {
   cached: string;
   /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
   load: Step[];
-  /** How a read proceeds if its cache lookup fails. The handler always ignores a failure to store or invalidate a cache entry. Default: `"load"`. */
+  /** How a read proceeds if its cache lookup fails. If storing or invalidating a cache entry fails, the handler always ignores the error. Default: `"load"`. */
   on_error?: "load" | "fail";
   /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
   on_write?: "invalidate" | "event" | "update" | "nothing";
@@ -2985,7 +2985,7 @@ export type Step = {
   fan_out: string;
   /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
   need?: number | null;
-  /** How long a fan-out waits for all responses before it settles for the minimum number given by `need`. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
+  /** How long a fan-out waits for all responses; after this time, the handler continues once it has `need` responses. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
   within?: string | null;
 } | {
   /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
@@ -2995,10 +2995,10 @@ export type Step = {
 } | {
   /** The database that runs the transaction. */
   at: string;
-  /** Name of the transaction to run, from the database's `transactions`. */
+  /** Name of the transaction to run, which must be defined in the database's `transactions` parameter. */
   transaction: string;
 } | {
-  /** Makes the handler wait until the broker acknowledges the published event. The handler fails if it waits for the broker's acknowledgement and none arrives. Default: `true`. */
+  /** Makes the handler wait until the broker acknowledges the published event. When `confirmed` is true, the handler fails if the broker does not acknowledge the event. Default: `true`. */
   confirmed?: boolean;
   /** The topic to which this step publishes an event. */
   publish: string;
@@ -3025,12 +3025,12 @@ export type Step = {
   /** Lists of steps that the handler starts in the background, without waiting for their results. */
   async: Step[][];
 } | {
-  /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
+  /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
   correlation: string;
   /** Processing time of this handler step. */
   work: string;
 } | {
-  /** How strongly this step's duration is correlated with other steps of the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, a request that is slow in one correlated step is at the same latency percentile in all of them. Range: 0% to 100%. */
+  /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
   correlation: string;
   /** Time for which this step holds the thread without using the CPU. */
   wait: string;
