@@ -2,7 +2,8 @@
 //!
 //! A case has a `name`, the derivation (`why`), a `scenario`, and either the objectives that must pass (`expect`) or part of
 //! the message that refuses it (`error`). It may also list verdicts that must find a violation (`fails`) or be
-//! `inconclusive`, and part of a `notice` that the run must report.
+//! `inconclusive`, and part of a `notice` that the run must report. `zero` lists metrics that must be 0, for a run without a
+//! successful request: there, an objective on such a metric is inconclusive.
 
 use std::fs;
 
@@ -46,6 +47,12 @@ fn problem(case: &Value) -> Option<String> {
                     if !verdicts.any(|verdict| *id == verdict.id && verdict.holds == holds) {
                         broken.push((id.to_string(), format!("expected {holds:?}")));
                     }
+                }
+            }
+            for id in case["zero"].as_array().into_iter().flatten() {
+                let mut metrics = run.summary.metrics.iter();
+                if !metrics.any(|metric| *id == metric.id && metric.value == Some(0.0)) {
+                    broken.push((id.to_string(), "expected 0".to_owned()));
                 }
             }
             if let Some(notice) = case["notice"].as_str()
