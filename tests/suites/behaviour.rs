@@ -50,8 +50,9 @@ fn problem(case: &Value) -> Option<String> {
                 }
             }
             for id in case["zero"].as_array().into_iter().flatten() {
-                let mut metrics = run.summary.metrics.iter();
-                if !metrics.any(|metric| *id == metric.id && metric.value == Some(0.0)) {
+                let metric = run.summary.metrics.iter().find(|metric| *id == metric.id);
+                // By its bits, because -0.0 equals 0.0.
+                if metric.and_then(|metric| metric.value).map(f64::to_bits) != Some(0) {
                     broken.push((id.to_string(), "expected 0".to_owned()));
                 }
             }

@@ -162,7 +162,8 @@ impl MetricDefinition {
         (self.applies)(facts.plan).then(|| Metric {
             id: self.id.to_owned(),
             name: self.name.to_owned(),
-            value: (self.measure)(facts),
+            // An empty sum is -0.0, which JSON and CSV would print with its sign.
+            value: (self.measure)(facts).map(|value| value + 0.0),
             note: (self.note)(facts),
             unit: self.unit,
             definition: self.text.to_owned(),
