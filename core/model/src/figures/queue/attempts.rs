@@ -2,13 +2,15 @@
 //!
 //! The trace has messages and queue lengths. When a queue shrinks, its discipline tells which request has started.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::{Change, Plan, Settings};
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Entry, Recording, What};
 use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_machines::traffic::{Order, STANDING};
+
+use super::latest::{Key, Latest};
 
 /// One attempt of a call. An event that did not happen is at [`Instant::NEVER`].
 #[derive(Clone, Copy, Debug)]
@@ -64,13 +66,15 @@ struct Fold<'a> {
     settings: &'a Settings,
     attempts: Attempts,
     queues: Vec<Waiting>,
-    latest: BTreeMap<Key, usize>,
+    latest: Latest,
     /// The latest attempt that a process has received for a request. The key has the process in place of the link, and no number.
-    handling: BTreeMap<Key, usize>,
+    handling: Latest,
+    /// True once a request has been lost. Only then can a message be a retransmission.
+    any_lost: bool,
 }
 
-/// The link of the request, the client's request and the attempt number.
-type Key = (u32, u32, u16);
+/// The most attempts with one key that a message is compared with.
+const TWINS: usize = 32;
 
 const NEVER: Instant = Instant::NEVER;
 
@@ -87,18 +91,23 @@ pub(super) fn settings_at(plan: &Plan, at: Instant) -> &Settings {
 impl Attempts {
     pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
         let processes = plan.shape.processes.len();
+        let sends =
+            |entry: &&Entry| matches!(entry.what, What::Sent { kind, .. } if is_request(kind));
+        let requests = recording.entries.iter().filter(sends).count();
         let mut fold = Fold {
             plan,
             recording,
             settings: &plan.settings[0],
             attempts: Self {
+                all: Vec::with_capacity(requests),
                 sent: vec![Vec::new(); processes],
                 received: vec![Vec::new(); processes],
                 ..Self::default()
             },
             queues: vec![Waiting::default(); processes],
-            latest: BTreeMap::new(),
-            handling: BTreeMap::new(),
+            latest: Latest::with_capacity(requests),
+            handling: Latest::with_capacity(requests),
+            any_lost: false,
         };
         for entry in &recording.entries {
             fold.apply(entry.at, entry.what);
@@ -106,7 +115,7 @@ impl Attempts {
         let mut own = fold.attempts;
         for index in 0..own.all.len() {
             // A parent that answered in time does not wait for this attempt: the call was asynchronous.
-            let parent = own.all[index].parent.map(|parent| own.all[parent]);
+            let parent = own.all[index].parent.map(|parent| &own.all[parent]);
             if let Some(parent) = parent.filter(|parent| parent.left >= parent.expires) {
                 own.all[index].expires = own.all[index].expires.min(parent.expires);
             }
@@ -175,6 +184,7 @@ impl Fold<'_> {
                 if let Some(index) = self.find((link, request, attempt), |own| own.arrived == NEVER)
                 {
                     self.attempts.all[index].is_lost = true;
+                    self.any_lost = true;
                 }
             }
             What::Load {
@@ -193,9 +203,16 @@ impl Fold<'_> {
 
     /// The oldest of the recent attempts with this key that meets a condition.
     fn find(&self, key: Key, wanted: impl Fn(&Attempt) -> bool) -> Option<usize> {
-        let all = &self.attempts.all;
-        let twins = std::iter::successors(self.latest.get(&key).copied(), |own| all[*own].twin);
-        twins.take(32).filter(|own| wanted(&all[*own])).last()
+        let (mut next, mut oldest) = (self.latest.get(key), None);
+        for _ in 0..TWINS {
+            let Some(index) = next else { break };
+            let own = &self.attempts.all[index];
+            if wanted(own) {
+                oldest = next;
+            }
+            next = own.twin;
+        }
+        oldest
     }
 
     fn send(&mut self, now: Instant, key: Key, kind: MessageKind) {
@@ -203,14 +220,15 @@ impl Fold<'_> {
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
             let is_inside = |own: &Attempt| own.arrived != NEVER && own.left == NEVER;
-            let rejected = self.find(key, |own| {
-                kind.is_bad() && own.arrived == now && is_inside(own)
-            });
+            let is_rejected = |own: &Attempt| own.arrived == now && is_inside(own);
+            let rejected = kind.is_bad().then(|| self.find(key, is_rejected)).flatten();
             if let Some(index) = rejected.or_else(|| self.find(key, is_inside)) {
                 self.leave(now, link.from, index);
                 self.attempts.all[index].succeeded = Some(!kind.is_bad());
             }
-        } else if let Some(index) = self.find(key, |own| own.is_lost && own.ended > now) {
+        } else if self.any_lost
+            && let Some(index) = self.find(key, |own| own.is_lost && own.ended > now)
+        {
             self.attempts.all[index].is_lost = false;
         } else if is_request(kind) && !self.plan.shape.is_between_peers(link.route as u16) {
             let timeout = self.settings.routes[link.route as usize].timeout;
@@ -227,7 +245,7 @@ impl Fold<'_> {
                 left: NEVER,
                 ended,
                 expires: ended,
-                parent: self.handling.get(&(link.from, key.1, 0)).copied(),
+                parent: self.handling.get((link.from, key.1, 0)),
                 succeeded: None,
                 twin: self.latest.insert(key, index),
                 is_lost: false,

@@ -11,6 +11,7 @@
 mod attempts;
 mod cache;
 mod gate;
+mod latest;
 mod source;
 #[cfg(test)]
 mod tests;

@@ -1,0 +1,84 @@
+//! A hash table from a message's key to the latest attempt with that key.
+//!
+//! The trace of a lab has up to a million messages, and each needs a lookup. A `BTreeMap` took as long for them as the simulation.
+//! The table cannot be iterated, so its order affects nothing.
+
+use netsplit_base::luck::mixed;
+
+/// The link of the request, the client's request and the attempt number.
+pub(super) type Key = (u32, u32, u16);
+
+#[derive(Clone, Copy)]
+struct Slot {
+    key: Key,
+    index: u32,
+}
+
+/// The index of an unused slot.
+const VACANT: u32 = u32::MAX;
+
+/// Open addressing with linear probing. The number of slots is a power of two, and a third of them stays vacant.
+pub(super) struct Latest(Vec<Slot>);
+
+impl Latest {
+    /// A table for at most this many keys.
+    pub(super) fn with_capacity(keys: usize) -> Self {
+        let vacant = Slot {
+            key: (0, 0, 0),
+            index: VACANT,
+        };
+        Self(vec![vacant; (keys + keys / 2 + 1).next_power_of_two()])
+    }
+
+    pub(super) fn get(&self, key: Key) -> Option<usize> {
+        let index = self.0[self.position(key)].index;
+        (index != VACANT).then_some(index as usize)
+    }
+
+    /// Returns the index that it replaces.
+    pub(super) fn insert(&mut self, key: Key, index: usize) -> Option<usize> {
+        let position = self.position(key);
+        let index = index as u32;
+        let old = std::mem::replace(&mut self.0[position], Slot { key, index }).index;
+        (old != VACANT).then_some(old as usize)
+    }
+
+    /// The slot that has the key, or else the vacant one where it belongs.
+    fn position(&self, key: Key) -> usize {
+        let (link, request, attempt) = key;
+        let mask = self.0.len() - 1;
+        let word = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request);
+        let mut position = mixed(word) as usize & mask;
+        while self.0[position].index != VACANT && self.0[position].key != key {
+            position = (position + 1) & mask;
+        }
+        position
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    #[test]
+    fn a_full_table_agrees_with_a_map() {
+        for capacity in [1, 2, 3, 10, 682, 683] {
+            let (mut table, mut map) = (Latest::with_capacity(capacity), BTreeMap::new());
+            let key = |number: usize| (number as u32 % 3, number as u32 / 6, (number % 2) as u16);
+            for index in 0..4 * capacity {
+                let own = key(index * 7 % capacity);
+                assert_eq!(table.insert(own, index), map.insert(own, index));
+            }
+            for number in 0..2 * capacity {
+                assert_eq!(table.get(key(number)), map.get(&key(number)).copied());
+            }
+        }
+    }
+
+    #[test]
+    fn an_empty_table_has_no_key() {
+        assert_eq!(Latest::with_capacity(0).get((0, 0, 0)), None);
+    }
+}
