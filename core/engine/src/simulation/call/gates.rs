@@ -159,12 +159,12 @@ impl Simulation {
     ) -> Option<R> {
         let kept = self.policies.take_gate(process, route, gate);
         let settings = self.settings.routes[route as usize].gates[gate].as_deref();
-        let mut own = match (kept, settings) {
+        let (mut own, is_configured) = match (kept, settings) {
             (None, None) => return None,
             (Some(own), _) => own,
-            (None, Some(settings)) => settings.gate(self.local_now(process)),
+            (None, Some(settings)) => (settings.gate(self.local_now(process)), false),
         };
-        if let Some(settings) = settings {
+        if !is_configured && let Some(settings) = settings {
             own.configure(settings);
         }
         let run = self;

@@ -64,7 +64,19 @@ impl Simulation {
                 .policies
                 .excluded(&self.settings, (process, route), None, now);
         }
+        if left_out.is_empty() && !self.may_have_unlisted(route) {
+            return Some(left_out);
+        }
         self.avoid_unlisted((process, route), &left_out, &[], None)
+    }
+
+    /// False if the callers on a route know all replicas to be listed and up.
+    #[inline]
+    pub(super) fn may_have_unlisted(&self, route: u16) -> bool {
+        let settings = &self.settings.routes[route as usize];
+        self.listings.any_unlisted()
+            || settings.health_check.is_some()
+            || settings.dns_ttl.is_some()
     }
 
     /// Fails an attempt that has passed its gates, because the callee has no listed process (HTTP 503).

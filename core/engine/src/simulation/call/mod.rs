@@ -188,9 +188,7 @@ impl Simulation {
         };
         let restricted;
         let uses_dns = self.settings.routes[route as usize].dns_ttl.is_some();
-        let is_checked = self.settings.routes[route as usize].health_check.is_some();
-        let avoid = if self.listings.any_unlisted() || is_checked || uses_dns || !broken.is_empty()
-        {
+        let avoid = if self.may_have_unlisted(route) || !broken.is_empty() {
             restricted = self.avoid_unlisted((process, route), avoid, broken, last)?;
             &restricted[..]
         } else {

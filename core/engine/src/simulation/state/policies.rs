@@ -52,6 +52,8 @@ pub(crate) struct CallPolicies {
     load_balancers: Vec<LoadBalancer>,
     /// Each gate is created on first use.
     gates: Vec<[Option<Box<dyn Gate>>; GATES]>,
+    /// For each gate: true if it has been given the current settings.
+    configured: Vec<[bool; GATES]>,
     routes: Vec<RouteState>,
     /// The processes that a call has tried, for the calls whose retries depend on them.
     tried: BTreeMap<CallId, Vec<u32>>,
@@ -66,6 +68,7 @@ impl CallPolicies {
             lists: Interned::default(),
             load_balancers: load_balancers(plan),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
+            configured: shape.load_balancers().map(|_| [false; GATES]).collect(),
             routes: shape
                 .load_balancers()
                 .map(|_| RouteState::default())
@@ -260,15 +263,22 @@ impl CallPolicies {
         self.gates[self.shape.load_balancer(process, route)][gate].is_some()
     }
 
-    /// Takes a gate out while it acts. [`Self::put_gate`] returns it.
+    /// Makes each gate take the current settings when it acts next.
+    pub(crate) fn reconfigure_gates(&mut self) {
+        self.configured.fill([false; GATES]);
+    }
+
+    /// Takes a gate out while it acts, and says whether it has the current settings. [`Self::put_gate`] returns it.
     #[inline]
     pub(crate) fn take_gate(
         &mut self,
         process: u32,
         route: u16,
         gate: usize,
-    ) -> Option<Box<dyn Gate>> {
-        self.gates[self.shape.load_balancer(process, route)][gate].take()
+    ) -> Option<(Box<dyn Gate>, bool)> {
+        let caller = self.shape.load_balancer(process, route);
+        let is_configured = std::mem::replace(&mut self.configured[caller][gate], true);
+        Some((self.gates[caller][gate].take()?, is_configured))
     }
 
     #[inline]
