@@ -1,5 +1,8 @@
 //! Checks across several values: names that lead nowhere, calls in a circle, windows that are empty.
 
+use std::cell::LazyCell;
+use std::ops::Deref;
+
 use netsplit_base::params::{Field, Issues, Path, is_name, listed, shorten};
 use serde_json::Value;
 
@@ -197,6 +200,8 @@ fn check_known<'a>(
 
 fn check_controls(scenario: &Scenario, issues: &mut Issues) {
     let mut names: Vec<&str> = Vec::new();
+    // Serialising a scenario takes longer than the rest of planning, and many controls do not need it.
+    let json = LazyCell::new(|| scenario.write());
     for (index, control) in scenario.controls.iter().enumerate() {
         let path = Path::root().child("controls").child(&index.to_string());
         check_name(&control.name, &path.child("name"), issues);
@@ -210,7 +215,7 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
             );
         }
         names.push(&control.name);
-        check_control(scenario, control, &path, issues);
+        check_control(scenario, &json, control, &path, issues);
     }
 }
 
@@ -260,7 +265,13 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
     }
 }
 
-fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
+fn check_control(
+    scenario: &Scenario,
+    json: &impl Deref<Target = Value>,
+    control: &Control,
+    path: &Path,
+    issues: &mut Issues,
+) {
     let leads = |target: &str| {
         scenario
             .find(&target.split('.').collect::<Vec<_>>())
@@ -287,12 +298,11 @@ fn check_control(scenario: &Scenario, control: &Control, path: &Path, issues: &m
     let patched = control.options.iter().flat_map(|option| option.set.keys());
     let lost = own
         .filter(|target| !leads(target))
-        .chain(patched.filter(|target| !may_set(scenario, target)));
+        .chain(patched.filter(|target| !may_set(scenario, json, target)));
     // The parameters of a hidden control need not exist.
-    let is_active =
-        control.when.is_empty() || unmet_condition(control, &scenario.write()).is_none();
+    let is_active = control.when.is_empty() || unmet_condition(control, json).is_none();
     let conditions = control.when.keys();
-    let unknown = conditions.filter(|target| !may_set(scenario, target));
+    let unknown = conditions.filter(|target| !may_set(scenario, json, target));
     for target in lost.filter(|_| is_active).chain(unknown) {
         let target = shorten(target);
         issues.add(

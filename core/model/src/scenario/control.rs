@@ -1,5 +1,7 @@
 //! Controls and their current values: what a slider shows, and how an entered value is written to the document.
 
+use std::ops::Deref;
+
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Share, is_logarithmic};
 use netsplit_base::time::Span;
@@ -385,12 +387,12 @@ fn is_same(one: &str, other: &str) -> bool {
 }
 
 /// True if an option may set what is at a path: a parameter, or a part such as a handler, whose place is there.
-pub(crate) fn may_set(scenario: &Scenario, path: &str) -> bool {
+/// `json` is the serialised scenario, which is read only for such a part.
+pub(crate) fn may_set(scenario: &Scenario, json: &impl Deref<Target = Value>, path: &str) -> bool {
     let parent = path.rsplit_once('.').map(|(parent, _)| parent);
     find(scenario, path).is_some()
         || parent.is_some_and(|parent| {
-            let full = scenario.write();
-            get(&full, parent).is_some_and(|part| part.is_object() || part.is_array())
+            get(json, parent).is_some_and(|part| part.is_object() || part.is_array())
         })
 }
 
