@@ -1,7 +1,5 @@
 //! A graph of dependencies, and which transactions are on a circle of it.
 
-use netsplit_base::sort;
-
 use super::{Dependency, Edge};
 
 /// Dependencies, sorted by the transactions that they go from and to.
@@ -42,9 +40,14 @@ impl Graph {
     pub(super) fn new(nodes: usize, edges: &[Edge], counts: impl Fn(Dependency) -> bool) -> Self {
         let edges = edges.iter().filter(|edge| counts(edge.dependency));
         let mut edges: Vec<_> = edges.copied().collect();
-        sort::by_key(&mut edges, |edge| *edge);
-        let first = (0..=nodes as u32).map(|node| edges.partition_point(|edge| edge.from < node));
-        let first = first.map(|place| place as u32).collect();
+        edges.sort_unstable();
+        let mut first = vec![0; nodes + 1];
+        for edge in &edges {
+            first[edge.from as usize + 1] += 1;
+        }
+        for node in 0..nodes {
+            first[node + 1] += first[node];
+        }
         Self {
             edges,
             first,
@@ -94,9 +97,10 @@ impl Graph {
                 is_circle: Vec::new(),
             },
         };
+        let mut path = Vec::new();
         for node in 0..nodes as u32 {
             if search.order[node as usize] == UNSEEN {
-                search.from(self, node);
+                search.from(self, node, &mut path);
             }
         }
         search.found
@@ -116,22 +120,22 @@ struct Search {
 }
 
 impl Search {
-    fn from(&mut self, graph: &Graph, start: u32) {
+    /// `path` is the stack of the search: transactions, each with the index of its next edge. It is empty before and after.
+    fn from(&mut self, graph: &Graph, start: u32, path: &mut Vec<(u32, usize)>) {
         self.reach(start);
-        // Transactions on the way, each with the place of the next edge to follow.
-        let mut way = vec![(start, 0)];
-        while let Some((node, next)) = way.last_mut() {
+        path.push((start, 0));
+        while let Some((node, next)) = path.last_mut() {
             let node = *node;
             let Some(edge) = graph.from(node).get(*next) else {
-                way.pop();
-                self.leave(node, way.last().map(|(before, _)| *before));
+                path.pop();
+                self.leave(node, path.last().map(|(before, _)| *before));
                 continue;
             };
             *next += 1;
             let to = edge.to as usize;
             if self.order[to] == UNSEEN {
                 self.reach(edge.to);
-                way.push((edge.to, 0));
+                path.push((edge.to, 0));
             } else if self.found.of[to] == UNSEEN {
                 self.lower(node, self.order[to]);
             }
