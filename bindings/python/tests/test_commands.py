@@ -5,6 +5,7 @@ import pickle
 import signal
 import threading
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -103,6 +104,15 @@ def test_notes_are_warnings_and_nothing_is_printed(capfd: pytest.CaptureFixture[
     assert tuple(capfd.readouterr()) == ("", "")
 
 
+@pytest.fixture
+def sigint_raises() -> Iterator[None]:
+    """A shell starts background jobs with SIGINT ignored, and Python then installs no handler."""
+    before = signal.signal(signal.SIGINT, signal.default_int_handler)
+    yield
+    signal.signal(signal.SIGINT, before)
+
+
+@pytest.mark.usefixtures("sigint_raises")
 def test_ctrl_c_from_another_thread_stops_a_command() -> None:
     """The timer can fire only if the GIL is released. Uninterrupted, the comparison takes minutes."""
     threading.Timer(0.2, signal.raise_signal, [signal.SIGINT]).start()
