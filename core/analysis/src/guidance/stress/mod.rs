@@ -379,17 +379,25 @@ impl Finding {
         }
     }
 
-    /// The best measured fix, and whether a broken SLO then passes. `None` if no change helped.
+    /// The best measured fix, and whether all broken SLOs then pass. Its warning names those that do not. `None` if no change helped.
     pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
         let mut failures = diagnose(&self.document, simulator).ok()?;
         failures.retain(|failure| self.broken.is_empty() || self.broken.contains(&failure.check));
-        let cure = failures
-            .iter()
-            .find_map(|failure| Some((failure.cure.clone()?, true)));
-        cure.or_else(|| {
-            failures
-                .into_iter()
-                .find_map(|failure| Some((failure.mitigation?, false)))
-        })
+        let cures = failures.iter().filter_map(|own| own.cure.as_ref());
+        let mitigations = failures.iter().filter_map(|own| own.mitigation.as_ref());
+        let measured = cures.chain(mitigations).filter_map(|fix| {
+            let design = fix.advice.mend(&self.document).ok()?;
+            let sample = simulator.sample(&design).ok()?;
+            let left = failures.iter().filter(|own| !own.is_passed_by(&sample));
+            Some((fix, left.map(|own| own.check.as_str()).collect::<Vec<_>>()))
+        });
+        let (fix, left) = measured.min_by_key(|(_, left)| left.len())?;
+        let mut fix = fix.clone();
+        if !left.is_empty() {
+            let unmet = format!("the design still does not pass {}", left.join(", "));
+            let warnings: Vec<_> = [unmet].into_iter().chain(fix.warning).collect();
+            fix.warning = Some(warnings.join("; "));
+        }
+        Some((fix, left.is_empty()))
     }
 }

@@ -118,3 +118,44 @@ fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
         );
     });
 }
+
+#[test]
+fn a_fix_passes_only_if_every_broken_slo_does() {
+    // When `app` is ten times slower, more replicas restore its availability but not its latency.
+    let scenario = json!({
+        "v": 1, "duration": "5s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "replicas": 2, "concurrency": 2, "handlers": { "any": [{ "work": "exp(20ms)" }] } },
+        },
+        "calls": { "users->app": { "timeout": "1s" } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s" } },
+        "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 200ms" }],
+    });
+    let mut outcomes = std::collections::BTreeSet::new();
+    with(scenario, |report, simulator| {
+        for finding in &report.findings {
+            let Some((fix, passes)) = finding.fix(simulator) else {
+                continue;
+            };
+            let fixed = fix.advice.mend(&finding.document).unwrap();
+            let run = crate::experiment::run(&fixed, 1).unwrap().summary;
+            let open = run.objectives.iter().filter(|own| own.holds != Holds::Yes);
+            let open: Vec<_> = open
+                .filter(|own| finding.broken.contains(&own.want))
+                .collect();
+            assert_eq!(passes, open.is_empty(), "{finding:?}");
+            let warning = fix.warning.unwrap_or_default();
+            assert!(
+                open.iter().all(|own| warning.contains(&own.want)),
+                "{warning}"
+            );
+            outcomes.insert(passes);
+        }
+    });
+    assert_eq!(
+        outcomes.len(),
+        2,
+        "some fixes are complete, and some partial"
+    );
+}

@@ -26,7 +26,7 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
         cures.extend(autoscaling(node, min, max));
     } else if let Some(old) = replicas(parameters) {
         for new in [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old, 10 * old] {
-            let remedy = format!("Scale {name} from {old} to {new} replicas");
+            let remedy = format!("Scale {name} to {new} replicas");
             cures.push(set(node, "scaling-cost", remedy, "replicas", json!(new)));
         }
     }
@@ -92,8 +92,7 @@ fn autoscale_minimum(min: u64, max: u64) -> Vec<(String, Value)> {
 fn autoscaling(node: &NodeShape, min: u64, max: u64) -> Vec<Cure> {
     let name = &node.name;
     let maxima = [2 * max, 5 * max].map(|new| {
-        let remedy =
-            format!("Raise the autoscaler's maximum for {name} from {max} to {new} replicas");
+        let remedy = format!("Raise the autoscaler's maximum for {name} to {new} replicas");
         set(node, "autoscaling", remedy, "autoscale.max", json!(new))
     });
     let minima = [2 * min, 3 * min, 5 * min, 10 * min].map(|new| {
