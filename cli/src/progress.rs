@@ -1,7 +1,7 @@
 //! Progress bars on standard error, drawn only if it is a terminal. An embedded command draws none, and can be
 //! interrupted wherever it reports progress.
 
-use std::io::{self, IsTerminal};
+use std::io::{self, IsTerminal, Read};
 use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
@@ -42,6 +42,15 @@ impl Progress {
     /// A spinner for work without steps.
     pub(crate) fn spinner(message: &str) -> Self {
         Self::start(message, None, SPINNER)
+    }
+
+    /// A spinner that counts the bytes of [`Self::read`].
+    pub(crate) fn bytes(message: &str) -> Self {
+        Self::start(
+            message,
+            None,
+            "{spinner} {elapsed} {decimal_bytes} {wide_msg}",
+        )
     }
 
     fn start(message: &str, steps: Option<u64>, template: &str) -> Self {
@@ -92,6 +101,11 @@ impl Progress {
         result
     }
 
+    /// Counts each byte that is read from an input as a step.
+    pub(crate) fn read(&self, input: impl Read) -> impl Read {
+        Interruptible(self.0.wrap_read(input), self.1.clone())
+    }
+
     /// Does the remaining work, then erases the bar.
     pub(crate) fn during<T>(self, work: impl FnOnce() -> T) -> T {
         let result = work();
@@ -110,6 +124,15 @@ impl Progress {
             self.0.disable_steady_tick();
             self.0.finish_and_clear();
         }
+    }
+}
+
+struct Interruptible<R>(R, Interrupt);
+
+impl<R: Read> Read for Interruptible<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.1.check();
+        self.0.read(buffer)
     }
 }
 

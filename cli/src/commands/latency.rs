@@ -8,6 +8,7 @@ use netsplit_core::latency_import;
 use netsplit_core::params::{Issue, Issues};
 
 use crate::arguments::Latency;
+use crate::progress::Progress;
 use crate::{output, source};
 
 /// Prints a distribution, and compares it with the data.
@@ -15,11 +16,14 @@ use crate::{output, source};
 /// # Errors
 /// If the data cannot be read.
 pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
-    let input = BufReader::new(Decoder::new(source::stream(&latency.source)?));
+    let progress = Progress::bytes("reading latencies");
+    let input = progress.read(source::stream(&latency.source)?);
+    let input = BufReader::new(Decoder::new(input));
     let reading = latency_import::read(input, &latency.options()).map_err(|refusal| Issue {
         path: source::name(&latency.source).to_owned(),
         problem: refusal.to_string(),
     })?;
+    progress.clear();
     let measured = reading.measured;
     let distribution = measured.distribution();
     let mut said = format!("{distribution}\n");

@@ -10,6 +10,7 @@ use netsplit_core::unit::Unit;
 use serde_json::json;
 
 use crate::arguments::Model;
+use crate::progress::Progress;
 use crate::table::Table;
 use crate::{output, source};
 
@@ -29,12 +30,16 @@ pub(super) fn model(model: &Model) -> Result<bool, Issues> {
         importer.set_sampling(probability)?;
     }
     let mut skipped = Vec::new();
+    let progress = Progress::bytes("reading");
     for source in &model.sources {
         for file in files(source, &mut skipped)? {
-            importer.add(source::name(&file), source::stream(&file)?)?;
+            let name = source::name(&file);
+            progress.set_message(&format!("reading {name}"));
+            importer.add(name, progress.read(source::stream(&file)?))?;
         }
     }
-    let mut built = importer.finish()?;
+    progress.spin("fitting the model");
+    let mut built = progress.during(|| importer.finish())?;
     let skipped = skipped
         .iter()
         .map(|file| format!("Skipped {file}: it is not JSON, YAML or gzip."));

@@ -10,10 +10,14 @@ fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
     let failing = write("failing.json", &failing);
     let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";
     let history = write("history.edn", history);
+    let latencies = write("latencies.txt", &"10ms\n20ms\n".repeat(50));
+    let compose = write("compose.yaml", "services:\n  app:\n    image: shop\n");
     let word = |word: &str| match word {
         "PASSING" => passing.clone(),
         "FAILING" => failing.clone(),
         "HISTORY" => history.clone(),
+        "LATENCIES" => latencies.clone(),
+        "COMPOSE" => compose.clone(),
         _ => word.replace('_', " "),
     };
     let lines = [
@@ -35,6 +39,8 @@ fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
         ("lint PASSING --seeds 2", "measuring advice"),
         ("digest PASSING --seeds 2 --json", "/2 runs"),
         ("check HISTORY", "reading the history"),
+        ("latency LATENCIES", "reading latencies"),
+        ("model COMPOSE", "fitting the model"),
         ("validate --only Commit_by_2_participants", "validating"),
     ];
     let words = |(line, shown): (&str, _)| (line.split(' ').map(word).collect(), shown);
