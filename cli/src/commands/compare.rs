@@ -1,6 +1,9 @@
 //! `compare`: two designs on the same seeds.
 
+use std::collections::BTreeMap;
+
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
+use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario;
 use netsplit_core::summary::Holds;
@@ -49,6 +52,7 @@ impl Shown {
 /// Everything that is wrong with either of them.
 pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let link = compare.selection.load()?;
+    note_unused_seed(link.seed, compare.seeds);
     let mut other = match &compare.other {
         Some(other) => source::open(other)?.document,
         None if compare.with.is_empty() => {
@@ -60,6 +64,7 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     };
     scenario::change(&mut other, &compare.with)?;
     let designs = [Design::new(&link.document)?, Design::new(&other)?];
+    note_notices(["A", "B"].map(str::to_owned).into_iter().zip(&designs));
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
     let [a, b] = designs
         .each_ref()
@@ -77,10 +82,44 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     })))
 }
 
+/// Says that a study on seeds 1 to N ignores the seed of its link or of `--seed`.
+pub(super) fn note_unused_seed(seed: u32, seeds: u32) {
+    if seed != DEFAULT_SEED {
+        output::note(&format!(
+            "Seed {seed} is ignored, because this command runs seeds 1 to {seeds}. Use --seeds to change their number."
+        ));
+    }
+}
+
+/// Prints each distinct notice of some named designs once, with the first design that has it unless all do.
+pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
+    let (mut notices, mut total) = (BTreeMap::new(), 0);
+    for (name, design) in designs {
+        total += 1;
+        for notice in &design.plan().notices {
+            let own = notices.entry(notice.to_string());
+            own.or_insert_with(|| (name.clone(), 0)).1 += 1;
+        }
+    }
+    for (notice, (first, count)) in notices {
+        output::note(&match count {
+            _ if count >= total => format!("Notice: {notice}."),
+            1 => format!("Notice for {first}: {notice}."),
+            _ => format!("Notice for {first} and {} more: {notice}.", count - 1),
+        });
+    }
+}
+
 /// The result of a study over many runs. If it is inconclusive, a note says why.
 pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone) -> Holds {
     let all = runs.clone().count();
     let truncated = runs.clone().filter(|(_, run)| run.is_truncated()).count();
+    let missed = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
+    if missed > 0 {
+        output::note(&format!(
+            "In {missed} of {all} runs, no target of a fault existed while it was active, so that fault had no effect."
+        ));
+    }
     let inconclusive = runs
         .filter(|(design, run)| design.is_inconclusive(run))
         .count();

@@ -11,7 +11,7 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::compare::{conclude, print};
+use super::compare::{conclude, note_notices, note_unused_seed, print};
 use crate::arguments::{Output, Sweep};
 use crate::output;
 use crate::progress::Progress;
@@ -48,6 +48,7 @@ impl Run<'_> {
 pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let link = sweep.selection.load()?;
     let space = Space::new(sweep.over.clone())?;
+    space.check_distinct(&link.document)?;
     let batch = sweep.batch.clone().unwrap_or(0..u32::MAX);
     let points = batch.start / sweep.seeds..batch.end.div_ceil(sweep.seeds).min(space.size());
     let first = points.start * sweep.seeds;
@@ -56,6 +57,10 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         .iter()
         .map(|settings| Ok((settings.as_slice(), Design::with(&link.document, settings)?)));
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
+    if sweep.batch.is_none() {
+        note_unused_seed(link.seed, sweep.seeds);
+        note_notices(designs.iter().map(|(own, design)| (name(own), design)));
+    }
     let tasks = designs
         .iter()
         .flat_map(|design| (1..=sweep.seeds).map(move |seed| (design, seed)));
@@ -197,15 +202,20 @@ fn tip(
     let values = series.iter().filter_map(|one| Some(one.last()?.1.clone()));
     let says = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
     let constant = series.first().and_then(|one| one.split_last());
-    let constant = constant.into_iter().flat_map(|(_, others)| others);
-    let constant: Vec<_> = constant
-        .map(|(name, value)| format!("{name}={value}"))
-        .collect();
+    let constant = constant.map_or(&[][..], |(_, others)| others);
     if constant.is_empty() {
         says + "\n"
     } else {
-        format!("{}: {says}\n", constant.join(", "))
+        format!("{}: {says}\n", name(constant))
     }
+}
+
+/// `a=1, b=2`.
+fn name(settings: &Settings) -> String {
+    let all = settings
+        .iter()
+        .map(|(name, value)| format!("{name}={value}"));
+    all.collect::<Vec<_>>().join(", ")
 }
 
 /// True if any objective or verdict does not hold.

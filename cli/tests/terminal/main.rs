@@ -25,5 +25,6 @@ mod search;
 mod seeds;
 #[path = "../../../tests/shared_data.rs"]
 mod shared_data;
+mod unused_settings;
 mod validate;
 mod workloads;

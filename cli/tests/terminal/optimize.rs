@@ -302,3 +302,33 @@ fn a_design_cannot_win_by_lacking_the_target_of_a_fault() {
         assert!(refused.err.contains(problem), "{}", refused.err);
     }
 }
+
+#[test]
+fn the_closest_design_has_the_smallest_gap_to_a_bound_of_100_percent() {
+    let mut scenario = service(150, &["availability >= 100%"]);
+    scenario["faults"] =
+        json!([{ "fault": "crash", "at": "2s", "lasts": "100ms", "target": "app" }]);
+    let result = said(
+        "optimize",
+        &scenario,
+        "--over nodes.app.replicas=1,8 --json",
+    )
+    .json();
+    assert_eq!(result["closest"]["cost"], 400.0);
+}
+
+#[test]
+fn the_frontier_refuses_a_metric_for_which_higher_is_better() {
+    let scenario = service(50, &["p99 <= 1s"]);
+    let result = said(
+        "optimize",
+        &scenario,
+        "--over nodes.app.replicas=1,2 --latency goodput",
+    );
+    assert_eq!(result.code, 2);
+    assert!(
+        result.err.contains("lower values are better"),
+        "{}",
+        result.err
+    );
+}

@@ -6,6 +6,7 @@ mod text;
 use std::iter;
 
 use netsplit_core::experiment::optimize::{DesignResult, Optimizer, Outcome, Phase, Space};
+use netsplit_core::experiment::seeds::Design;
 use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
 use netsplit_core::scenario;
@@ -16,6 +17,7 @@ use netsplit_picture::theme::Theme;
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
+use super::compare::note_notices;
 use crate::arguments::Optimize;
 use crate::output;
 use crate::progress::Progress;
@@ -36,6 +38,10 @@ pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     let outcome = trials::on(arguments.jobs, || search(optimizer, &progress));
     drop(progress);
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
+    if let Some(best) = best {
+        let design = Design::with(&link.document, &best.settings)?;
+        note_notices(iter::once((String::new(), &design)));
+    }
     let command = best.and_then(|design| arguments.run_command(&design.settings));
     if arguments.json {
         let address = best.map(|design| address(link, design)).transpose()?;

@@ -1,4 +1,12 @@
 //! Experiments: single runs, comparisons over many seeds, parameter sweeps, optimization, fault search, and checks of a lab's claims.
+//!
+//! | files | job |
+//! |---|---|
+//! | `trial`, `violated`, `inconclusive`, `chance` | the runs that an experiment asks for, their outcomes, and confidence intervals |
+//! | `seeds`, `sweep`, `space`, `optimize` | one or two designs on many seeds, parameter grids, and the cheapest passing design |
+//! | `search`, `mishaps` | fault search and shrinking |
+//! | `why`, `inevitable`, `request_goal` | explanations of a latency or a failure |
+//! | `claims`, `improvement`, `tries`, `lint`, `leftovers` | checks of a lab or a scenario |
 
 mod chance;
 mod claims;

@@ -33,6 +33,9 @@ pub struct Design(Arc<Plan>);
 /// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
 const COMPLETES: &str = "Run completion";
 
+/// Name of the inconclusive entry that marks a run in which a fault hit no instance.
+const FAULTS_HIT: &str = "Fault injection";
+
 /// The answers of one run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Answers {
@@ -100,6 +103,9 @@ impl Design {
                 .into_iter()
                 .map(|verdict| (verdict.name, verdict.holds)),
         );
+        if !evaluation::missed_faults(plan, &recording).is_empty() {
+            holds.push((FAULTS_HIT.to_owned(), Holds::Undecided));
+        }
         if recording.truncated.is_some() {
             holds.push((COMPLETES.to_owned(), Holds::Undecided));
             for metric in &mut metrics {
@@ -120,6 +126,11 @@ impl Answers {
     /// True if the run reached a limit before its end.
     pub fn is_truncated(&self) -> bool {
         self.outcome(COMPLETES).is_some()
+    }
+
+    /// True if no target of some fault existed while that fault was active.
+    pub fn missed_a_fault(&self) -> bool {
+        self.outcome(FAULTS_HIT).is_some()
     }
 
     /// The value of a metric, if it was measured.

@@ -1,8 +1,9 @@
 //! Parameter spaces: the values of `--over NAME=VALUES`, and their Cartesian product.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::{Issue, Issues};
+use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of values in a range.
@@ -60,7 +61,15 @@ impl Axis {
         let quoted = serde_json::from_str::<Vec<String>>(&format!("[{values}]"));
         let mut values = match (quoted, values.split_once("..")) {
             (Ok(quoted), _) if !quoted.is_empty() => quoted,
+            (_, Some((from, to))) if from.trim().starts_with('$') => {
+                let amounts = range(&from.replace('$', ""), &to.replace('$', ""), true)?;
+                amounts.iter().map(|own| format!("${own}")).collect()
+            }
             (_, Some((from, to))) => range(from, to, samples_counts)?,
+            (_, None) if values.split(',').any(has_open_parenthesis) => {
+                let problem = r#"expected a list of values, found an unclosed parenthesis; if values contain commas, quote every value, as in "exp(5ms)","uniform(1ms, 9ms)""#;
+                return Err(problem.to_owned());
+            }
             (_, None) => values.split(',').map(str::to_owned).collect(),
         };
         // A repeated value would count each of its seeds twice.
@@ -68,6 +77,10 @@ impl Axis {
         values.retain(|value| seen.insert(value.clone()));
         Ok(Self::new(name.trim(), values))
     }
+}
+
+fn has_open_parenthesis(text: &str) -> bool {
+    text.matches('(').count() > text.matches(')').count()
 }
 
 /// The values between two bounds with the same unit. The upper bound may be followed by `:STEP`.
@@ -173,6 +186,26 @@ impl Space {
         )))
     }
 
+    /// Checks that no two axes set the same parameter, as a control and its path would.
+    ///
+    /// # Errors
+    /// If two do, or if the scenario cannot be read.
+    pub fn check_distinct(&self, document: &Document) -> Result<(), Issues> {
+        let scenario = document.scenario()?;
+        let mut owners = BTreeMap::new();
+        for Axis { name, .. } in &self.axes {
+            let control = scenario.controls.iter().find(|own| own.name == *name);
+            let path = control.and_then(|own| own.path.as_ref()).unwrap_or(name);
+            if let Some(other) = owners.insert(path, name) {
+                let problem =
+                    format!("{other} and {name} both set {path}; put all its values in one list");
+                let path = name.clone();
+                return Err(Issue { path, problem }.into());
+            }
+        }
+        Ok(())
+    }
+
     /// The axes.
     pub fn axes(&self) -> &[Axis] {
         &self.axes
@@ -212,6 +245,12 @@ mod tests {
         assert_eq!(of("a=0.5..1.4").unwrap().split(' ').count(), 10);
         assert_eq!(of("a=0.1s..0.7s:0.2s").unwrap(), "0.1s 0.3s 0.5s 0.7s");
         assert_eq!(of("a=1..10:4").unwrap(), "1 5 9");
+        assert_eq!(of("a=$10..$50:$20").unwrap(), "$10 $30 $50");
+        assert!(
+            of("a=exp(5ms),uniform(1ms, 9ms)")
+                .unwrap_err()
+                .contains("quote every value")
+        );
         let steps = ["a=1..5:0", "a=1s..5s:1ms", "a=1..99999:1"];
         let ranges = ["a=5..1", "a=5ms..1s", "a=x..y", "a=1..", "a=1..inf", "a"];
         for wrong in ranges.into_iter().chain(steps) {

@@ -12,6 +12,9 @@ use super::{Catalogue, Comparison, Goal};
 /// The end of the problem of [`Notice::vanished`].
 const VANISHED: &str = ", but the node has no such instance, so the fault has no effect";
 
+/// The end of the problem of [`Notice::empty_area`].
+const EMPTY_AREA: &str = ", but no instance is there, so the fault has no effect";
+
 /// Something worth knowing about a scenario that is fine otherwise.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Notice {
@@ -66,10 +69,21 @@ impl Notice {
         )
     }
 
-    /// True if this notice was made by [`Self::vanished`].
+    /// The notice of a zone or region that a node names, but has too few replicas to use.
+    #[doc(hidden)]
+    pub fn empty_area(path: &Path, target: &str) -> Self {
+        let problem = format!("the fault targets {}{EMPTY_AREA}", shorten(target));
+        Self::new(
+            path,
+            problem,
+            "add replicas, or target a zone that is in use",
+        )
+    }
+
+    /// True if this notice was made by [`Self::vanished`] or [`Self::empty_area`].
     #[doc(hidden)]
     pub fn is_vanished(&self) -> bool {
-        self.problem.ends_with(VANISHED)
+        self.problem.ends_with(VANISHED) || self.problem.ends_with(EMPTY_AREA)
     }
 
     /// The notice of a rolling update whose processes all have to serve.

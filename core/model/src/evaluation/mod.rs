@@ -8,6 +8,7 @@ mod effects;
 mod forgery;
 mod health;
 mod losses;
+mod missed_faults;
 mod processes;
 mod recovery;
 mod replica_counts;
@@ -18,6 +19,7 @@ mod tests;
 mod totals;
 
 #[doc(hidden)]
+pub use missed_faults::missed_faults;
 pub use stores::{completion, deciding_history};
 pub use totals::{node_summaries, route_summaries};
 

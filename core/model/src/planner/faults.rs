@@ -65,6 +65,7 @@ pub(super) fn resolve(
         let to = fault.lasts().map_or(Instant::NEVER, |lasts| from + lasts);
         let known_notices = resolved.notices.len();
         let mut finder = Finder {
+            scenario,
             shape,
             until: to,
             path: &path,
@@ -343,6 +344,7 @@ fn refused(path: &str, problem: &str) -> Issue {
 struct Finder<'a> {
     /// End of the fault.
     until: Instant,
+    scenario: &'a Scenario,
     shape: &'a Shape,
     path: &'a Path,
     issues: &'a mut Issues,
@@ -527,6 +529,9 @@ impl Finder<'_> {
                 second,
             }),
             Found::Vanished => self.notices.push(Notice::vanished(self.path, target)),
+            Found::Unknown if target::is_declared_area(self.scenario, target) => {
+                self.notices.push(Notice::empty_area(self.path, target));
+            }
             Found::Unknown => {
                 let problem = format!(
                     "expected {}, found \"{}\"",

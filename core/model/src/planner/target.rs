@@ -5,6 +5,9 @@ use std::collections::BTreeSet;
 use netsplit_base::sort;
 use netsplit_engine::plan::Shape;
 
+use crate::node_kinds;
+use crate::scenario::Scenario;
+
 /// Result of looking up a target.
 pub(super) enum Found {
     /// These processes.
@@ -85,6 +88,13 @@ pub(super) fn is_area(target: &str) -> bool {
 fn covers(target: &str, zone: &str) -> bool {
     let region = zone.split('/').next().unwrap_or_default();
     target.strip_prefix("zone:") == Some(zone) || target.strip_prefix("region:") == Some(region)
+}
+
+/// True if a target is a zone that a node lists, or its region.
+pub(super) fn is_declared_area(scenario: &Scenario, target: &str) -> bool {
+    let nodes = scenario.nodes.values();
+    let mut zones = nodes.flat_map(|node| node_kinds::of(node).hosting().zones);
+    zones.any(|zone| covers(target, zone))
 }
 
 /// The processes in a zone or a region.

@@ -67,14 +67,15 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
         .resolved_targets
         .iter()
         .flat_map(|resolved_targets| resolved_targets.notices(plan));
-    let before = plan.notices.iter().map(ToString::to_string);
+    let missed = evaluation::missed_faults(plan, recording);
+    let planned = plan.notices.iter().chain(&missed).map(ToString::to_string);
     let sampled = (recording.sampled > 0).then(|| {
         format!(
             "Only one request in {} was recorded (sampling). Request metrics are computed from the sampled requests, and correctness checks are skipped because they need every request.",
             recording.sampled
         )
     });
-    sampled.into_iter().chain(before).chain(later).collect()
+    sampled.into_iter().chain(planned).chain(later).collect()
 }
 
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.

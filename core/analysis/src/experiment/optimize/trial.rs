@@ -75,6 +75,10 @@ impl DesignTrial {
             let reason = format!("{} was not measured", self.cost);
             misses.push(Miss::inconclusive(reason));
         }
+        if misses.is_empty() && answers.missed_a_fault() {
+            let reason = "no target of a fault existed while it was active";
+            misses.push(Miss::inconclusive(reason.to_owned()));
+        }
         let verdicts = answers.holds.iter().skip(plan.goals.len());
         let failed = verdicts.filter(|(_, holds)| *holds == Holds::No);
         Sample {
@@ -141,6 +145,7 @@ fn measured(goal: &Goal, answers: &Answers) -> Option<(String, f64)> {
     } else {
         value.abs().max(bound.abs())
     };
-    let distance = ((value - bound).abs() / scale).min(1.0);
+    // Against a bound of 0 or 100 %, the gap equals the scale. The small addend keeps larger gaps farther.
+    let distance = ((value - bound).abs() / (scale + 1e-6)).min(1.0);
     Some((metric.unit.print(value), distance))
 }

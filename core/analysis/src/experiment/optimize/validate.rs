@@ -40,15 +40,22 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
         }
     }
     let id = &options.minimize;
-    let base = id.split('.').next();
-    if evaluation::metrics()
-        .any(|metric| Some(metric.id) == base && metric.better == Better::Higher)
-    {
+    if is_better_higher(id) {
         return Err(Issue::whole(format!(
             "cannot minimize \"{id}\", because lower values of this metric are not better; set a bound on it in `objectives` instead"
         )));
     }
+    if let Some(id) = options.latency.as_ref().filter(|id| is_better_higher(id)) {
+        return Err(Issue::whole(format!(
+            "expected a latency metric for which lower values are better, such as p99, found \"{id}\""
+        )));
+    }
     Ok(())
+}
+
+fn is_better_higher(id: &str) -> bool {
+    let base = id.split('.').next();
+    evaluation::metrics().any(|metric| Some(metric.id) == base && metric.better == Better::Higher)
 }
 
 /// Checks the space, and returns its first valid design.
@@ -58,6 +65,7 @@ pub(super) fn space(
     options: &Options,
 ) -> Result<Design, Issues> {
     space.limit(MAX_DESIGNS)?;
+    space.check_distinct(document)?;
     let first = first_valid(document, space, |_| true)?;
     if first.1.plan().goals.is_empty() {
         let problem = r#"expected at least one SLO to meet, found none; add one, such as "objectives": [{ "want": "p99 <= 250ms" }]"#;

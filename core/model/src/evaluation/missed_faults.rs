@@ -1,0 +1,56 @@
+//! Faults whose targets did not exist while they were active, because an autoscaler or a rollout had not created them or had removed them.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::{Notice, Plan, PlannedFault};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{DeploymentChange, Observed};
+
+/// A notice for each fault that hit no instance in this run. Chaos counts as one fault.
+#[doc(hidden)]
+pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
+    if plan.deployments.is_empty() || recording.truncated.is_some() {
+        return Vec::new();
+    }
+    let absences = absences(plan, recording);
+    let is_absent = |fault: &PlannedFault, process: &u32| {
+        let own = absences.get(process).map_or(&[][..], Vec::as_slice);
+        let started = own.partition_point(|(from, _)| *from <= fault.from);
+        own[..started].last().is_some_and(|(_, to)| fault.to <= *to)
+    };
+    let misses = |fault: &PlannedFault| {
+        let has_fixed_targets = fault.dynamic_target.is_none() && !fault.processes.is_empty();
+        let mut targets = fault.processes.iter();
+        fault.effect.is_some() && has_fixed_targets && targets.all(|own| is_absent(fault, own))
+    };
+    let faults = plan.faults.chunk_by(|one, next| one.origin == next.origin);
+    let missed = faults.filter(|parts| parts.iter().all(misses));
+    let notice = |parts: &[PlannedFault]| {
+        let problem = "no target of the fault existed while it was active, so it had no effect";
+        let advice = "target an instance that always exists, or the whole node";
+        Notice::new(&parts[0].path, problem.to_owned(), advice)
+    };
+    missed.map(notice).collect()
+}
+
+/// By process: the periods in which it did not exist, in order.
+fn absences(plan: &Plan, recording: &Recording) -> BTreeMap<u32, Vec<(Instant, Instant)>> {
+    let from_start = |process| (process, vec![(Instant::ZERO, Instant::NEVER)]);
+    let mut all: BTreeMap<_, _> = plan.absent_processes().map(from_start).collect();
+    for seen in &recording.observations {
+        match seen.what {
+            Observed::Deployment(DeploymentChange::Created { .. }) => {
+                if let Some((_, to)) = all.entry(seen.process).or_default().last_mut() {
+                    *to = seen.at;
+                }
+            }
+            Observed::Deployment(DeploymentChange::Removed { .. }) => {
+                let own = all.entry(seen.process).or_default();
+                own.push((seen.at, Instant::NEVER));
+            }
+            _ => {}
+        }
+    }
+    all
+}
