@@ -34,6 +34,7 @@ const FLAGS = [
   "--disable-sync",
   "--no-first-run",
   "--disable-quic",
+  "--process-per-site",
 ];
 
 const TYPES = {
@@ -160,6 +161,15 @@ function dropHints() {
   };
 }
 
+/** A new browser context. */
+export async function newProfile(browser, options = {}) {
+  const context = await browser.newContext({ ...PERMISSIONS, ...MOTION, ...options });
+  // What a service worker answers no test could hold up or take away.
+  if (options.serviceWorkers !== "allow") await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
+  context.setDefaultTimeout(PATIENCE / 2);
+  return context;
+}
+
 /** One test's world: fresh profiles, each of whose pages is watched. */
 export class World {
   constructor(browser, { origin, blog }) {
@@ -170,6 +180,8 @@ export class World {
     this.absent = /^$/;
     /** False if the pages should simulate only what the test asks for. */
     this.prefetches = true;
+    /** An empty `WarmProfile`, which the first page takes unless it needs other options than a viewport and a theme. */
+    this.warm = null;
     this.complaints = [];
     this.contexts = [];
     this.pages = [];
@@ -184,13 +196,15 @@ export class World {
   async fresh(options = {}) {
     if (options.hasTouch) firefoxCannot("tap");
     if (options.javaScriptEnabled === false) firefoxCannot("turn scripts off");
-    const context = await this.browser.newContext({ ...PERMISSIONS, ...MOTION, ...options });
-    this.contexts.push(context);
-    // What a service worker answers no test could hold up or take away.
-    if (options.serviceWorkers !== "allow") await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
-    if (!this.prefetches) await context.addInitScript(dropHints);
-    context.setDefaultTimeout(PATIENCE / 2);
+    const { viewport, colorScheme, ...others } = options;
+    const warm = Object.keys(others).length === 0 ? this.warm : null;
+    if (warm) this.warm = null;
+    const context = await (warm ? warm.context() : newProfile(this.browser, options));
+    if (!warm) this.contexts.push(context);
     const page = await context.newPage();
+    if (warm && viewport) await page.setViewportSize(viewport);
+    if (warm && colorScheme) await page.emulateMedia({ colorScheme });
+    if (!this.prefetches) await page.addInitScript(dropHints);
     await this.#watch(context, page);
     this.pages.push(page);
     return page;

@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import { FULL, PATIENCE, RESULTS, Skipped, World, launch, serve } from "./harness.mjs";
+import { WarmProfile } from "./warm.mjs";
 
 /** No test may take longer; those that visit every lab say how long they need by a `minutes` of their own. */
 const LIMIT = 3 * PATIENCE;
@@ -13,6 +14,9 @@ const LANES = process.env.FIREFOX ? 1 : 2;
 
 /** Prefetching simulates for seconds after each page load. Without `--full`, it is on only in these suites, which drag sliders. */
 const PREFETCHING = /^(controls|memory|playground|prefetch|system):/;
+
+/** These suites measure a first visit or a whole process. With `--full` and in Firefox, every test starts cold. */
+const COLD = FULL || process.env.FIREFOX ? /^/ : /^(loading|memory|offline):/;
 
 const only = process.argv[2]?.toLowerCase() ?? "";
 
@@ -41,9 +45,10 @@ async function within(limit, work) {
   }
 }
 
-async function attempt({ name, test }, browser, site) {
+async function attempt({ name, test }, browser, site, warm) {
   const world = new World(browser, site);
   world.prefetches = FULL || PREFETCHING.test(name);
+  if (!COLD.test(name)) world.warm = warm;
   const start = performance.now();
   try {
     await within(test.minutes ? test.minutes * 60_000 : LIMIT, test(world));
@@ -79,8 +84,10 @@ async function main() {
   // Long tests start first, so that no lane is left alone with one at the end.
   const waiting = tests.toSorted((one, other) => (other.test.minutes ?? 0) - (one.test.minutes ?? 0));
   const lane = async () => {
+    const warm = new WarmProfile(browser, site);
     for (let test = waiting.shift(); test; test = waiting.shift()) {
-      const outcome = await attempt(test, browser, site);
+      const outcome = await attempt(test, browser, site, warm);
+      await (outcome === "failed" ? warm.discard() : warm.reset());
       count[outcome] += 1;
     }
   };
