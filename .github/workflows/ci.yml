@@ -17,6 +17,7 @@ permissions:
 env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
+  NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 jobs:
   check:
@@ -54,6 +55,21 @@ jobs:
         uses: actions/upload-pages-artifact@v3
         with:
           path: dist
+
+  # Each of these parts compiles the core again. The nightly run includes them.
+  part:
+    if: github.event_name != 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [growth, wasm]
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
+      - run: rustup default stable
+      - run: cargo xtask test ${{ matrix.part }}
 
   publish:
     if: github.ref == 'refs/heads/main'

@@ -12,6 +12,7 @@ permissions:
 env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
+  NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 defaults:
   run:

@@ -1,6 +1,6 @@
 //! The page in a real browser: its address, and its first picture.
 
-#![cfg(target_arch = "wasm32")]
+#![cfg(any(target_arch = "wasm32", clippy))]
 
 use netsplit_core::link::Link;
 use netsplit_core::session::Opened;

@@ -1,21 +1,14 @@
 //! Automatic checks of the code: format, lints, documentation, the rules of the code base.
 
-use crate::run::{command, printed, step};
-use crate::toolchain::{self, Toolchain, WASM};
+use crate::run::{command, step};
 use crate::{Outcome, python, scripts, setup, tidy};
-use std::process::Command;
-
-const PAGE: &str = "netsplit-web";
-const FIX: &str =
-    "Fix what is reported above; an exception needs `#[expect(.., reason = \"..\")]`.";
 
 /// Runs every check, even if an earlier one fails.
 pub(crate) fn lint() -> Outcome {
     setup::for_lint()?;
-    let checks: [fn() -> Outcome; 8] = [
+    let checks: [fn() -> Outcome; 7] = [
         format,
         clippy,
-        clippy_of_page,
         documentation,
         scripts::lint,
         scripts::type_check,
@@ -45,39 +38,13 @@ fn format() -> Outcome {
     )
 }
 
+/// The page is linted as native code: it has no target-specific code, and a second target would check the whole core again.
 fn clippy() -> Outcome {
-    let mut native = command("cargo", ["clippy", "--workspace", "--all-targets"]);
-    if linter_of_page().is_some() {
-        native.args(["--exclude", PAGE]);
-    }
-    step(native.args(["--", "-D", "warnings"]), FIX)
-}
-
-/// The Rust that compiles the page, unless it came without Clippy.
-fn linter_of_page() -> Option<Toolchain> {
-    toolchain::present().filter(|toolchain| {
-        let mut cargo: Command = toolchain.command("cargo");
-        printed(cargo.args(["clippy", "--version"])).is_some()
-    })
-}
-
-fn clippy_of_page() -> Outcome {
-    let Some(toolchain) = linter_of_page() else {
-        println!(
-            "\nThe Rust that compiles {WASM} has no Clippy: the page was linted as native code."
-        );
-        return Ok(());
-    };
-    let mut page = toolchain.command("cargo");
-    page.args([
-        "clippy",
-        "--package",
-        PAGE,
-        "--all-targets",
-        "--target",
-        WASM,
-    ]);
-    step(page.args(["--no-deps", "--", "-D", "warnings"]), FIX)
+    let mut clippy = command("cargo", ["clippy", "--workspace", "--all-targets"]);
+    step(
+        clippy.args(["--", "-D", "warnings"]),
+        "Fix what is reported above; an exception needs `#[expect(.., reason = \"..\")]`.",
+    )
 }
 
 fn documentation() -> Outcome {

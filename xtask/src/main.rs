@@ -52,9 +52,9 @@ enum Verb {
     },
     /// Leaves the finished site in `dist/`.
     Build,
-    /// Runs the tests: all of them, or one part.
+    /// Runs the tests, or one part of them.
     Test {
-        /// The part to run; without it, all of them.
+        /// The part to run; without it, `native`, `python` and `e2e`.
         part: Option<test::Part>,
         /// End to end only: the tests whose name contains this.
         #[arg(long)]
@@ -70,9 +70,9 @@ enum Verb {
     Lint,
     /// Checks the rules of the code base only.
     Tidy,
-    /// Fuzzes links, scenarios, histories, latency files and configurations.
+    /// Fuzzes links, scenarios, histories, latency files, configurations and traces.
     Fuzz {
-        /// The target; without it, all three at once.
+        /// The target; without it, all at once.
         target: Option<fuzz::Target>,
         /// Seconds.
         #[arg(long, default_value_t = 60)]

@@ -47,7 +47,7 @@ const DRIVER: &str = "60";
 /// Time for each fuzz target in the full tests.
 const FUZZ_SECONDS: u64 = 600;
 
-/// Runs one part, or all but [`Part::Wasm`]; `only` selects end-to-end tests, which run in `browser`.
+/// Runs one part, or all but [`Part::Growth`] and [`Part::Wasm`], which each compile the core again. `only` selects end-to-end tests, which run in `browser`.
 pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outcome {
     match part {
         None => all_parts(&[], only, browser),
@@ -59,7 +59,7 @@ pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outco
     }
 }
 
-/// Runs every part with the long campaigns, then the WebAssembly tests, the end-to-end tests in Firefox, the fuzz targets and the packages.
+/// Runs every part with the long campaigns, then the growth and WebAssembly tests, the end-to-end tests in Firefox, the fuzz targets and the packages.
 pub(crate) fn full() -> Outcome {
     let campaigns = [
         ("NETSPLIT_SEEDS", "100"),
@@ -67,6 +67,7 @@ pub(crate) fn full() -> Outcome {
         ("NETSPLIT_FULL", "1"),
     ];
     all_parts(&campaigns, None, In::Chromium)?;
+    growth()?;
     wasm()?;
     end_to_end(&campaigns, None, In::Firefox)?;
     fuzz::fuzz(None, FUZZ_SECONDS)?;
@@ -78,9 +79,7 @@ fn all_parts(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> O
     setup::for_page()?;
     thread::scope(|scope| {
         let site = scope.spawn(build::beside_tests);
-        let tests = native(environment)
-            .and_then(|()| python::test())
-            .and_then(|()| growth());
+        let tests = native(environment).and_then(|()| python::test());
         let site = site.join().map_err(|_| "the site build panicked")?;
         tests.and(site)
     })?;

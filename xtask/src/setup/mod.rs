@@ -52,10 +52,9 @@ pub(crate) fn for_firefox() -> Outcome<PathBuf> {
     browser::install_firefox()
 }
 
-/// Requirements of the lints: the page is checked for its own target, and scripts by tools from npm.
+/// Requirements of the lints: scripts are checked by tools from npm.
 pub(crate) fn for_lint() -> Outcome {
-    npm::install_end_to_end()?;
-    wasm_std::install()
+    npm::install_end_to_end()
 }
 
 /// The servers that predictions are compared with.

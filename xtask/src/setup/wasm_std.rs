@@ -11,14 +11,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Debian's current Rust; `rust-web-clippy` so that the page is linted for its own target.
-const DEBIAN_RUST: [&str; 5] = [
-    "rustc-web",
-    "cargo-web",
-    "rust-web-src",
-    "rust-web-llvm",
-    "rust-web-clippy",
-];
+/// Debian's current Rust.
+const DEBIAN_RUST: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm"];
 
 /// Timeout of the download: long enough for 30 MB over a slow line, short enough where packets are dropped silently.
 const DOWNLOAD: Duration = Duration::from_secs(180);
