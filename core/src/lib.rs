@@ -4,11 +4,11 @@
 //!
 //! | task | start with | see also |
 //! |---|---|---|
-//! | Run a scenario | [`scenario::Document`], [`presets`], [`experiment::run`] | [`summary`], [`recording`], [`replay`], [`link`] |
-//! | Run experiments | [`experiment::seeds`], [`experiment::sweep`], [`experiment::search`] | [`guidance`], [`views`], [`validation`] |
+//! | Run a scenario | [`scenario::Document`], [`presets`], [`experiment::run`] | [`summary`], [`recording`], [`replay`], [`figures`], [`link`] |
+//! | Run experiments | [`experiment::seeds`], [`experiment::sweep`], [`experiment::optimize`], [`experiment::search`] | [`guidance`], [`views`], [`validation`] |
 //! | Check histories | [`verdicts::judge::check`] | [`history`], [`verdicts`] |
 //! | Use the state machines | [`consensus`], [`replication`], [`transactions`], [`resilience`], [`traffic`], [`events`], [`detection`] | [`machine`], [`time`], [`luck`] |
-//! | Import and export | [`config_import`], [`config_export`], [`latency_import`], [`run_export`] | [`products`] |
+//! | Import and export | [`system_import`], [`config_import`], [`config_export`], [`latency_import`], [`run_export`] | [`products`] |
 //!
 //! # Example
 //!

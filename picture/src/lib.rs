@@ -14,6 +14,23 @@
 //! ```
 //!
 //! Colours and weights come from [`STYLE`] alone; sizes of letters and places come from here alone.
+//!
+//! # Example
+//!
+//! ```
+//! use netsplit_core::{experiment, presets, replay::Replay, time::Instant};
+//! use netsplit_picture::diagram::{self, Marks};
+//! use netsplit_picture::layout::{Direction, Layout};
+//! use netsplit_picture::{svg, theme::Theme};
+//!
+//! let run = experiment::run(&presets::named("start")?.document(), 1)?;
+//! let frame = Replay::new(run.plan, run.recording).frame(Instant::from_secs(5.0));
+//! let topology = &run.summary.topology;
+//! let layout = Layout::of(topology, Direction::Across);
+//! let scene = diagram::draw(topology, &layout, &frame, &Marks::default());
+//! assert!(svg::standalone(&scene, Theme::Light).contains("Load balancer"));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 pub mod chart;
 pub mod diagram;

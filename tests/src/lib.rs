@@ -1,7 +1,8 @@
 //! Base of the suites: random architectures, interventions of every kind, counted steps, and types
 //! for TypeScript made from the core.
 //!
-//! The tests themselves are in `suites/`, by concern. They run natively and in a browser. Fuzz targets are in `fuzz/`.
+//! The tests themselves are in `suites/`, by concern. Those marked `wasm_bindgen_test` also run in a browser.
+//! Fuzz targets are in `fuzz/`.
 
 pub mod architecture;
 #[cfg(not(target_arch = "wasm32"))]

@@ -53,6 +53,7 @@ mod outcomes;
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
 mod promises;
+#[cfg(not(target_arch = "wasm32"))]
 mod real_time;
 #[cfg(not(target_arch = "wasm32"))]
 mod rollouts;

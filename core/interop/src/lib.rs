@@ -26,7 +26,6 @@
 //! ```
 
 #[cfg(test)]
-#[path = "../../../tests/shared_data.rs"]
 mod shared_data;
 
 pub mod config_export;

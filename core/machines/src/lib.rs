@@ -37,7 +37,6 @@
 #[doc(hidden)]
 mod deprecated;
 #[cfg(test)]
-#[path = "../../../tests/shared_data.rs"]
 mod shared_data;
 
 pub mod consensus;

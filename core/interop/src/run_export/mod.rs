@@ -1,4 +1,6 @@
 //! Exports a run in formats that other tools read.
+//!
+//! Each file writes one format: `account` (plain sentences), `jepsen`, `mermaid`, `perfetto`, `report` (Markdown) and `series` (a table).
 
 mod account;
 mod jepsen;

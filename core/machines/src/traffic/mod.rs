@@ -1,4 +1,13 @@
 //! Traffic state machines: arrivals, load balancing, queueing, caching, sharding, service discovery, autoscaling and rollouts.
+//!
+//! | files | job |
+//! |---|---|
+//! | `arrivals` | when requests arrive |
+//! | `balancing`, `minima`, `discovery` | which instance gets a request |
+//! | `pool`, `codel`, `turns`, `pace` | threads, queue disciplines and slowdown under load |
+//! | `cache` | eviction, expiry and request coalescing |
+//! | `placement`, `directory`, `handover` | which shard has a key, and how keys move |
+//! | `autoscaler`, `rollout` | how many replicas exist, and of which version |
 
 mod arrivals;
 mod autoscaler;

@@ -1,0 +1,1 @@
+../../../tests/shared_data.rs
