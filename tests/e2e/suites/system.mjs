@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
+import { firefoxCannot } from "../harness.mjs";
 import { BUTTON, LAB, afterRun, button, dialog, end, inspector, metrics, node, settled, slider, small, typed, violations } from "../page.mjs";
 
 /** Zipkin traces, ten a second, in which `front` calls `back`. */
@@ -64,6 +65,7 @@ export const tests = {
   },
 
   "a chosen folder is read, and sampling corrects its rate": async (world) => {
+    firefoxCannot("choose a folder");
     const folder = mkdtempSync(path.join(tmpdir(), "traces-"));
     try {
       mkdirSync(path.join(folder, "day"));
