@@ -106,7 +106,7 @@ def test_notes_are_warnings_and_nothing_is_printed(capfd: pytest.CaptureFixture[
 
 @pytest.fixture
 def sigint_raises() -> Iterator[None]:
-    """A shell starts background jobs with SIGINT ignored, and Python then installs no handler."""
+    """Install the default handler, because a shell starts background jobs with SIGINT ignored."""
     before = signal.signal(signal.SIGINT, signal.default_int_handler)
     yield
     signal.signal(signal.SIGINT, before)
