@@ -8,7 +8,6 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 /// A notice for each fault that hit no instance in this run. Chaos counts as one fault.
-#[doc(hidden)]
 pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     if plan.deployments.is_empty() || recording.truncated.is_some() {
         return Vec::new();

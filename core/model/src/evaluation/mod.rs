@@ -20,6 +20,7 @@ mod totals;
 
 #[doc(hidden)]
 pub use missed_faults::missed_faults;
+#[doc(hidden)]
 pub use stores::{completion, deciding_history};
 pub use totals::{node_summaries, route_summaries};
 
