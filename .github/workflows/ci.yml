@@ -73,7 +73,7 @@ jobs:
 
   publish:
     if: github.ref == 'refs/heads/main'
-    needs: check
+    needs: [check, part]
     runs-on: ubuntu-latest
     permissions:
       pages: write
