@@ -64,7 +64,7 @@ pub(crate) struct Optimization {
 impl Optimization {
     pub(crate) fn new(link: &Link, request: Request) -> Result<Self, Issues> {
         let axes: Result<_, _> = request.over.iter().map(Over::axis).collect();
-        let space = Space::new(axes?)?;
+        let space = Space::for_optimizer(axes?)?;
         let mut options = Options::default();
         options.first_seed = link.seed;
         options.pass_rate = f64::from(request.pass_percent) / 100.0;

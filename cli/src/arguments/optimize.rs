@@ -91,7 +91,6 @@ fn percentage(text: &str) -> Result<f64, String> {
         Some(number) => number.trim().parse().map(|percent: f64| percent / 100.0),
         None => text.parse(),
     };
-    let is_bare_percentage = |ratio: &f64| *ratio > 1.0 && !text.ends_with('%');
-    let ratio = ratio.ok().filter(|ratio| !is_bare_percentage(ratio));
-    ratio.ok_or_else(|| "expected a percentage, such as 90%".to_owned())
+    let ratio = ratio.ok().filter(|ratio| (0.01..=1.0).contains(ratio));
+    ratio.ok_or_else(|| "expected a percentage from 1% to 100%, such as 90%".to_owned())
 }

@@ -1,16 +1,13 @@
 //! `compare`: two designs on the same seeds.
 
-use std::collections::BTreeMap;
-
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
-use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario;
 use netsplit_core::summary::Holds;
-use netsplit_core::unit::Unit;
 use rayon::prelude::*;
 use serde::Serialize;
 
+use super::study::{conclude, note_notices, note_unused_seed, print};
 use crate::arguments::Compare;
 use crate::output;
 use crate::progress::Progress;
@@ -82,62 +79,6 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     })))
 }
 
-/// Says that a study on seeds 1 to N ignores the seed of its link or of `--seed`.
-pub(super) fn note_unused_seed(seed: u32, seeds: u32) {
-    if seed != DEFAULT_SEED {
-        output::note(&format!(
-            "Seed {seed} is ignored, because this command runs seeds 1 to {seeds}. Use --seeds to change their number."
-        ));
-    }
-}
-
-/// Prints each distinct notice of some named designs once, with the first design that has it unless all do.
-pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
-    let (mut notices, mut total) = (BTreeMap::new(), 0);
-    for (name, design) in designs {
-        total += 1;
-        for notice in &design.plan().notices {
-            let own = notices.entry(notice.to_string());
-            own.or_insert_with(|| (name.clone(), 0)).1 += 1;
-        }
-    }
-    for (notice, (first, count)) in notices {
-        output::note(&match count {
-            _ if count >= total => format!("Notice: {notice}."),
-            1 => format!("Notice for {first}: {notice}."),
-            _ => format!("Notice for {first} and {} more: {notice}.", count - 1),
-        });
-    }
-}
-
-/// The result of a study over many runs. If it is inconclusive, a note says why.
-pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone) -> Holds {
-    let all = runs.clone().count();
-    let truncated = runs.clone().filter(|(_, run)| run.is_truncated()).count();
-    let missed = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
-    if missed > 0 {
-        output::note(&format!(
-            "In {missed} of {all} runs, no target of a fault existed while it was active, so that fault had no effect."
-        ));
-    }
-    let inconclusive = runs
-        .filter(|(design, run)| design.is_inconclusive(run))
-        .count();
-    if truncated > 0 {
-        output::note(&format!(
-            "Inconclusive: {truncated} of {all} runs were truncated by a resource limit, so their metrics are excluded. {}",
-            output::RAISE_LIMITS
-        ));
-    } else if inconclusive > 0 {
-        output::note(&format!(
-            "Inconclusive: an SLO could not be checked in {inconclusive} of {all} runs. Use `netsplit run` to see the reason."
-        ));
-    } else {
-        return Holds::Yes;
-    }
-    Holds::Undecided
-}
-
 fn answers(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
     let runs = (1..=compare.seeds).into_par_iter();
     let runs = runs.map(|seed| progress.step(|| design.run(seed)));
@@ -172,18 +113,6 @@ fn text(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
         table.text(),
         violations(a, b)
     )
-}
-
-/// An estimate with its margin: `98.1 % +- 0.2 %`. A margin that reaches beyond the domain becomes an interval.
-pub(super) fn print(unit: Unit, domain: Domain, estimate: Estimate) -> String {
-    let mean = unit.print(estimate.mean);
-    if let Some((low, high)) = estimate.clipped(domain) {
-        return format!("{mean} ({} to {})", unit.print(low), unit.print(high));
-    }
-    match estimate.margin {
-        Some(margin) => format!("{mean} +- {}", unit.print(margin)),
-        None => mean,
-    }
 }
 
 /// How often each objective and verdict of either design was violated, and how often undecided.

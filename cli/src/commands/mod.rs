@@ -23,6 +23,7 @@ mod report;
 mod run;
 mod schema;
 mod search;
+mod study;
 mod sweep;
 mod validate;
 mod why;

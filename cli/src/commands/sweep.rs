@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
-use netsplit_core::experiment::space::{Axis, Space};
+use netsplit_core::experiment::space::{Axis, Space, label};
 use netsplit_core::experiment::sweep::Limit;
 use netsplit_core::formats::cell;
 use netsplit_core::params::{Issue, Issues};
@@ -11,7 +11,7 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::compare::{conclude, note_notices, note_unused_seed, print};
+use super::study::{conclude, note_notices, note_unused_seed, print};
 use crate::arguments::{Output, Sweep};
 use crate::output;
 use crate::progress::Progress;
@@ -59,7 +59,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
         note_unused_seed(link.seed, sweep.seeds);
-        note_notices(designs.iter().map(|(own, design)| (name(own), design)));
+        note_notices(designs.iter().map(|(own, design)| (label(own), design)));
     }
     let tasks = designs
         .iter()
@@ -206,16 +206,8 @@ fn tip(
     if constant.is_empty() {
         says + "\n"
     } else {
-        format!("{}: {says}\n", name(constant))
+        format!("{}: {says}\n", label(constant))
     }
-}
-
-/// `a=1, b=2`.
-fn name(settings: &Settings) -> String {
-    let all = settings
-        .iter()
-        .map(|(name, value)| format!("{name}={value}"));
-    all.collect::<Vec<_>>().join(", ")
 }
 
 /// True if any objective or verdict does not hold.

@@ -271,6 +271,11 @@ fn a_search_without_an_answer_is_refused() {
         ("--over nodes.app.replicas=4", "twice"),
         ("--minimize price", "expected a metric"),
         ("--pass-rate 120%", "1% to 100%"),
+        ("--pass-rate 0%", "--pass-rate"),
+        (
+            "--over nodes.app.queue=1..9000 --over nodes.app.threads=1..90",
+            "at most 10000 combinations",
+        ),
     ] {
         let said = said(
             "optimize",

@@ -17,7 +17,7 @@ use netsplit_picture::theme::Theme;
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::compare::note_notices;
+use super::study::note_notices;
 use crate::arguments::Optimize;
 use crate::output;
 use crate::progress::Progress;
@@ -32,7 +32,7 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 /// Everything that is wrong with the scenario, the space or the options.
 pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     let link = arguments.selection.load()?;
-    let space = Space::new(arguments.over.clone())?;
+    let space = Space::for_optimizer(arguments.over.clone())?;
     let optimizer = Optimizer::new(&link.document, space, arguments.options(link.seed))?;
     let progress = Progress::bar("optimizing", optimizer.expected_runs() as usize, "runs");
     let outcome = trials::on(arguments.jobs, || search(optimizer, &progress));

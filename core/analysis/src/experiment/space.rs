@@ -12,6 +12,9 @@ const MAX_VALUES: u32 = 10_000;
 /// Maximum number of designs in a space.
 const MAX_DESIGNS: u32 = 100_000;
 
+/// Maximum number of designs for the optimizer. Each needs at least one run.
+pub(super) const MAX_OPTIMIZED_DESIGNS: u32 = 10_000;
+
 /// A range of fewer whole numbers than this is never sampled.
 const SHORT_RANGE: f64 = 20.0;
 
@@ -137,6 +140,14 @@ fn quantity(text: &str) -> (Option<f64>, &str) {
     (number.parse().ok(), unit)
 }
 
+/// The settings of one design in one line: `replicas=4, attempts=2`.
+#[doc(hidden)]
+pub fn label(settings: &[(String, String)]) -> String {
+    let settings = settings.iter();
+    let settings = settings.map(|(name, value)| format!("{name}={value}"));
+    settings.collect::<Vec<_>>().join(", ")
+}
+
 /// Every combination of the values of some axes. Designs are numbered from 0, and the last axis varies fastest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Space {
@@ -150,6 +161,18 @@ impl Space {
     /// # Errors
     /// If there is no axis, an axis is empty or repeated, or the product is too large.
     pub fn new(axes: Vec<Axis>) -> Result<Self, Issues> {
+        Self::at_most(axes, MAX_DESIGNS)
+    }
+
+    /// Like [`Self::new`], with the lower size limit of the optimizer.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn for_optimizer(axes: Vec<Axis>) -> Result<Self, Issues> {
+        Self::at_most(axes, MAX_OPTIMIZED_DESIGNS)
+    }
+
+    fn at_most(axes: Vec<Axis>, max: u32) -> Result<Self, Issues> {
         if axes.is_empty() {
             return Err(Issue::whole(
                 "no parameter to vary was given; name at least one parameter and its values",
@@ -170,7 +193,7 @@ impl Space {
         let lengths = axes.iter().map(|axis| axis.values.len() as u64);
         let size = u32::try_from(lengths.fold(1, u64::saturating_mul)).unwrap_or(u32::MAX);
         let space = Self { axes, size };
-        space.limit(MAX_DESIGNS)?;
+        space.limit(max)?;
         Ok(space)
     }
 

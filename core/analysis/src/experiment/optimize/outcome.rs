@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Optimizer;
 use super::candidate::{Candidate, cheaper, mean};
-use crate::experiment::{Chance, catalogue};
+use crate::experiment::{Chance, catalogue, space};
 
 /// Confidence level of [`Confirmation::min_pass_rate`].
 const CONFIDENCE: f64 = 0.95;
@@ -134,9 +134,7 @@ impl Status {
 impl DesignResult {
     /// The settings in one line: `replicas=4, attempts=2`.
     pub fn label(&self) -> String {
-        let settings = self.settings.iter();
-        let settings = settings.map(|(name, value)| format!("{name}={value}"));
-        settings.collect::<Vec<_>>().join(", ")
+        space::label(&self.settings)
     }
 
     /// Its cost and latency, if both were measured.

@@ -12,9 +12,7 @@ use netsplit_model::scenario::Document;
 use super::{COST, Options, Space};
 use crate::experiment::catalogue;
 use crate::experiment::seeds::Design;
-
-/// Maximum number of designs. Each needs at least one run.
-const MAX_DESIGNS: u32 = 10_000;
+use crate::experiment::space::MAX_OPTIMIZED_DESIGNS;
 
 /// Maximum number of shared seeds, and of fresh seeds.
 const MAX_SEEDS: u32 = 10_000;
@@ -64,7 +62,7 @@ pub(super) fn space(
     space: &Space,
     options: &Options,
 ) -> Result<Design, Issues> {
-    space.limit(MAX_DESIGNS)?;
+    space.limit(MAX_OPTIMIZED_DESIGNS)?;
     space.check_distinct(document)?;
     let first = first_valid(document, space, |_| true)?;
     if first.1.plan().goals.is_empty() {
