@@ -391,7 +391,15 @@ impl Finding {
             let left = failures.iter().filter(|own| !own.is_passed_by(&sample));
             Some((fix, left.map(|own| own.check.as_str()).collect::<Vec<_>>()))
         });
-        let (fix, left) = measured.min_by_key(|(_, left)| left.len())?;
+        let mut tried = Vec::new();
+        for (fix, left) in measured {
+            let is_complete = left.is_empty();
+            tried.push((fix, left));
+            if is_complete {
+                break;
+            }
+        }
+        let (fix, left) = tried.into_iter().min_by_key(|(_, left)| left.len())?;
         let mut fix = fix.clone();
         if !left.is_empty() {
             let unmet = format!("the design still does not pass {}", left.join(", "));
