@@ -31,5 +31,6 @@ const target = path.resolve(CARGO_TARGET_DIR);
 const native = { env: { ...own, CARGO_TARGET_DIR: target }, stdio: "inherit" };
 // Naming a test selects the features of the test build, so that build is reused. Otherwise an unoptimised build is the quickest.
 const [folder, ...selection] = besideTests ? ["debug", "--workspace", "--test", "suites"] : ["draft", "--profile", "draft", "-p", "netsplit-site"];
+if (process.env.TRUNK_PROFILE !== "release") selection.push("--no-default-features");
 execFileSync("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"], native);
 execFileSync(path.join(target, folder, "netsplit-site"), [site], native);

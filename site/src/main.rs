@@ -9,7 +9,7 @@
 //! labs/<id>.json        the scenario of a lab, which the page fetches
 //! labs/<id>.e<n>.json   an earlier revision of it, for links from engine n or older
 //! labs/<id>.svg         its figure, for embeds and the gallery; also <id>.narrow.svg
-//! labs/<id>.png         its link preview
+//! labs/<id>.png         its link preview, in release builds
 //! labs/<id>/index.html  the page of a lab
 //! labs.json             every lab and revision, which netsplit.js loads at import
 //! docs/                 the manual, rendered from docs/*.md
@@ -24,18 +24,19 @@ mod manual;
 mod markup;
 mod page;
 mod preview;
+#[cfg(feature = "preview-images")]
+mod preview_image;
 mod reference;
 mod search;
 
-use std::num::NonZero;
 use std::path::Path;
 use std::process::ExitCode;
-use std::{env, fs, thread};
+use std::{env, fs};
 
 use lab::Lab;
 use manual::Manual;
 use netsplit_core::{presets, scenario};
-use preview::{Renderer, SiteUrl};
+use preview::SiteUrl;
 
 fn main() -> ExitCode {
     let arguments: Vec<_> = env::args().skip(1).collect();
@@ -107,7 +108,8 @@ fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
     save(&folder.join("index.json"), json(&listed)?)?;
     save(&folder.join("index.html"), gallery::page(&labs))?;
     save(&folder.join("search.json"), json(&gallery::index(&labs))?)?;
-    write_previews(&folder, &labs)?;
+    #[cfg(feature = "preview-images")]
+    preview_image::write(&folder, &labs)?;
     for lab in &labs {
         let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.listed.id));
         save(&file(".json"), lab.text)?;
@@ -125,25 +127,6 @@ fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
     let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
     let all = serde_json::json!({ "labs": texts, "revisions": revisions });
     save(&bundle, all.to_string())
-}
-
-/// Rendering the previews is the slowest step, so it uses every core.
-fn write_previews(folder: &Path, labs: &[Lab]) -> Result<(), String> {
-    let render = |labs: &[Lab]| {
-        let renderer = Renderer::new();
-        let file = |lab: &Lab| folder.join(format!("{}.png", lab.listed.id));
-        labs.iter()
-            .try_for_each(|lab| save(&file(lab), renderer.png(lab)?))
-    };
-    let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    thread::scope(|scope| {
-        let chunks = labs.chunks(labs.len().div_ceil(cores));
-        let threads: Vec<_> = chunks
-            .map(|chunk| scope.spawn(move || render(chunk)))
-            .collect();
-        let mut results = threads.into_iter().map(thread::ScopedJoinHandle::join);
-        results.try_for_each(|result| result.map_err(|_| "the preview renderer panicked")?)
-    })
 }
 
 fn json(value: &impl serde::Serialize) -> Result<String, String> {

@@ -1,17 +1,12 @@
-//! Link previews: the PNG that chat and social sites show for a shared page, and the tags that point to it.
+//! Link previews: the tags that tell chat and social sites which image to show for a shared page.
 
 use std::env::{self, VarError};
 
-use netsplit_picture::svg;
-use netsplit_picture::theme::Theme;
-use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
-
-use crate::lab::{Lab, WIDE};
+use crate::lab::Lab;
 use crate::markup::escaped;
 
-const WIDTH: u32 = 1200;
-const HEIGHT: u32 = 630;
+pub(crate) const WIDTH: u32 = 1200;
+pub(crate) const HEIGHT: u32 = 630;
 const VARIABLE: &str = "NETSPLIT_SITE_URL";
 
 /// The public address of the site, with a trailing slash, if it is known.
@@ -67,61 +62,6 @@ impl SiteUrl {
     }
 }
 
-/// Renders previews with a bundled font, so that they do not depend on the fonts of the build machine.
-pub(crate) struct Renderer(FontdbResolver);
-
-impl Renderer {
-    pub(crate) fn new() -> Self {
-        Self(FontdbResolver::new(|| {
-            // The condensed faces are about as wide as the system fonts that the figures are laid out for.
-            let mut fonts = fontdb::Database::new();
-            fonts.load_font_data(dejavu::sans_condensed::regular().to_vec());
-            fonts.load_font_data(dejavu::sans_condensed::bold().to_vec());
-            let family = fonts
-                .faces()
-                .find_map(|face| face.families.first().cloned());
-            if let Some((family, _)) = family {
-                // Every unknown family falls back to the serif family.
-                fonts.set_serif_family(family);
-            }
-            fonts
-        }))
-    }
-
-    /// A lab's title and figure as a PNG.
-    pub(crate) fn png(&self, lab: &Lab) -> Result<Vec<u8>, String> {
-        let encoded = self.render(lab)?.encode_png();
-        encoded.map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))
-    }
-
-    fn render(&self, lab: &Lab) -> Result<Pixmap, String> {
-        let resolvers = Resolvers {
-            font: &self.0,
-            ..Resolvers::default()
-        };
-        let tree = Tree::from_str(&card(lab), &Options::default(), &resolvers)
-            .map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))?;
-        let mut pixels = Pixmap::new(WIDTH, HEIGHT).ok_or("cannot allocate the preview image")?;
-        resvg::render(&tree, Transform::default(), &mut pixels.as_mut());
-        Ok(pixels)
-    }
-}
-
-/// The preview as SVG. The figure's style sheet also colours the background.
-fn card(lab: &Lab) -> String {
-    let title = &lab.listed.title;
-    let size = (1900 / title.chars().count().max(1)).min(42);
-    let figure = lab.fitted(WIDE, |scene| svg::standalone(scene, Theme::Light));
-    format!(
-        r##"<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}">
-<rect class="p-ground" width="{WIDTH}" height="{HEIGHT}"/><rect width="{WIDTH}" height="8" fill="#1f5fbf"/>
-<text x="56" y="54" font-size="22" font-weight="700" fill="#1f5fbf">Netsplit</text>
-<text x="56" y="102" font-size="{size}" font-weight="700" fill="#1b1f26">{}</text>
-<g transform="translate(56 130) scale(1.6)">{figure}</g></svg>"##,
-        escaped(title)
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -151,18 +91,5 @@ mod tests {
             let error = SiteUrl::parse(text).unwrap_err();
             assert!(error.starts_with("NETSPLIT_SITE_URL: expected"), "{error}");
         }
-    }
-
-    #[test]
-    fn the_title_and_the_figure_are_rendered() {
-        let lab = Lab::of(&presets::first()).unwrap();
-        let image = Renderer::new().render(&lab).unwrap();
-        let dark = |top: usize, bottom: usize| {
-            let rows = &image.pixels()[top * 1200..bottom * 1200];
-            rows.iter().filter(|pixel| pixel.blue() < 100).count()
-        };
-        assert!(dark(65, 115) > 1000, "the title is missing");
-        assert!(dark(130, 630) > 200, "the figure is missing");
-        assert!(image.pixels().iter().all(|pixel| pixel.alpha() == u8::MAX));
     }
 }

@@ -1,0 +1,108 @@
+//! The PNG that chat and social sites show for a shared page.
+
+use std::num::NonZero;
+use std::path::Path;
+use std::thread;
+
+use netsplit_picture::svg;
+use netsplit_picture::theme::Theme;
+use resvg::tiny_skia::{Pixmap, Transform};
+use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
+
+use crate::lab::{Lab, WIDE};
+use crate::markup::escaped;
+use crate::preview::{HEIGHT, WIDTH};
+use crate::save;
+
+/// Writes `<id>.png` for every lab. This is the slowest step, so it uses every core.
+pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
+    let render = |labs: &[Lab]| {
+        let renderer = Renderer::new();
+        let file = |lab: &Lab| folder.join(format!("{}.png", lab.listed.id));
+        labs.iter()
+            .try_for_each(|lab| save(&file(lab), renderer.png(lab)?))
+    };
+    let cores = thread::available_parallelism().map_or(1, NonZero::get);
+    thread::scope(|scope| {
+        let chunks = labs.chunks(labs.len().div_ceil(cores));
+        let threads: Vec<_> = chunks
+            .map(|chunk| scope.spawn(move || render(chunk)))
+            .collect();
+        let mut results = threads.into_iter().map(thread::ScopedJoinHandle::join);
+        results.try_for_each(|result| result.map_err(|_| "the preview renderer panicked")?)
+    })
+}
+
+/// Renders previews with a bundled font, so that they do not depend on the fonts of the build machine.
+struct Renderer(FontdbResolver);
+
+impl Renderer {
+    fn new() -> Self {
+        Self(FontdbResolver::new(|| {
+            // The condensed faces are about as wide as the system fonts that the figures are laid out for.
+            let mut fonts = fontdb::Database::new();
+            fonts.load_font_data(dejavu::sans_condensed::regular().to_vec());
+            fonts.load_font_data(dejavu::sans_condensed::bold().to_vec());
+            let family = fonts
+                .faces()
+                .find_map(|face| face.families.first().cloned());
+            if let Some((family, _)) = family {
+                // Every unknown family falls back to the serif family.
+                fonts.set_serif_family(family);
+            }
+            fonts
+        }))
+    }
+
+    /// A lab's title and figure as a PNG.
+    fn png(&self, lab: &Lab) -> Result<Vec<u8>, String> {
+        let encoded = self.render(lab)?.encode_png();
+        encoded.map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))
+    }
+
+    fn render(&self, lab: &Lab) -> Result<Pixmap, String> {
+        let resolvers = Resolvers {
+            font: &self.0,
+            ..Resolvers::default()
+        };
+        let tree = Tree::from_str(&card(lab), &Options::default(), &resolvers)
+            .map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))?;
+        let mut pixels = Pixmap::new(WIDTH, HEIGHT).ok_or("cannot allocate the preview image")?;
+        resvg::render(&tree, Transform::default(), &mut pixels.as_mut());
+        Ok(pixels)
+    }
+}
+
+/// The preview as SVG. The figure's style sheet also colours the background.
+fn card(lab: &Lab) -> String {
+    let title = &lab.listed.title;
+    let size = (1900 / title.chars().count().max(1)).min(42);
+    let figure = lab.fitted(WIDE, |scene| svg::standalone(scene, Theme::Light));
+    format!(
+        r##"<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}">
+<rect class="p-ground" width="{WIDTH}" height="{HEIGHT}"/><rect width="{WIDTH}" height="8" fill="#1f5fbf"/>
+<text x="56" y="54" font-size="22" font-weight="700" fill="#1f5fbf">Netsplit</text>
+<text x="56" y="102" font-size="{size}" font-weight="700" fill="#1b1f26">{}</text>
+<g transform="translate(56 130) scale(1.6)">{figure}</g></svg>"##,
+        escaped(title)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use netsplit_core::presets;
+
+    #[test]
+    fn the_title_and_the_figure_are_rendered() {
+        let lab = Lab::of(&presets::first()).unwrap();
+        let image = Renderer::new().render(&lab).unwrap();
+        let dark = |top: usize, bottom: usize| {
+            let rows = &image.pixels()[top * 1200..bottom * 1200];
+            rows.iter().filter(|pixel| pixel.blue() < 100).count()
+        };
+        assert!(dark(65, 115) > 1000, "the title is missing");
+        assert!(dark(130, 630) > 200, "the figure is missing");
+        assert!(image.pixels().iter().all(|pixel| pixel.alpha() == u8::MAX));
+    }
+}
