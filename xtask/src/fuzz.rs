@@ -37,7 +37,8 @@ impl Target {
 
 /// Fuzzes one target, or all, for a number of seconds.
 pub(crate) fn fuzz(target: Option<Target>, seconds: u64) -> Outcome {
-    let mut cargo = command("cargo", ["test", "--package", "netsplit-tests"]);
+    // `--workspace` selects the features of the native tests, so the libraries are not compiled again.
+    let mut cargo = command("cargo", ["test", "--workspace"]);
     cargo.args(["--test", "fuzz", "--"]);
     cargo.args(target.map(Target::module));
     cargo.env("BOLERO_RANDOM_TEST_TIME_MS", (seconds * 1000).to_string());
