@@ -63,9 +63,16 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
     package: "wasm-bindgen-cli",
     version: "0.2.130",
     program: "wasm-bindgen",
-    // Not locked: its lock file names a crate that was yanked.
-    options: &[],
-    minutes: 4,
+    // Not locked: its lock file names a crate that was yanked. Most of its crates are the test runner's HTTP and TLS, so only those
+    // that process WebAssembly are optimised.
+    options: &[
+        "--config=profile.release.package.'*'.opt-level=0",
+        "--config=profile.release.package.walrus.opt-level=1",
+        "--config=profile.release.package.wasmparser.opt-level=1",
+        "--config=profile.release.package.wasm-encoder.opt-level=1",
+        "--config=profile.release.package.wasm-bindgen-cli.opt-level=0",
+    ],
+    minutes: 2,
     published: Some(Release {
         address: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130/wasm-bindgen-0.2.130-",
         folders: 1,
