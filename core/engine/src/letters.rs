@@ -1,11 +1,11 @@
-//! Letters: what protocols say beyond the header of a packet, kept apart because it is large.
+//! Protocol payloads that are too large for a packet. The packet carries a handle, a [`Letter`].
 //!
 //! ```text
-//! sender -- post --> tray of that type of message       receiver -- open --> message
-//!                    packet carries the letter's number ----->
+//! sender -- post --> table for the payload's type       receiver -- open --> payload
+//!                    the packet carries the handle ----->
 //! ```
 //!
-//! Each type of message has a tray of its own, made when the first is posted: a new protocol registers nothing here.
+//! Each payload type gets its table on first use, so a new protocol registers nothing here.
 
 use std::any::{Any, TypeId};
 use std::collections::BTreeMap;

@@ -14,7 +14,7 @@ impl Simulation {
             return;
         };
         let now = self.local_now(call.process);
-        if call.under_way.count() == 1
+        if call.in_flight.count() == 1
             && let Some(hedging) = self
                 .policies
                 .hedging(&self.settings, call.process, call.route)
@@ -34,7 +34,7 @@ impl Simulation {
             return;
         }
         let now = self.local_now(call.process);
-        let has_begun = call.under_way.get(attempt).is_some_and(|one| one.has_begun);
+        let has_begun = call.in_flight.get(attempt).is_some_and(|one| one.has_begun);
         let hedging = self
             .policies
             .hedging(&self.settings, call.process, call.route);

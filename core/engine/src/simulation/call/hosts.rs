@@ -8,7 +8,7 @@ impl Simulation {
     /// The process that a retry must go to again, with a request counted to it. A hedged attempt is balanced as usual.
     pub(super) fn choose_same_host(&mut self, id: CallId, rules: HostRules) -> Option<u32> {
         let call = self.calls.get(id)?;
-        let is_retry = call.under_way.count() == 0 && !self.policies.tried(id).is_empty();
+        let is_retry = call.in_flight.count() == 0 && !self.policies.tried(id).is_empty();
         (rules.retry == RetryHost::Same && is_retry).then(|| {
             let load_balancer = self.policies.load_balancer(call.process, call.route);
             load_balancer.bind(call.callee);

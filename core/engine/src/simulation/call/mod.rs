@@ -1,10 +1,10 @@
-//! Calls: an attempt, a timeout, perhaps another attempt, and the caller that waits for the end.
+//! Calls: attempts, timeouts and retries, until the caller gets a result.
 //!
 //! ```text
-//! call -> attempt -> deadline? -> gates?   -> send -> answer, or timeout
+//! call -> attempt -> deadline? -> gates?   -> send -> response or timeout
 //!            ^                       |                     |
-//!            |                       +--- refused -----+   v
-//!            +---- wait <- budget? <- rules? <- failed <---+-> the end: success, fallback or failure
+//!            |                       +--- rejected ----+   v
+//!            +- backoff <- budget? <- retry? <- failed <---+-> result: success, fallback or failure
 //! ```
 
 mod cancel;
@@ -290,7 +290,7 @@ impl Simulation {
     pub(super) fn timed_out(&mut self, id: CallId, attempt: u16) {
         if let Some(call) = self.calls.get(id)
             && self.cancels(call.route)
-            && let Some(&attempt) = call.under_way.get(attempt)
+            && let Some(&attempt) = call.in_flight.get(attempt)
         {
             let call = *call;
             self.cancel(id, &call, &attempt);
@@ -303,7 +303,7 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let Some(ended) = call.under_way.take(attempt) else {
+        let Some(ended) = call.in_flight.take(attempt) else {
             return;
         };
         match call.caller {
@@ -425,7 +425,7 @@ impl Simulation {
 
     /// Nobody waits any more for the attempts of a call that are under way, or at a gate.
     fn abandon_rest(&mut self, id: CallId, call: &Call) {
-        for attempt in call.under_way.attempts() {
+        for attempt in call.in_flight.attempts() {
             self.abandon(id, call, attempt);
         }
         self.leave_gate(id, call);
@@ -484,7 +484,7 @@ impl Simulation {
             if let Caller::HealthCheck(_) = call.caller {
                 continue;
             }
-            for attempt in call.under_way.attempts() {
+            for attempt in call.in_flight.attempts() {
                 // Its gates are gone too: there is nobody to tell.
                 let tickets = Tickets::default();
                 let attempt = Attempt { tickets, ..attempt };

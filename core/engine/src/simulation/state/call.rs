@@ -26,9 +26,9 @@ pub(crate) struct Call {
     pub(crate) redirections: u16,
     /// Process of the callee that the last attempt went to.
     pub(crate) callee: u32,
-    pub(crate) under_way: UnderWay,
+    pub(crate) in_flight: InFlightAttempts,
     /// The gate at which the next attempt waits, if it does.
-    pub(crate) at_gate: Option<AtGate>,
+    pub(crate) at_gate: Option<QueuedAttempt>,
     /// The ticket of a circuit breaker that counts whole calls. It covers every attempt.
     pub(crate) breaker_ticket: Option<Ticket>,
     /// The wait before the present attempt.
@@ -94,20 +94,20 @@ impl Tickets {
 
 /// An attempt that waits at a gate.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct AtGate {
+pub(crate) struct QueuedAttempt {
     pub(crate) gate: u8,
     /// Tickets of the gates before, and of this one once it may go on.
     pub(crate) tickets: Tickets,
 }
 
-/// The attempts of a call that are under way.
+/// The attempts of a call that are in flight.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct UnderWay([Option<Attempt>; AT_ONCE]);
+pub(crate) struct InFlightAttempts([Option<Attempt>; AT_ONCE]);
 
 /// Attempts of one call that may be under way at once.
 const AT_ONCE: usize = 2;
 
-impl UnderWay {
+impl InFlightAttempts {
     pub(crate) fn attempts(self) -> impl Iterator<Item = Attempt> {
         self.0.into_iter().flatten()
     }
@@ -227,7 +227,7 @@ impl Call {
             attempt: 0,
             redirections: 0,
             callee,
-            under_way: UnderWay::default(),
+            in_flight: InFlightAttempts::default(),
             at_gate: None,
             breaker_ticket: None,
             waited: Span::ZERO,
@@ -244,8 +244,8 @@ impl Call {
     pub(crate) fn start_attempt(&mut self, callee: u32, tickets: Tickets, now: Instant) {
         self.attempt += 1;
         self.callee = callee;
-        let is_second = self.under_way.count() > 0;
-        self.under_way.add(Attempt {
+        let is_second = self.in_flight.count() > 0;
+        self.in_flight.add(Attempt {
             number: self.attempt,
             callee,
             tickets,
@@ -267,12 +267,12 @@ impl Call {
 
     /// True if that attempt is under way.
     pub(crate) fn is_at(&self, attempt: u16) -> bool {
-        self.under_way.get(attempt).is_some()
+        self.in_flight.get(attempt).is_some()
     }
 
     /// True if an attempt may still bring an answer.
     pub(crate) fn is_pending(&self) -> bool {
-        self.under_way.count() > 0 || self.at_gate.is_some()
+        self.in_flight.count() > 0 || self.at_gate.is_some()
     }
 
     /// The calling process, the route, and the client's request.
@@ -330,6 +330,6 @@ impl Call {
 
     /// True if `attempt` is in flight and the call has room for a hedged attempt.
     pub(crate) fn may_hedge(&self, attempt: u16) -> bool {
-        self.under_way.count() < AT_ONCE && self.at_gate.is_none() && self.is_at(attempt)
+        self.in_flight.count() < AT_ONCE && self.at_gate.is_none() && self.is_at(attempt)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use netsplit_base::luck::Fortune;
 use slotmap::SlotMap;
 
-use super::call::{AtGate, Call, Caller, Tickets};
+use super::call::{Call, Caller, QueuedAttempt, Tickets};
 use super::process_index::ProcessIndex;
 use super::tasks::Tasks;
 use crate::driver::TaskId;
@@ -189,7 +189,7 @@ impl Calls {
     ) -> Option<&Call> {
         let call = self.all.get_mut(id)?;
         let gate = gate as u8;
-        call.at_gate = Some(AtGate { gate, tickets });
+        call.at_gate = Some(QueuedAttempt { gate, tickets });
         Some(call)
     }
 
@@ -205,9 +205,9 @@ impl Calls {
     /// Keeps only the tied attempt that has begun. Returns a copy of the call with the other attempts, if there are any.
     pub(crate) fn keep_only(&mut self, id: CallId, attempt: u16) -> Option<Call> {
         let call = self.all.get_mut(id)?;
-        let under_way = call.under_way.begin(attempt)?;
+        let in_flight = call.in_flight.begin(attempt)?;
         let mut others = *call;
-        others.under_way = under_way;
+        others.in_flight = in_flight;
         call.at_gate = None;
         others.is_pending().then_some(others)
     }

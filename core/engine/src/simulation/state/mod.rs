@@ -1,4 +1,15 @@
 //! The state of a run. Each part owns its data, and none depends on `Simulation`.
+//!
+//! | files | state |
+//! |---|---|
+//! | `call`, `calls`, `attempt_timers` | calls in flight, their attempts, timeouts and hedge delays |
+//! | `policies`, `listings` | each caller's load balancers and gates, and the instances that callers may pick |
+//! | `task`, `tasks`, `forks`, `cpu` | requests inside processes, worker pools, subtasks and CPU quotas |
+//! | `transport`, `interned` | the network and the payloads in flight |
+//! | `faults` | active faults and their effects |
+//! | `process`, `processes`, `process_index`, `probes`, `deployments` | instances, their probes and their lifecycle |
+//! | `clients`, `versions`, `dependencies` | users and their session guarantees |
+//! | `saga_steps` | the saga steps that callees have executed |
 
 pub(super) mod attempt_timers;
 pub(super) mod call;

@@ -51,21 +51,21 @@ pub(crate) struct Task {
     /// The failure of the last instruction that was replaced by its alternative.
     raised: Option<Outcome>,
     /// Its place in the process.
-    pub(crate) stand: Stand,
+    pub(crate) placement: Placement,
     /// The luck of its operation, the same for all attempts.
     pub(crate) lineage: Fortune,
 }
 
 /// Place of a task in its process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Stand {
-    /// It holds a slot, or waits for one.
-    Slot,
-    /// It waits for others beside the slots.
+pub(crate) enum Placement {
+    /// It holds a worker, or waits for one.
+    Worker,
+    /// It waits for other tasks without holding a worker.
     Parked,
-    /// A machine has started it with one of its node's background programs, and nobody waits for an answer.
+    /// A driver started it with one of its node's background programs. It sends no response.
     Background(u16),
-    /// It runs a step list of another task, beside the slots.
+    /// It runs a step list of another task, without holding a worker.
     Subtask {
         /// False if the client's request does not wait for it.
         is_awaited: bool,
@@ -102,21 +102,24 @@ impl Task {
             token: 0,
             seen: 0,
             raised: None,
-            stand: Stand::Slot,
+            placement: Placement::Worker,
             lineage,
         }
     }
 
     /// True if a machine or another task has started it: it holds no slot and sends no response.
     pub(crate) fn is_background(&self) -> bool {
-        matches!(self.stand, Stand::Background(_) | Stand::Subtask { .. })
+        matches!(
+            self.placement,
+            Placement::Background(_) | Placement::Subtask { .. }
+        )
     }
 
     /// True if no caller was ever meant to wait for it.
     pub(crate) fn is_detached(&self) -> bool {
         matches!(
-            self.stand,
-            Stand::Background(_) | Stand::Subtask { is_awaited: false }
+            self.placement,
+            Placement::Background(_) | Placement::Subtask { is_awaited: false }
         )
     }
 
@@ -132,7 +135,7 @@ impl Task {
         let is_awaited = fork.waits && !self.is_detached();
         Self {
             place: fork.bodies[number as usize % fork.bodies.len()],
-            stand: Stand::Subtask { is_awaited },
+            placement: Placement::Subtask { is_awaited },
             deadline: if fork.waits {
                 self.deadline
             } else {
@@ -286,7 +289,7 @@ impl Task {
     /// Hands on what is for the asker to deal with, such as a conflict; any other failure weighs more, and is an error to others. A machine
     /// of the same process hears it as it is.
     fn fail(&mut self, outcome: Outcome) {
-        let is_told = outcome.is_of_asker() || matches!(self.stand, Stand::Background(_));
+        let is_told = outcome.is_of_asker() || matches!(self.placement, Placement::Background(_));
         self.add_failure(if is_told { outcome } else { Outcome::Error });
     }
 
@@ -381,18 +384,18 @@ impl Task {
     #[inline]
     pub(crate) fn take_result(
         &mut self,
-        awaited: Awaited,
+        awaited: JoinPolicy,
         outcome: Outcome,
         value: u32,
     ) -> Option<Result<(), Outcome>> {
-        let value = if matches!(awaited, Awaited::Lock) {
+        let value = if matches!(awaited, JoinPolicy::Lock) {
             self.token = if outcome.is_success() { value } else { 0 };
             0
         } else {
             value
         };
-        self.take_answer(outcome, value, matches!(awaited, Awaited::Read));
-        if let Awaited::Quorum { need, at_once } = awaited {
+        self.take_answer(outcome, value, matches!(awaited, JoinPolicy::Read));
+        if let JoinPolicy::Quorum { need, at_once } = awaited {
             self.take_enough(need, at_once);
         }
         (self.waiting == 0).then(|| self.failure.take().map_or(Ok(()), Err))
@@ -432,7 +435,7 @@ impl Task {
 
 /// How an instruction treats the results of its calls.
 #[derive(Clone, Copy)]
-pub(crate) enum Awaited {
+pub(crate) enum JoinPolicy {
     /// All calls must succeed.
     All,
     /// The value replaces the task's value, even if it is empty.
@@ -443,7 +446,7 @@ pub(crate) enum Awaited {
     Quorum { need: u16, at_once: bool },
 }
 
-impl Awaited {
+impl JoinPolicy {
     #[inline]
     pub(crate) fn of(op: Option<&Op>) -> Self {
         match op {

@@ -10,7 +10,7 @@ use slotmap::SlotMap;
 use super::call::CallContext;
 use super::forks::Forks;
 use super::process_index::ProcessIndex;
-use super::task::{Stand, Task};
+use super::task::{Placement, Task};
 use crate::driver::TaskId;
 use crate::packet::{CallId, Request};
 use crate::plan::Plan;
@@ -132,10 +132,10 @@ impl Tasks {
     pub(crate) fn finish(&mut self, id: TaskId) -> Option<Task> {
         let task = self.all.remove(id)?;
         let workers = &mut self.workers[task.process as usize];
-        match task.stand {
-            Stand::Slot => workers.pool.leave(),
-            Stand::Parked => workers.parked -= 1,
-            Stand::Background(_) | Stand::Subtask { .. } => {}
+        match task.placement {
+            Placement::Worker => workers.pool.leave(),
+            Placement::Parked => workers.parked -= 1,
+            Placement::Background(_) | Placement::Subtask { .. } => {}
         }
         Some(task)
     }
@@ -143,7 +143,7 @@ impl Tasks {
     /// Parks a task. Returns its process if that frees a worker.
     pub(crate) fn park(&mut self, id: TaskId) -> Option<u32> {
         let task = self.all.get_mut(id)?;
-        if std::mem::replace(&mut task.stand, Stand::Parked) != Stand::Slot {
+        if std::mem::replace(&mut task.placement, Placement::Parked) != Placement::Worker {
             return None;
         }
         let workers = &mut self.workers[task.process as usize];
@@ -155,7 +155,7 @@ impl Tasks {
     /// Parks a task that has left the queue without getting a worker.
     pub(crate) fn park_dequeued(&mut self, id: TaskId) {
         if let Some(task) = self.all.get_mut(id) {
-            task.stand = Stand::Parked;
+            task.placement = Placement::Parked;
             self.workers[task.process as usize].parked += 1;
         }
     }

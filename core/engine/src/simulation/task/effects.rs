@@ -5,7 +5,7 @@ use netsplit_machines::events::EventChange;
 
 use crate::driver::TaskId;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::task::{Stand, Task};
+use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{Observed, RequestKind};
 
 impl Simulation {
@@ -59,7 +59,7 @@ impl Simulation {
         };
         let work = task.take_work();
         let (process, request) = (task.process, task.request);
-        let is_async = task.stand == Stand::Subtask { is_awaited: false };
+        let is_async = task.placement == Placement::Subtask { is_awaited: false };
         if work == Span::ZERO {
             return;
         }

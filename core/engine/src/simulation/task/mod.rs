@@ -1,12 +1,12 @@
-//! Tasks: requests inside a process, from the queue through the steps of a handler to the answer.
+//! Tasks: requests inside a process, from the queue through the steps of a handler to the response.
 //!
 //! ```text
-//! accept -> [queue] -> slot -> step -> step -> ... -> answer, slot free
-//!    |                           work: the slot is busy for a time
-//!    +-> rejected, error         call: the slot is held until the answer comes
+//! accept -> [queue] -> worker -> step -> step -> ... -> respond, free the worker
+//!    |                             work: the worker is busy for a time
+//!    +-> rejected, error           call: the worker blocks until the response arrives
 //! ```
 //!
-//! Tasks that a machine starts by itself run beside the slots, and end without an answer.
+//! Background tasks that a driver starts hold no worker and send no response.
 
 mod cache_fill;
 mod chance;
@@ -24,7 +24,7 @@ use netsplit_machines::resilience::Deadline;
 use super::event::Event;
 use super::run::Simulation;
 use super::state::call::Caller;
-use super::state::task::{Awaited, Stand, Task};
+use super::state::task::{JoinPolicy, Placement, Task};
 use crate::driver::{Deed, TaskId};
 use crate::packet::Request;
 use crate::payload::Payload;
@@ -50,7 +50,7 @@ impl Simulation {
     /// The machine of a process has something done.
     pub(super) fn start_background(&mut self, process: u32, program: u16, request: Request) {
         let mut task = self.task(process, request);
-        task.stand = Stand::Background(program);
+        task.placement = Placement::Background(program);
         let id = self.tasks.insert(task);
         self.tasks.push_ready(id);
     }
@@ -70,9 +70,9 @@ impl Simulation {
     fn program_of(&self, task: &Task) -> &Program {
         let node = self.processes[task.process].node;
         let handlers = &self.settings.nodes[node as usize].handlers;
-        match task.stand {
-            Stand::Background(program) => &handlers.background[program as usize],
-            Stand::Slot | Stand::Parked | Stand::Subtask { .. } => {
+        match task.placement {
+            Placement::Background(program) => &handlers.background[program as usize],
+            Placement::Worker | Placement::Parked | Placement::Subtask { .. } => {
                 handlers.at(task.request.endpoint, task.request.verb, task.kind)
             }
         }
@@ -363,7 +363,7 @@ impl Simulation {
             return;
         };
         let program = self.program_of(task);
-        let awaited = Awaited::of(program.op(place));
+        let awaited = JoinPolicy::of(program.op(place));
         let alternative = program.on_outcome(place, outcome);
         let Some(task) = self.tasks.get_mut(id) else {
             return;
@@ -371,7 +371,7 @@ impl Simulation {
         let Some(result) = task.take_result(awaited, outcome, value) else {
             return;
         };
-        if matches!(awaited, Awaited::Quorum { .. }) {
+        if matches!(awaited, JoinPolicy::Quorum { .. }) {
             self.cancel_outstanding(id);
         }
         match (result, alternative) {

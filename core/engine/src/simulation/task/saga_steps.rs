@@ -7,7 +7,7 @@ use crate::packet::CallId;
 use crate::protocols::saga::StepCall;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Caller;
-use crate::simulation::state::task::{Stand, Task};
+use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{Observed, Outcome, SagaChange};
 
 impl Simulation {
@@ -20,7 +20,7 @@ impl Simulation {
         let Some((call, state)) = self.saga_steps.get_mut(task.request.call) else {
             return false;
         };
-        if task.stand != Stand::Slot || state.running.contains(&id) {
+        if task.placement != Placement::Worker || state.running.contains(&id) {
             return false;
         }
         state

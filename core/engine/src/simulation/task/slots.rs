@@ -9,7 +9,7 @@ use crate::driver::TaskId;
 use crate::packet::Request;
 use crate::recording::Stepped;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::task::{Stand, Task};
+use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{CrashCause, Outcome, RequestKind};
 
 impl Simulation {
@@ -134,7 +134,7 @@ impl Simulation {
         let Some(task) = self.remove_task(id) else {
             return;
         };
-        if let Stand::Subtask { .. } = task.stand {
+        if let Placement::Subtask { .. } = task.placement {
             return self.join(id, &task, outcome);
         }
         self.note_left(id, &task);
@@ -145,7 +145,7 @@ impl Simulation {
         if task.is_job() {
             return self.end_job(&task, outcome);
         }
-        if let Stand::Background(program) = task.stand {
+        if let Placement::Background(program) = task.placement {
             return self.drive(task.process, |driver, run| {
                 driver.finished(program, &task.request, outcome, value, run);
             });
