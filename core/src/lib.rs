@@ -5,10 +5,12 @@
 //! | task | start with | see also |
 //! |---|---|---|
 //! | Run a scenario | [`scenario::Document`], [`presets`], [`experiment::run`] | [`summary`], [`recording`], [`replay`], [`figures`], [`link`] |
+//! | Build a scenario in Rust | [`scenario::Scenario`] | [`node_kinds`], [`stores`], [`policies`], [`params`], [`unit`](mod@unit) |
+//! | Step through a run | [`plan`], [`simulation::Simulation`] | [`evaluation`], [`vocabulary`], [`frame`], [`panel`], [`topology`] |
 //! | Run experiments | [`experiment::seeds`], [`experiment::sweep`], [`experiment::optimize`], [`experiment::search`] | [`guidance`], [`views`], [`validation`] |
 //! | Check histories | [`verdicts::judge::check`] | [`history`], [`verdicts`] |
 //! | Use the state machines | [`consensus`], [`replication`], [`transactions`], [`resilience`], [`traffic`], [`events`], [`detection`] | [`machine`], [`time`], [`luck`] |
-//! | Import and export | [`system_import`], [`config_import`], [`config_export`], [`latency_import`], [`run_export`] | [`products`] |
+//! | Import and export | [`system_import`], [`config_import`], [`config_export`], [`latency_import`], [`run_export`] | [`products`], [`input`] |
 //!
 //! # Example
 //!
@@ -30,6 +32,9 @@
 //! `docs/upgrading.md` lists the replacements.
 //!
 //! The default feature `presets` includes every lab. Without it, only `start` is included.
+
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[doc(hidden)]
 mod deprecated;

@@ -29,6 +29,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
 #[doc(hidden)]
 mod deprecated;
 

@@ -26,6 +26,9 @@
 //! assert_eq!(draw("app/1"), first);
 //! ```
 
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
 #[doc(hidden)]
 mod deprecated;
 

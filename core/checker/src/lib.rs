@@ -31,6 +31,9 @@
 //! # Ok::<(), netsplit_checker::Issue>(())
 //! ```
 
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
 #[doc(hidden)]
 mod deprecated;
 #[cfg(test)]

@@ -39,6 +39,8 @@
 //! assert_eq!(order, ["request is sent", "server crashes", "request arrives"]);
 //! ```
 
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 #![expect(
     clippy::inline_always,
     reason = "short functions that most events run; `cargo xtask bench instructions` shows the gain"

@@ -6,6 +6,7 @@
 //! | [`latency_import`] | measured latencies to distributions |
 //! | [`system_import`] | traces and manifests to a scenario |
 //! | [`run_export`] | a run as a Jepsen history, Perfetto trace, Mermaid diagram, time series or report |
+//! | [`input`] | text decoding and YAML, for all readers |
 //! | [`products`] | the default call policies and node settings of products |
 //!
 //! Converters take and return text, and report the settings that they cannot translate. This crate does not know files, the network
@@ -24,6 +25,9 @@
 //! assert_eq!(imported.policies[""]["timeout"], "250ms");
 //! # Ok::<(), String>(())
 //! ```
+
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[cfg(test)]
 mod shared_data;

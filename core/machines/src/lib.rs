@@ -34,6 +34,9 @@
 //! assert_eq!(bucket.take(start + interval, Span::ZERO), Grant::Now);
 //! ```
 
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
 #[doc(hidden)]
 mod deprecated;
 #[cfg(test)]

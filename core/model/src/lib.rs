@@ -8,6 +8,7 @@
 //! | [`runner`] | plans, simulates and evaluates in one call |
 //! | [`evaluation`] | computes metrics, charts and verdicts from a recording |
 //! | [`replay`] | reconstructs the state at any instant of a recording |
+//! | [`figures`] | extracts the state of one mechanism, such as a hash ring, for drawing |
 //! | [`presets`], [`link`] | the labs (`core/model/presets`) and shareable links |
 //!
 //! This crate handles one run at a time. It does not know experiments over many runs, other tools' formats, or any user interface.
@@ -29,6 +30,9 @@
 //! assert!(after.is_some_and(|ratio| ratio > 0.99));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[doc(hidden)]
 mod deprecated;

@@ -1,12 +1,11 @@
 //! The rules of the code base that no compiler checks, as functions from text to findings.
 
-mod attributes;
 mod dependencies;
-mod determinism;
 mod homes;
 mod imports;
 mod length;
 mod lexer;
+mod matches;
 mod names;
 mod page;
 
@@ -87,24 +86,12 @@ impl Source {
 type Rule = fn(&Source) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
-const RULES: [(&str, &[Rule]); 6] = [
+const RULES: [(&str, &[Rule]); 5] = [
     (
         "",
-        &[
-            length::of_file,
-            length::of_functions,
-            names::of_modules,
-            attributes::with_reasons,
-        ],
+        &[length::of_file, length::of_functions, names::of_modules],
     ),
-    (
-        "core/",
-        &[
-            determinism::no_hashed_collections,
-            determinism::no_platform_floats,
-        ],
-    ),
-    ("core/machines/src/", &[determinism::no_catch_all]),
+    ("core/machines/src/", &[matches::no_catch_all]),
     ("web/src/", &[page::names_no_pattern]),
     ("web/src/view/", &[page::reads_no_scenario]),
     ("web/src/state/", &[page::reads_no_scenario]),
