@@ -1,4 +1,4 @@
-//! The few forms in which any machine is shown, so that no view knows a pattern: marks, state tables, state timelines.
+//! Generic forms of a state machine's state: marks, tables and timelines. Views draw these, and so need not know any pattern.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,11 @@
 //! Messaging state machines: subscriptions, consumer groups, the transactional outbox and event sourcing.
+//!
+//! | files | job |
+//! |---|---|
+//! | `subscription`, `group`, `log_reader` | delivery from a log or a queue, and partition assignment |
+//! | `sequences`, `change` | per-entity sequence numbers, and the changes that drivers report |
+//! | `outbox` | publishing events that were written in a database transaction |
+//! | `event_store`, `ledger` | event sourcing, and reservations driven by events |
 
 mod change;
 mod event_store;

@@ -1,4 +1,13 @@
 //! Transactions: sagas, atomic commit, database isolation, locks, leases and idempotency keys.
+//!
+//! | module | contents |
+//! |---|---|
+//! | [`saga`] | steps with compensations |
+//! | [`two_phase`] | two-phase commit (2PC) and its variants |
+//! | [`database`] | a single-process database with configurable isolation levels |
+//! | [`pairs`] | two-key transactions over stores that have no transactions |
+//! | [`leases`] | distributed locks with leases and fencing tokens |
+//! | [`idempotency`] | idempotency keys, so that a retried operation executes once |
 
 pub mod database;
 pub mod idempotency;

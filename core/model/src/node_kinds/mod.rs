@@ -1,4 +1,6 @@
-//! Node kinds. Each folder holds one kind's parameters, validation, planning, driver and observers.
+//! Node kinds and their parameters: clients, services, stores, caches, brokers and more.
+//!
+//! Each folder holds one kind's parameters, validation, planning, driver and observers.
 //!
 //! A kind is registered twice: as a variant of [`Kind`], which names it in scenarios, and here.
 //! Other code calls [`of`] for a node's kind, and reads [`OBSERVERS`] for metrics, verdicts and log text.

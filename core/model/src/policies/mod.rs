@@ -1,4 +1,6 @@
-//! Call policies that act as gates: they admit, delay or reject an attempt. Each folder holds one policy's parameters, validation and gate.
+//! Call policies that act as gates: they admit, delay or reject an attempt.
+//!
+//! Each folder holds one policy's parameters, validation and gate.
 //!
 //! A policy is registered twice: as a field of [`Call`], which names it in scenarios, and in [`gates`], in the order in
 //! which an attempt passes them.

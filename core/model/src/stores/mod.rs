@@ -1,4 +1,6 @@
-//! Replication modes of stores. Each folder holds one mode's parameters, validation and observers.
+//! Replication modes of stores, and their parameters.
+//!
+//! Each folder holds one mode's parameters, validation and observers.
 //!
 //! A mode is registered twice: as a variant of [`Replication`], which names it in scenarios, and here. Other code
 //! calls [`of`] for a mode's capabilities, and reads [`OBSERVERS`] for its metrics and verdicts.
