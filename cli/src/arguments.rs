@@ -18,10 +18,10 @@ use std::process::ExitCode;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use netsplit_core::exports::Format;
-use netsplit_core::formats;
+use netsplit_core::config_export::Format;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
+use netsplit_core::run_export;
 use netsplit_core::scenario;
 
 use crate::{REFUSED, embedded, output, source};
@@ -243,7 +243,7 @@ pub(crate) struct Record {
     pub(crate) selection: Selection,
     /// Output format: edn, jsonl, csv, perfetto or mermaid.
     #[arg(long = "as", value_name = "FORMAT")]
-    pub(crate) format: formats::Format,
+    pub(crate) format: run_export::Format,
 }
 
 /// A scenario with changes.

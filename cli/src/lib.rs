@@ -1,6 +1,6 @@
 //! Netsplit in a terminal: runs scenarios, tests the claims of labs, and turns links into files and back.
 //!
-//! Exit codes: 0 if all checks hold, 1 if one does not, 2 for input that is refused, 3 if a check cannot decide.
+//! Exit codes: 0 if all checks pass, 1 if one fails, 2 for invalid input, 3 if a check is inconclusive.
 //!
 //! This library exists for the `netsplit` binary and the Python package. Rust programs use `netsplit-core`.
 

@@ -1,7 +1,7 @@
 //! Scenario files: opened from the disk, or dropped or pasted on the page.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::formats::Format;
+use netsplit_core::run_export::Format;
 use netsplit_core::scenario::{LONGEST, is_yaml};
 use netsplit_core::session::Source;
 use wasm_bindgen::JsValue;

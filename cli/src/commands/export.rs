@@ -1,6 +1,6 @@
 //! `export`: prints the policies of calls as configuration of a product.
 
-use netsplit_core::exports;
+use netsplit_core::config_export;
 use netsplit_core::params::Issues;
 
 use crate::arguments::Export;
@@ -12,7 +12,7 @@ use crate::{output, source};
 /// The problems of the scenario.
 pub(super) fn export(export: &Export) -> Result<bool, Issues> {
     let link = source::open(&export.source)?;
-    let made = exports::export(&link.document, export.product)?;
+    let made = config_export::export(&link.document, export.product)?;
     output::print(&output::harmless(&made.text))?;
     for note in &made.notes {
         output::note(note);

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use netsplit_core::experiment::{self, judge};
 use netsplit_core::link::Link;
-use netsplit_core::nodes::{self, Simulation};
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
 use netsplit_core::recording::{Digest, Recording};
+use netsplit_core::simulation::{self, Simulation};
 use netsplit_core::summary::{Holds, Summary};
 
 use crate::arguments::{Run, max_events};
@@ -84,7 +84,7 @@ fn simulate(plan: &Plan, simulation: Simulation, limit: Option<Duration>) -> (Su
 fn record(mut simulation: Simulation, limit: Option<Duration>) -> Recording {
     let progress = Progress::percent("simulating");
     let is_over = stopwatch(limit);
-    while simulation.advance(SLICE) == nodes::Progress::Running {
+    while simulation.advance(SLICE) == simulation::Progress::Running {
         progress.set_fraction(simulation.progress());
         if is_over() {
             simulation.cut_short();

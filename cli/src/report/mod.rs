@@ -10,8 +10,8 @@ pub(crate) use judged::{counted, json as judged_json, text as judged_text};
 pub(crate) use junit::junit;
 pub(crate) use text::text;
 
-use netsplit_core::formats;
 use netsplit_core::recording::Digest;
+use netsplit_core::run_export;
 use netsplit_core::summary::Summary;
 
 /// A run with its origin.
@@ -30,5 +30,5 @@ pub(crate) struct Report {
 
 /// The run in a page of Markdown.
 pub(crate) fn markdown(report: &Report) -> String {
-    formats::report(&report.title, report.seed, &report.summary)
+    run_export::report(&report.title, report.seed, &report.summary)
 }

@@ -1,6 +1,6 @@
 //! Charts as numbers: a table to read, and CSV to work with.
 
-use netsplit_core::formats::cell;
+use netsplit_core::run_export::cell;
 use netsplit_core::summary::Chart;
 use netsplit_core::unit::Unit;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_core::formats::Format;
+use netsplit_core::run_export::Format;
 use yew::prelude::*;
 
 use super::banner::Banner;

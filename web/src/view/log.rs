@@ -1,7 +1,7 @@
 //! The log: events around the cursor, as sentences.
 
-use netsplit_core::formats::account;
 use netsplit_core::panel::{EventKind, LogLine, Sought};
+use netsplit_core::run_export::account;
 use netsplit_core::summary::Summary;
 use netsplit_core::topology::NodeShape;
 use netsplit_core::views::WantedRequests;

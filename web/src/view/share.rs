@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use netsplit_core::formats::{self, Format};
 use netsplit_core::params::Issues;
+use netsplit_core::run_export::{self, Format};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -52,7 +52,7 @@ pub fn Share(props: &ShareProps) -> Html {
     };
     let link = address::link(&props.state, *moment, &[]);
     let length = link.chars().count();
-    let title = formats::markdown_text(&props.state.outline.title);
+    let title = run_export::markdown_text(&props.state.outline.title);
     html! {
         <Modal title="Share" on_close={close}>
             <label class="check">
@@ -136,7 +136,7 @@ fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
     let (state, link) = (Rc::clone(&props.state), link.to_owned());
     Callback::from(move |_| {
         if let Some(summary) = &state.summary {
-            let text = formats::report(&state.outline.title, state.seed(), summary);
+            let text = run_export::report(&state.outline.title, state.seed(), summary);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use netsplit_core::editor::Edit;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::formats::Format;
+use netsplit_core::run_export::Format;
 use netsplit_core::session::{Request, Response};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;

@@ -1,7 +1,7 @@
 //! Policies of products: their defaults, and their configuration, which `static/products.js` shows.
 
+use netsplit_core::config_export::{Format, export_call};
 use netsplit_core::config_import::ImportFormat;
-use netsplit_core::exports::{Format, export_call};
 use netsplit_core::params::{Field, Issues, Path};
 use netsplit_core::products;
 use netsplit_core::scenario::{Call, read_json};
