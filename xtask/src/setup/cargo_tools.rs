@@ -70,9 +70,10 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
         "--config=profile.release.package.walrus.opt-level=1",
         "--config=profile.release.package.wasmparser.opt-level=1",
         "--config=profile.release.package.wasm-encoder.opt-level=1",
+        "--config=profile.release.package.wasm-bindgen-cli-support.opt-level=1",
         "--config=profile.release.package.wasm-bindgen-cli.opt-level=0",
     ],
-    minutes: 2,
+    minutes: 3,
     published: Some(Release {
         address: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130/wasm-bindgen-0.2.130-",
         folders: 1,
