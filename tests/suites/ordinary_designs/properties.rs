@@ -122,17 +122,30 @@ fn renaming_nodes_changes_nothing_beyond_chance() {
     });
 }
 
+/// Crashes a zone early in the warm-up.
+///
+/// The order of zones decides whether a leader is lost. Errors during its failover would eject healthy instances upstream until long
+/// after the run, so only refused connections count. `behaviour/proxies.json` tests that effect.
+fn lose_zone(scenario: &mut Value) {
+    scenario["faults"] = json!([{ "fault": "crash", "at": "500ms", "target": "zone:eu/a" }]);
+    for call in scenario["calls"]
+        .as_object_mut()
+        .expect("calls")
+        .values_mut()
+    {
+        call["eject"]["on"] = json!(["refused"]);
+    }
+}
+
 /// Also with the loss of a zone, after which the design has time to fail over.
 #[test]
 fn reordering_zones_changes_nothing_beyond_chance() {
-    for_designs(8, |number| {
+    for_designs(24, |number| {
         let design = LightDesign::new(number);
         let [mut one, mut other] = [design.scenario(), design.with_rotated_zones().scenario()];
         let without_faults = difference(&one, &other);
-        for scenario in [&mut one, &mut other] {
-            scenario["faults"] =
-                json!([{ "fault": "crash", "at": "500ms", "target": "zone:eu/a" }]);
-        }
+        lose_zone(&mut one);
+        lose_zone(&mut other);
         without_faults.or_else(|| difference(&one, &other))
     });
 }
