@@ -12,7 +12,7 @@ use super::{Selection, seeds};
 #[derive(Args)]
 #[command(
     after_help = "Each combination of values runs once, to find the Pareto frontier of cost and latency. Designs then run on shared seeds, cheapest
-first, and dropped as soon as they fail. The cheapest remaining design must also pass on new seeds, or the search continues.
+first, and are dropped as soon as they fail. The cheapest remaining design must also pass on new seeds, or the search continues.
 A run passes if `netsplit run` would exit with 0. Among designs of equal cost, the first in the order of --over wins.
 
 Examples:
@@ -91,6 +91,8 @@ fn percentage(text: &str) -> Result<f64, String> {
         Some(number) => number.trim().parse().map(|percent: f64| percent / 100.0),
         None => text.parse(),
     };
-    let ratio = ratio.ok().filter(|ratio| (0.01..=1.0).contains(ratio));
+    let ratio = ratio
+        .ok()
+        .filter(|ratio| Options::PASS_RATES.contains(ratio));
     ratio.ok_or_else(|| "expected a percentage from 1% to 100%, such as 90%".to_owned())
 }

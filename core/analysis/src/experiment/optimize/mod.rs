@@ -21,7 +21,7 @@ mod trial;
 mod validate;
 
 use std::collections::BTreeSet;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Holds;
@@ -59,6 +59,11 @@ pub struct Options {
     pub minimize: String,
     /// The second metric of the frontier. Defaults to the first time metric that an SLO limits, or else `p99`.
     pub latency: Option<String>,
+}
+
+impl Options {
+    /// The valid values of [`Self::pass_rate`].
+    pub const PASS_RATES: RangeInclusive<f64> = 0.01..=1.0;
 }
 
 impl Default for Options {

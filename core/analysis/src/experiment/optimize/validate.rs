@@ -24,7 +24,7 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
             return Err(Issue::whole(problem));
         }
     }
-    if !(0.01..=1.0).contains(&options.pass_rate) {
+    if !Options::PASS_RATES.contains(&options.pass_rate) {
         let found = options.pass_rate * 100.0;
         let problem = format!("expected a pass rate from 1% to 100%, found {found}%");
         return Err(Issue::whole(problem));
