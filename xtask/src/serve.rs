@@ -7,6 +7,10 @@ use std::process::Command;
 /// Number of ports to try before giving up.
 const TRIES: u16 = 100;
 
+/// The folder of the served site, under `target`. It is not `dist`, which a concurrent build or test would change. Trunk empties it
+/// after every build, so it must not be the folder of a Cargo profile either.
+const SITE_FOLDER: &str = "served-site";
+
 /// How much of the page is optimised.
 #[derive(Clone, Copy)]
 pub(crate) enum Optimised {
@@ -36,8 +40,7 @@ fn trunk(port: u16, optimised: Optimised) -> Outcome<Command> {
         "--port",
         &port.to_string(),
     ]);
-    // A folder of its own, so that a concurrent build or test does not change the served files.
-    trunk.arg("--dist").arg(places::target().join("serve"));
+    trunk.arg("--dist").arg(places::target().join(SITE_FOLDER));
     match optimised {
         Optimised::Nothing => trunk.args(["--cargo-profile", "draft"]),
         Optimised::Engine => trunk.args(["--cargo-profile", "serve"]),
@@ -71,6 +74,16 @@ fn free_port(first: u16) -> Outcome<u16> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_site_does_not_replace_the_output_of_a_cargo_profile() {
+        let manifest = include_str!("../../Cargo.toml").lines();
+        let profiles: Vec<_> = manifest
+            .filter_map(|line| line.strip_prefix("[profile.")?.strip_suffix(']'))
+            .collect();
+        assert!(profiles.contains(&"serve"), "{profiles:?}");
+        assert!(!profiles.contains(&SITE_FOLDER));
+    }
 
     #[test]
     fn a_taken_port_is_passed_over() {
