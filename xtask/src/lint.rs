@@ -1,12 +1,12 @@
 //! Automatic checks of the code: format, lints, documentation, the rules of the code base.
 
-use crate::run::{command, step};
+use crate::run::{check_all, command, step};
 use crate::{Outcome, python, scripts, setup, tidy};
 
 /// Runs every check, even if an earlier one fails.
 pub(crate) fn lint() -> Outcome {
     setup::for_lint()?;
-    let checks: [fn() -> Outcome; 7] = [
+    check_all(&[
         format,
         clippy,
         documentation,
@@ -14,21 +14,7 @@ pub(crate) fn lint() -> Outcome {
         scripts::type_check,
         python::lint,
         tidy::tidy,
-    ];
-    let failures: Vec<String> = checks
-        .into_iter()
-        .filter_map(|check| check().err())
-        .collect();
-    println!(
-        "\n{} passed, {} failed",
-        checks.len() - failures.len(),
-        failures.len()
-    );
-    if failures.is_empty() {
-        Ok(())
-    } else {
-        Err(failures.join("\nerror: "))
-    }
+    ])
 }
 
 fn format() -> Outcome {

@@ -33,6 +33,18 @@ pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
     outcome
 }
 
+/// Runs every check, even if an earlier one fails. The error lists all failures.
+pub(crate) fn check_all(checks: &[fn() -> Outcome]) -> Outcome {
+    let failures: Vec<String> = checks.iter().filter_map(|check| check().err()).collect();
+    let passed = checks.len() - failures.len();
+    println!("\n{passed} passed, {} failed", failures.len());
+    if failures.is_empty() {
+        Ok(())
+    } else {
+        Err(failures.join("\nerror: "))
+    }
+}
+
 /// Standard output of a command, if it starts and succeeds.
 pub(crate) fn printed(command: &mut Command) -> Option<String> {
     let Output { status, stdout, .. } = command
@@ -92,6 +104,13 @@ mod tests {
         )
         .unwrap_err();
         assert_eq!(sentence, "`cargo no-such-verb --quiet` failed. Do this.");
+    }
+
+    #[test]
+    fn a_failed_check_does_not_hide_later_ones() {
+        let outcome = check_all(&[|| Err("first".into()), || Ok(()), || Err("third".into())]);
+        assert_eq!(outcome, Err("first\nerror: third".into()));
+        assert_eq!(check_all(&[|| Ok(())]), Ok(()));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The tests: native, counting steps, compiled for the browser, and end to end.
 
-use crate::run::{command, printed, step};
+use crate::run::{check_all, command, printed, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
 use crate::{Outcome, build, fuzz, package, places, python, size};
@@ -47,6 +47,13 @@ const DRIVER: &str = "60";
 /// Time for each fuzz target in the full tests.
 const FUZZ_SECONDS: u64 = 600;
 
+/// The environment of the full tests.
+const CAMPAIGNS: [(&str, &str); 3] = [
+    ("NETSPLIT_SEEDS", "100"),
+    ("NETSPLIT_HISTORIES", "100000"),
+    ("NETSPLIT_FULL", "1"),
+];
+
 /// Runs one part, or all but [`Part::Growth`] and [`Part::Wasm`], which each compile the core again. `only` selects end-to-end tests, which run in `browser`.
 pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outcome {
     match part {
@@ -60,18 +67,16 @@ pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outco
 }
 
 /// Runs every part with the long campaigns, then the growth and WebAssembly tests, the end-to-end tests in Firefox, the fuzz targets and the packages.
+/// It takes hours, so a failure does not stop the later stages.
 pub(crate) fn full() -> Outcome {
-    let campaigns = [
-        ("NETSPLIT_SEEDS", "100"),
-        ("NETSPLIT_HISTORIES", "100000"),
-        ("NETSPLIT_FULL", "1"),
-    ];
-    all_parts(&campaigns, None, In::Chromium)?;
-    growth()?;
-    wasm()?;
-    end_to_end(&campaigns, None, In::Firefox)?;
-    fuzz::fuzz(None, FUZZ_SECONDS)?;
-    package::package()
+    check_all(&[
+        || all_parts(&CAMPAIGNS, None, In::Chromium),
+        growth,
+        wasm,
+        || end_to_end(&CAMPAIGNS, None, In::Firefox),
+        || fuzz::fuzz(None, FUZZ_SECONDS),
+        package::package,
+    ])
 }
 
 /// The site is built beside the native tests: linking it and `wasm-opt` each use one core for minutes.
