@@ -21,7 +21,10 @@ use crate::protocol::{self, Heard};
 use crate::run_pacing::RunPacing;
 
 /// Milliseconds without a word after which a worker that owes an answer is given up.
-pub(crate) const GIVEN_UP: f64 = 10_000.0;
+pub(crate) const GIVEN_UP: u32 = 10_000;
+
+/// Milliseconds between two checks of the worker.
+const CHECK_INTERVAL: u32 = 1000;
 
 /// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, figures, links, intentions.
 const LANES: usize = 12;
@@ -56,8 +59,9 @@ struct Line {
     lanes: [Lane; LANES],
     /// The last run that this worker has completed. It may have dropped the recordings of all others.
     completed: Option<u32>,
-    /// Moment of its last message, or of the first question.
-    heard: f64,
+    /// Checks since its last message at which it owed an answer. The clock is no measure of silence, because it also
+    /// advances while the browser is suspended.
+    silent_checks: u32,
     pacing: RunPacing,
     tell: Callback<Report>,
     watch: Option<Interval>,
@@ -92,14 +96,14 @@ impl Engine {
             greeted: false,
             lanes: Default::default(),
             completed: None,
-            heard: now(),
+            silent_checks: 0,
             pacing: RunPacing::default(),
             tell,
             watch: None,
         })));
         engine.employ(worker.or_else(hire));
         let weak = Rc::downgrade(&engine.0);
-        let watch = Interval::new(1000, move || Self::with(&weak, Self::check));
+        let watch = Interval::new(CHECK_INTERVAL, move || Self::with(&weak, Self::check));
         engine.0.borrow_mut().watch = Some(watch);
         engine
     }
@@ -162,7 +166,7 @@ impl Engine {
     }
 
     fn hear(&self, event: &MessageEvent) {
-        self.0.borrow_mut().heard = now();
+        self.0.borrow_mut().silent_checks = 0;
         match Heard::read(&event.data()) {
             Some(Heard::Hello) => self.greet(),
             Some(Heard::Responses(answers)) => {
@@ -190,7 +194,8 @@ impl Engine {
         }
         let owes = line.lanes.iter().any(|lane| lane.out.is_some());
         let waits = !line.greeted && line.lanes.iter().any(|lane| lane.next.is_some());
-        let hangs = (owes || waits) && now() - line.heard > GIVEN_UP;
+        line.silent_checks += u32::from(owes || waits);
+        let hangs = line.silent_checks > GIVEN_UP / CHECK_INTERVAL;
         drop(line);
         if hangs {
             self.replace("its worker did not respond for 10 seconds");
@@ -203,7 +208,7 @@ impl Engine {
             dismiss(&worker);
         }
         let unanswered = std::mem::take(&mut line.lanes);
-        line.heard = now();
+        line.silent_checks = 0;
         // One that never came up would not come up at once either: it waits for the next question.
         let try_again = line.greeted;
         drop(line);
@@ -291,9 +296,6 @@ impl Line {
     }
 
     fn send(&mut self, request: Request) {
-        if self.lanes.iter().all(|lane| lane.out.is_none()) {
-            self.heard = now();
-        }
         if lane_of(&request) == RUNS {
             self.pacing = match self.lanes[RUNS].out {
                 Some(_) => self.pacing.replaced(now()),

@@ -33,8 +33,15 @@ struct Desk {
     /// A message on this port starts the next slice, behind whatever the page has said meanwhile.
     next: MessagePort,
     awake: bool,
-    /// The run in progress, and the milliseconds that were spent on it.
-    spent: (Option<u32>, f64),
+    spent: Spent,
+}
+
+/// Milliseconds that were spent on the run in progress.
+#[derive(Default)]
+struct Spent {
+    run: Option<u32>,
+    total: f64,
+    longest_slice: f64,
 }
 
 /// Starts the worker: from here on it listens.
@@ -49,7 +56,7 @@ pub fn start_worker() {
         session: Session::new(),
         next: channel.port2(),
         awake: false,
-        spent: (None, 0.0),
+        spent: Spent::default(),
     }));
     let own = Rc::clone(&desk);
     let slice = Closure::<dyn FnMut()>::new(move || own.borrow_mut().slice());
@@ -132,16 +139,19 @@ impl Desk {
         }
     }
 
-    /// Takes down what a slice cost, and ends a run that has cost too much.
+    /// Records what a slice cost, and ends a run that has cost too much. The longest slice does not count, because the
+    /// browser may have been suspended during it.
     fn limit(&mut self, cost: f64) {
         let run = self.session.running();
-        let before = if run == self.spent.0 {
-            self.spent.1
-        } else {
-            0.0
-        };
-        self.spent = (run, before + cost);
-        if self.spent.1 > LONGEST {
+        if run != self.spent.run {
+            self.spent = Spent {
+                run,
+                ..Spent::default()
+            };
+        }
+        self.spent.total += cost;
+        self.spent.longest_slice = self.spent.longest_slice.max(cost);
+        if self.spent.total - self.spent.longest_slice > LONGEST {
             self.session.cut_short();
         }
     }

@@ -77,7 +77,7 @@ impl Line {
     /// Waits for the next answer, if one is owed. The root element says so, as it does of runs.
     fn wait(&mut self) {
         let is_owed = !self.open.is_empty();
-        let patience = self.worker.as_ref().map_or(0, |_| engine::GIVEN_UP as u32);
+        let patience = self.worker.as_ref().map_or(0, |_| engine::GIVEN_UP);
         self.watch = is_owed.then(|| Timeout::new(patience, stand_in));
         // An attribute with a plain name can always be set.
         let _ = browser::root().toggle_attribute_with_force("data-reading", is_owed);

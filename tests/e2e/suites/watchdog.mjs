@@ -1,0 +1,62 @@
+// The page's time limits stop a worker that hangs, and tolerate a browser that was suspended.
+
+import assert from "node:assert/strict";
+import { firefoxCannot } from "../harness.mjs";
+import { LAB, afterRun, alert, button, settled, state } from "../page.mjs";
+
+/** Holds back all messages to workers until `release()` is called. */
+function holdMessages() {
+  const { postMessage } = Worker.prototype;
+  const held = [];
+  Worker.prototype.postMessage = function (...message) {
+    held.push(() => postMessage.apply(this, message));
+  };
+  globalThis.release = () => {
+    Worker.prototype.postMessage = postMessage;
+    held.forEach((send) => send());
+  };
+}
+
+/** Advances the clock by a minute after this many readings, as a suspension does. */
+function jumpClock(readings) {
+  const now = performance.now.bind(performance);
+  performance.now = () => now() + (readings-- > 0 ? 0 : 60_000);
+}
+
+async function withUnansweredRun(world) {
+  const page = await world.open(`?lab=${LAB}`);
+  await page.evaluate(holdMessages);
+  await button(page, "New seed").click();
+  await page.locator("html[data-state=running]").waitFor();
+  return page;
+}
+
+export const tests = {
+  "a silent worker is replaced": async (world) => {
+    const page = await withUnansweredRun(world);
+    await alert(page).getByText(/did not respond for 10 seconds/).waitFor();
+    await page.evaluate(() => globalThis.release());
+    await afterRun(page, () => button(page, "Run again").click());
+  },
+
+  "a suspended page keeps its worker": async (world) => {
+    const page = await withUnansweredRun(world);
+    await page.evaluate(jumpClock, 0);
+    // Timers fire in order, so the page has checked its worker before this one fires.
+    await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 1500)).then(globalThis.release));
+    await settled(page);
+    assert.equal(await state(page), "ready");
+  },
+
+  "a suspended worker completes its run": async (world) => {
+    firefoxCannot("run scripts in a worker");
+    world.prefetches = false;
+    const page = await world.open(`?lab=${LAB}`);
+    // A jump between two slices costs nothing, so two consecutive readings are tried.
+    for (const readings of [12, 13]) {
+      await page.workers()[0].evaluate(jumpClock, readings);
+      await afterRun(page, () => button(page, "New seed").click());
+      assert.equal(await page.getByText(/^The run was truncated/).count(), 0);
+    }
+  },
+};
