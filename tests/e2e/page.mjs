@@ -70,6 +70,13 @@ const root = "html";
 /** The state of the page: `loading`, `running`, `ready` or `error`. */
 export const state = (page) => page.locator(root).getAttribute("data-state");
 
+/** The page's state, open dialog and alerts in one line, for the report of a failed test. */
+export const status = (page) =>
+  page.evaluate(() => {
+    const texts = [...document.querySelectorAll("dialog[open] h2, [role=alert]")].map(({ textContent }) => textContent.slice(0, 300));
+    return `page: ${JSON.stringify({ ...document.documentElement.dataset, texts })}`;
+  });
+
 /** How many runs the page has shown. */
 export const runs = async (page) => Number((await page.locator(root).getAttribute("data-run")) ?? 0);
 

@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import { FULL, PATIENCE, RESULTS, Skipped, World, launch, serve } from "./harness.mjs";
+import { status } from "./page.mjs";
 import { WarmProfile } from "./warm.mjs";
 
 /** No test may take longer; those that visit every lab say how long they need by a `minutes` of their own. */
@@ -60,7 +61,8 @@ async function attempt({ name, test }, browser, site, warm) {
       console.log(`skipped ${name}: ${error.message}`);
       return "skipped";
     }
-    report(name, error, world);
+    const pages = await within(5000, Promise.all(world.pages.map(status))).catch(() => ["a page is closed or does not respond"]);
+    report(name, error, world, pages);
     await world.picture(name.replaceAll(/\W+/g, "-")).catch(() => {});
     return "failed";
   } finally {
@@ -68,8 +70,9 @@ async function attempt({ name, test }, browser, site, warm) {
   }
 }
 
-function report(name, error, { complaints }) {
+function report(name, error, { complaints }, pages) {
   const reasons = [error.message, ...complaints.filter((complaint) => !error.message.includes(complaint))];
+  reasons.push(...(error.stack?.match(/e2e\/(suites\/\w+|page)\.mjs:\d+/g) ?? []).map((place) => `at ${place}`), ...pages);
   console.log(`FAILED  ${name}`);
   console.log(stripVTControlCharacters(reasons.join("\n")).trim().replaceAll(/^/gm, "        "));
 }
