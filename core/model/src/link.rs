@@ -208,17 +208,23 @@ impl Link {
                 self.read_view(name, value);
                 None
             }
-            _ => {
-                return self
-                    .problems
-                    .extend(apply(&mut self.document, name, value).err().map(shortened));
-            }
+            _ => return self.apply_setting(name, value),
         };
         let issue = problem.map(|allowed| Issue {
             path: name.to_owned(),
             problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
         });
         self.problems.extend(issue);
+    }
+
+    /// Applies a setting, unless it is refused or makes the scenario invalid.
+    fn apply_setting(&mut self, name: &str, value: &str) {
+        let mut changed = self.document.clone();
+        let applied = apply(&mut changed, name, value).map_err(|issue| shortened(issue).into());
+        match applied.and_then(|()| changed.scenario()) {
+            Ok(_) => self.document = changed,
+            Err(issues) => self.problems.extend(issues.0),
+        }
     }
 
     fn add_interventions(&mut self, packed: &str) {
