@@ -265,6 +265,13 @@ impl<'a> Parser<'a> {
 
     fn expected(&mut self, allowed: &str) -> String {
         let found = match self.rest().chars().next() {
+            Some(next) if next.is_control() => {
+                format!(
+                    "U+{:04X} at character {}",
+                    u32::from(next),
+                    self.character()
+                )
+            }
             Some(next) => format!("\"{next}\" at character {}", self.character()),
             None => "the end".to_owned(),
         };
@@ -335,6 +342,10 @@ mod tests {
             (
                 "a 2",
                 "expected +, -, * or the end, found \"2\" at character 3",
+            ),
+            (
+                "a\0",
+                "expected +, -, * or the end, found U+0000 at character 2",
             ),
             ("(a + 2", "expected +, -, * or ), found the end"),
             (
