@@ -20,10 +20,10 @@ use crate::program;
 use crate::protocol::{self, Heard};
 use crate::run_pacing::RunPacing;
 
-/// Milliseconds without a word after which a worker that owes an answer is given up.
+/// Response timeout of a worker, in milliseconds.
 pub(crate) const GIVEN_UP: u32 = 10_000;
 
-/// Milliseconds between two checks of the worker.
+/// Interval between watchdog checks, in milliseconds.
 const CHECK_INTERVAL: u32 = 1000;
 
 /// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, figures, links, intentions.
@@ -59,8 +59,8 @@ struct Line {
     lanes: [Lane; LANES],
     /// The last run that this worker has completed. It may have dropped the recordings of all others.
     completed: Option<u32>,
-    /// Checks since its last message at which it owed an answer. The clock is no measure of silence, because it also
-    /// advances while the browser is suspended.
+    /// Number of watchdog checks that found a pending request since the worker's last message. Unlike elapsed time, this
+    /// count does not advance while the browser is suspended.
     silent_checks: u32,
     pacing: RunPacing,
     tell: Callback<Report>,

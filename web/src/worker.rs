@@ -139,7 +139,7 @@ impl Desk {
         }
     }
 
-    /// Records what a slice cost, and ends a run that has cost too much. The longest slice does not count, because the
+    /// Records a slice's duration, and truncates a run that exceeds the time limit. The longest slice is excluded, because the
     /// browser may have been suspended during it.
     fn limit(&mut self, cost: f64) {
         let run = self.session.running();
