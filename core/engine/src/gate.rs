@@ -136,6 +136,11 @@ pub trait Gate {
         None
     }
 
+    /// The connection that an attempt uses, if the gate has given it one.
+    fn connection_of(&self, _: Ticket) -> Option<CallId> {
+        None
+    }
+
     /// False if the process that an attempt is bound to refuses connections. The attempt then fails without being sent.
     fn is_connected(&self, _: Ticket) -> bool {
         true
@@ -230,6 +235,11 @@ pub trait GateSettings: Any + Debug + Send + Sync {
 
     /// True if the gate holds connections, and so acts before any attempt does.
     fn holds_connections(&self) -> bool {
+        false
+    }
+
+    /// True if its connections carry several attempts at once, whose messages then keep their order.
+    fn multiplexes(&self) -> bool {
         false
     }
 

@@ -63,4 +63,4 @@ pub mod simulation;
 pub mod vocabulary;
 
 /// Version of the engine: it increases whenever the same scenario and seed may give another recording.
-pub const ENGINE: &str = "2";
+pub const ENGINE: &str = "3";

@@ -78,8 +78,8 @@ impl Message {
     }
 }
 
-/// Identity of a message in flight: arrival, link, request, kind, attempt.
-type Identity = (Instant, u32, u32, u8, u16);
+/// Identity of a message in flight: link, request, kind and attempt, then its arrival time.
+type Identity = ((u32, u32, u8, u16), Instant);
 
 /// Writes a causal trace.
 struct Scribe<'a> {
@@ -176,7 +176,7 @@ impl Scribe<'_> {
             } => {
                 let message = (link, request, kind, attempt);
                 let number = self.send(at, message, End::Flying(arrives));
-                let identity = (arrives, link, request, kind as u8, attempt);
+                let identity = ((link, request, kind as u8, attempt), arrives);
                 self.flying.entry(identity).or_default().push_back(number);
             }
             What::Received {
@@ -185,7 +185,7 @@ impl Scribe<'_> {
                 kind,
                 attempt,
             } => {
-                if let Some(number) = self.land((at, link, request, kind as u8, attempt)) {
+                if let Some(number) = self.receive(((link, request, kind as u8, attempt), at)) {
                     let to = self.plan.shape.topology.links[link as usize].to;
                     let event = self.push_for(at, to, request, Happened::Received(number));
                     self.causal_trace.messages[number as usize].end = End::Received(at, event);
@@ -196,7 +196,7 @@ impl Scribe<'_> {
                 request,
                 kind,
                 attempt,
-            } => match self.land((at, link, request, kind as u8, attempt)) {
+            } => match self.land(((link, request, kind as u8, attempt), at)) {
                 Some(number) => self.causal_trace.messages[number as usize].end = End::Lost(at),
                 // It did not even leave its host.
                 None => drop(self.send(at, (link, request, kind, attempt), End::Lost(at))),
@@ -241,6 +241,13 @@ impl Scribe<'_> {
             end,
         });
         number
+    }
+
+    /// The message that is received now. It may have arrived earlier, and waited for a retransmission or a paused process.
+    fn receive(&mut self, (header, now): Identity) -> Option<u32> {
+        let mut arrived = self.flying.range((header, Instant::ZERO)..=(header, now));
+        let identity = *arrived.next_back()?.0;
+        self.land(identity)
     }
 
     /// The message that arrives, or is lost, now; of two that look the same, the one that was sent first.

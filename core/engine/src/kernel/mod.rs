@@ -1,13 +1,14 @@
 //! The simulation kernel: event queue, network, clocks, disks and fault effects. It knows no node kind.
 //!
-//! Packet loss on a stream is resolved at send time, as a sum of retransmission timeouts, so it needs no events. Only a network
-//! partition holds messages at the link.
+//! Order and loss belong to a connection. [`Network`] serves a message that has a connection to itself, and resolves its losses at
+//! send time. `Streams` serves messages that share a connection, where the repair of a loss depends on later traffic.
 
 mod clock;
 mod condition;
 mod disk;
 mod network;
 mod queue;
+mod streams;
 mod wheel;
 
 pub use clock::Clock;
@@ -16,3 +17,4 @@ pub use disk::Disk;
 pub use network::{LinkProfile, MessageLuck, Network, Transit};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};
+pub(crate) use streams::{Expiry, SegmentId, StreamId, Streams};

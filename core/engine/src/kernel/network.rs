@@ -2,10 +2,11 @@
 //!
 //! ```text
 //! send --> wait for the line (bandwidth) --> latency (drawn, plus what faults add) --> receive
-//!             stream:   a loss costs a retransmission timeout, doubled each time; order holds
+//!             stream:   a loss costs a retransmission timeout, doubled each time
 //!             datagram: a loss is a loss; may arrive twice, may be overtaken
 //! ```
 //!
+//! Each message has a connection to itself, so it shares only the bandwidth with other messages of its link.
 //! A stream over a cut link keeps its messages and retries until the link heals or the stream gives up; the doubling
 //! timeout is that of TCP (RFC 6298, section 5.5).
 
@@ -67,7 +68,7 @@ pub struct MessageLuck {
 }
 
 /// Number of tries after which a stream gives up: with a first timeout of 200 ms, after 102 s.
-const TRIES: u32 = 10;
+pub(super) const TRIES: u32 = 10;
 
 /// The state of every link. `M` is a message.
 #[derive(Clone, Debug)]
@@ -89,8 +90,6 @@ pub struct Network<M> {
 struct Line {
     /// Departure of the last byte so far.
     free_at: Instant,
-    /// Arrival of the last message so far: a stream keeps the order.
-    last_arrival: Instant,
 }
 
 /// A message that a stream keeps while its link is cut.
@@ -147,7 +146,7 @@ impl<M> Network<M> {
         let line = &mut self.links[link as usize];
         let departs = line.departure(now, profile.bandwidth, size);
         let mut arrives = departs + condition.extra;
-        if profile.loss > 0.0 || condition.loss > 0.0 || profile.added_loss > 0.0 {
+        if is_lossy(profile, condition) {
             let Some(losses) = losses(departs, profile, condition, luck) else {
                 return Transit::Lost;
             };
@@ -155,11 +154,30 @@ impl<M> Network<M> {
         }
         let arrives = arrives + profile.latency.sample(luck.draw(Purpose::Latency, 0));
         if profile.stream {
-            line.last_arrival = arrives.max(line.last_arrival);
-            Transit::Arrives(line.last_arrival, None)
+            Transit::Arrives(arrives, None)
         } else {
             datagram(arrives, profile, luck)
         }
+    }
+
+    /// Transmits a message once, without retransmitting it. Returns its arrival time, or `None` if it is lost.
+    #[inline]
+    pub(crate) fn transmit(
+        &mut self,
+        now: Instant,
+        link: u32,
+        (profile, condition): (&LinkProfile, LinkCondition),
+        size: impl FnOnce() -> u64,
+        (luck, try_number): (MessageLuck, u32),
+    ) -> Option<Instant> {
+        if condition.cut {
+            return None;
+        }
+        let departs = self.links[link as usize].departure(now, profile.bandwidth, size);
+        if is_lossy(profile, condition) && is_lost(departs, profile, condition, luck, try_number) {
+            return None;
+        }
+        Some(departs + condition.extra + profile.latency.sample(luck.draw(Purpose::Latency, 0)))
     }
 
     /// Keeps a message of a stream until its link heals.
@@ -230,6 +248,29 @@ impl Line {
     }
 }
 
+#[inline]
+fn is_lossy(profile: &LinkProfile, condition: LinkCondition) -> bool {
+    profile.loss > 0.0 || condition.loss > 0.0 || profile.added_loss > 0.0
+}
+
+/// True if one transmission of a message is lost.
+#[cold]
+fn is_lost(
+    at: Instant,
+    profile: &LinkProfile,
+    condition: LinkCondition,
+    luck: MessageLuck,
+    try_number: u32,
+) -> bool {
+    let loss = if at < condition.lossy_until {
+        profile.loss.max(condition.loss)
+    } else {
+        profile.loss
+    };
+    let either = loss + profile.added_loss - loss * profile.added_loss;
+    luck.draw(Purpose::Loss, try_number).chance(either)
+}
+
 /// Number of losses before a message gets through; `None` if it never does.
 #[cold]
 fn losses(
@@ -238,20 +279,11 @@ fn losses(
     condition: LinkCondition,
     luck: MessageLuck,
 ) -> Option<u32> {
-    let usual = profile.loss;
-    let added = profile.added_loss;
-    let is_lost = |try_number: u32| {
-        let at = departs + waits(profile.retransmit, try_number);
-        let loss = if at < condition.lossy_until {
-            usual.max(condition.loss)
-        } else {
-            usual
-        };
-        let either = loss + added - loss * added;
-        luck.draw(Purpose::Loss, try_number).chance(either)
-    };
     let tries = if profile.stream { TRIES } else { 1 };
-    (0..tries).find(|try_number| !is_lost(*try_number))
+    (0..tries).find(|&try_number| {
+        let at = departs + waits(profile.retransmit, try_number);
+        !is_lost(at, profile, condition, luck, try_number)
+    })
 }
 
 /// Sum of doubling timeouts.
@@ -336,18 +368,18 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_loses_nothing_and_keeps_its_order() {
+    fn a_loss_delays_only_its_own_message() {
         let lossy = LinkProfile {
-            loss: 0.3,
-            ..profile("exp(10ms)")
+            loss: 0.2,
+            ..profile("1ms")
         };
-        let arrived: Vec<_> = arrivals(&lossy, 500).iter().filter_map(first).collect();
-        assert_eq!(arrived.len(), 500);
-        assert!(arrived.is_sorted());
-        assert!(
-            arrived[499] >= Instant::from_secs(0.2),
-            "a loss costs a retransmission"
-        );
+        let arrived: Vec<_> = arrivals(&lossy, 20_000).iter().filter_map(first).collect();
+        assert_eq!(arrived.len(), 20_000);
+        for (seconds, expected) in [(0.002, 0.2), (0.2, 0.2), (0.6, 0.04), (1.4, 0.008)] {
+            let later = arrived.iter().filter(|at| at.as_secs() > seconds).count();
+            let ratio = later as f64 / 20_000.0;
+            assert!((ratio / expected - 1.0).abs() < 0.2, "{seconds}: {ratio}");
+        }
     }
 
     #[test]

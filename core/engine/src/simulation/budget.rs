@@ -17,8 +17,8 @@ const CALL: u64 = 224;
 const LINEAGE: u64 = 32;
 /// An event to come, or one that waits at a process that stands still.
 const EVENT: u64 = 72;
-/// A message that a stream keeps while its link is cut.
-const HELD: u64 = 72;
+/// A message that a stream keeps for retransmission.
+const HELD: u64 = 88;
 /// A letter: most are far smaller, some carry many entries of a log.
 const LETTER: u64 = 1000;
 /// A call of a saga step, with the history of that step.

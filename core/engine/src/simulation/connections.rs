@@ -12,6 +12,10 @@ use crate::vocabulary::{ConnectionChange, Observed, Outcome, ReportName};
 impl Simulation {
     /// Handles one round trip of a handshake at a process that serves.
     pub(super) fn accept_connection(&mut self, request: &Request) {
+        // A caller that has given up resets the connection. Its close message may have arrived first.
+        if !self.calls.awaits(request) {
+            return;
+        }
         let process = self.receiver(request.link);
         let is_accepted = if request.attempt == 1 {
             self.accepts(request.call, request.link)
@@ -51,6 +55,7 @@ impl Simulation {
 
     /// The other side has closed a connection: on the way out it was the caller, on the way back the callee.
     pub(super) fn close_connection(&mut self, process: u32, link: u32, call: CallId) {
+        self.transport.close(link, call);
         if !link.is_multiple_of(2) {
             return self.disconnected(process, self.route_of(link), call);
         }

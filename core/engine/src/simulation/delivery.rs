@@ -3,7 +3,9 @@
 use netsplit_base::luck::{DrawKey, Entity, Purpose};
 
 use super::run::Simulation;
-use super::state::transport::Output;
+use super::state::call::{Attempt, Call};
+use super::state::transport::{Output, Path, Sharing};
+use crate::kernel::{SegmentId, StreamId};
 use crate::letters::Letter;
 use crate::packet::{Body, Packet, Request};
 use crate::vocabulary::{MessageKind, Outcome};
@@ -28,21 +30,88 @@ impl Simulation {
 
     /// Sends a packet, for the first time or again.
     pub(super) fn send(&mut self, packet: Packet) {
-        let Some(condition) = self.faults.find_link(packet.link) else {
+        if self.faults.find_link(packet.link).is_none() {
             return self.receive_probe_response(packet);
-        };
+        }
+        self.send_on(self.stream_of(&packet), packet);
+    }
+
+    /// Sends a packet on an ordered stream, or else on a connection of its own.
+    #[inline(always)]
+    pub(super) fn send_on(&mut self, stream: Option<StreamId>, packet: Packet) {
+        let path = Path::new(self.luck, &self.settings, self.faults.link(packet.link));
         let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
-        self.transport
-            .send(packet, self.luck, &self.settings, condition, out);
+        match stream {
+            None => self.transport.send(packet, path, out),
+            Some(stream) => self.transport.send_ordered(stream, packet, path, out),
+        }
+    }
+
+    /// The ordered stream of a packet; `None` if it shares its connection with no other message.
+    #[inline(always)]
+    fn stream_of(&self, packet: &Packet) -> Option<StreamId> {
+        match self.transport.sharing(packet.link) {
+            Sharing::Exclusive => None,
+            Sharing::Replication => Some(self.transport.stream(packet.link, None)),
+            Sharing::Multiplexed => self.stream_of_call(packet),
+        }
+    }
+
+    /// The response to an abandoned attempt has no stream: the caller ignores it.
+    #[inline(never)]
+    fn stream_of_call(&self, packet: &Packet) -> Option<StreamId> {
+        let (Body::Request { call, .. } | Body::Response { call, .. } | Body::Begun { call }) =
+            packet.body
+        else {
+            return None;
+        };
+        let call = self.calls.get(call)?;
+        self.stream_of_attempt(packet.link, call, call.in_flight.get(packet.attempt)?)
+    }
+
+    /// One direction of the multiplexed connection that an attempt uses, if it uses one.
+    pub(super) fn stream_of_attempt(
+        &self,
+        link: u32,
+        call: &Call,
+        attempt: &Attempt,
+    ) -> Option<StreamId> {
+        if self.transport.sharing(link) != Sharing::Multiplexed {
+            return None;
+        }
+        let policies = &self.policies;
+        let connection = policies.connection_of(call.process, call.route, attempt.tickets)?;
+        Some(self.transport.stream(link, Some(connection)))
+    }
+
+    /// The retransmission timer of a message on an ordered stream has expired.
+    #[cold]
+    pub(super) fn retransmit(&mut self, id: SegmentId) {
+        let path = Path::new(self.luck, &self.settings, self.faults.link(id.stream.link));
+        let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+        self.transport.retransmit(id, path, out);
+    }
+
+    /// A network partition began while the packet was in flight.
+    #[cold]
+    fn block(&mut self, packet: Packet) {
+        let stream = self.stream_of(&packet);
+        let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+        match stream {
+            None => self.transport.block(packet, &self.settings, out),
+            Some(stream) => self
+                .transport
+                .block_ordered(stream, packet, &self.settings, out),
+        }
     }
 
     /// A packet is at the end of its link.
     pub(super) fn deliver(&mut self, packet: Packet) {
+        if self.faults.link(packet.link).cut {
+            return self.block(packet);
+        }
         let process = self.receiver(packet.link);
         let mut out = Output::new(self.now, &mut self.queue, &mut self.recorder);
-        if self.faults.link(packet.link).cut {
-            return self.transport.block(packet, &self.settings, out);
-        }
         let condition = *self.faults.process(process);
         match packet.body {
             Body::Letter(_) if !condition.is_running() => self.transport.lose(packet, out),

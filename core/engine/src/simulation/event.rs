@@ -1,6 +1,7 @@
 //! Events of a simulation.
 
 use crate::driver::{TaskId, TimerKey};
+use crate::kernel::SegmentId;
 use crate::packet::{CallId, Packet};
 use crate::plan::Change;
 use crate::vocabulary::{CrashCause, Outcome};
@@ -168,9 +169,26 @@ pub enum Event {
     FirstTimer(TimerList),
 }
 
+/// Timers whose state is kept outside the event queue.
+#[derive(Clone, Copy, Debug)]
+pub struct TimerList(pub(super) TimerOwner);
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum TimerOwner {
+    Attempts(RouteTimers),
+    /// The retransmission timers of a message on an ordered stream.
+    Segment(SegmentId),
+}
+
+impl From<TimerOwner> for Event {
+    fn from(owner: TimerOwner) -> Self {
+        Self::FirstTimer(TimerList(owner))
+    }
+}
+
 /// The timeouts or the hedge delays of one route.
 #[derive(Clone, Copy, Debug)]
-pub struct TimerList {
+pub(crate) struct RouteTimers {
     pub(super) route: u16,
     pub(super) kind: AttemptTimer,
 }
@@ -182,8 +200,8 @@ pub(crate) enum AttemptTimer {
 }
 
 impl AttemptTimer {
-    pub(super) fn of(self, route: u16) -> TimerList {
-        TimerList { route, kind: self }
+    pub(super) fn of(self, route: u16) -> RouteTimers {
+        RouteTimers { route, kind: self }
     }
 
     /// The event of an expired timer.

@@ -6,7 +6,7 @@ use netsplit_base::luck::{Luck, Seed};
 use netsplit_base::time::Instant;
 use netsplit_machines::events::Sequences;
 
-use super::event::{Event, ProbeStage, TimerList};
+use super::event::{Event, ProbeStage, TimerList, TimerOwner};
 use super::run::Simulation;
 use super::state::attempt_timers::AttemptTimers;
 use super::state::call::Caller;
@@ -51,7 +51,7 @@ impl Simulation {
             first_luck: luck,
             now: Instant::ZERO,
             queue: Queue::new(),
-            transport: Transport::new(&shape),
+            transport: Transport::new(&plan),
             faults: Faults::new(&plan),
             clients: Clients::new(&plan, luck),
             calls: Calls::new(&plan),
@@ -255,7 +255,11 @@ impl Simulation {
         paused.is_some()
     }
 
-    fn handle_first_timer(&mut self, list: TimerList) {
+    fn handle_first_timer(&mut self, TimerList(owner): TimerList) {
+        let list = match owner {
+            TimerOwner::Attempts(list) => list,
+            TimerOwner::Segment(id) => return self.retransmit(id),
+        };
         if let Some(event) = self.expire_first(list)
             && !(self.faults.any_paused() && self.hold(event))
         {

@@ -447,6 +447,11 @@ pub trait NodeKind: SharedFields {
         &[]
     }
 
+    /// True if its processes exchange datagrams by default, as gossip protocols do.
+    fn gossips(&self) -> bool {
+        false
+    }
+
     /// Reports what is wrong with it, beyond single values out of range.
     fn check(&self, _: Site<'_>, _: &Path, _: &mut Issues) {}
 

@@ -8,6 +8,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::kernel::LinkProfile;
 use netsplit_engine::plan::{Distance, Notice, Shape};
 
+use crate::node_kinds::{self, contract::NodeKind};
 use crate::scenario::{Network, Scenario, Transport};
 
 /// Notices of regions that have a latency and no process.
@@ -30,15 +31,35 @@ pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     empty.map(notice).collect()
 }
 
+/// Notices of datagram settings in a scenario that has only streams.
+pub(super) fn unused_datagram_settings(network: &Network, profiles: &[LinkProfile]) -> Vec<Notice> {
+    if profiles.iter().any(|profile| !profile.stream) {
+        return Vec::new();
+    }
+    let settings = [
+        ("duplicate", network.duplicate),
+        ("reorder", network.reorder),
+    ];
+    let used = settings.into_iter().filter(|(_, ratio)| ratio.0 > 0.0);
+    let notice = |(name, _)| {
+        let problem = "no link carries datagrams, so this setting has no effect".to_owned();
+        let advice = "set `transport` to `datagram` on a link in `network.links`";
+        Notice::new(&Path::root().child("network").child(name), problem, advice)
+    };
+    used.map(notice).collect()
+}
+
 /// The profile of every combination of route and distance.
 pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
     let of = |(route, distance): &(u16, Distance)| {
         let name = &shape.topology.routes[*route as usize].name;
-        let between_peers = shape.is_between_peers(*route);
+        let caller = &shape.topology.nodes[shape.routes[*route as usize].from as usize];
+        let kind = scenario.nodes.get(&caller.name).map(node_kinds::of);
+        let is_gossip = shape.is_between_peers(*route) && kind.is_some_and(NodeKind::gossips);
         if shape.is_in_process(*route) {
-            return in_process(&profile(scenario, name, distance, between_peers));
+            return in_process(&profile(scenario, name, distance, is_gossip));
         }
-        profile(scenario, name, distance, between_peers)
+        profile(scenario, name, distance, is_gossip)
     };
     shape.distances.iter().map(of).collect()
 }
@@ -56,12 +77,7 @@ fn in_process(link: &LinkProfile) -> LinkProfile {
     }
 }
 
-fn profile(
-    scenario: &Scenario,
-    route: &str,
-    distance: &Distance,
-    between_peers: bool,
-) -> LinkProfile {
+fn profile(scenario: &Scenario, route: &str, distance: &Distance, is_gossip: bool) -> LinkProfile {
     let (network, global) = (&scenario.network, &scenario.global);
     let link = network.links.get(route);
     let latency = link
@@ -78,8 +94,7 @@ fn profile(
             .and_then(|link| link.bandwidth)
             .or(network.bandwidth)
             .map(|bytes| bytes.0),
-        // Protocols bring their own retries; they should see what the network does.
-        stream: link.map_or(!between_peers, |link| link.transport == Transport::Stream),
+        stream: link.map_or(!is_gossip, |link| link.transport == Transport::Stream),
         retransmit: network.retransmit,
     }
 }

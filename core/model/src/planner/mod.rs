@@ -68,6 +68,8 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         notices.extend(nodes::ignored_zone(node, &path));
     }
     notices.extend(links::empty_regions(scenario, &shape));
+    let profiles = &settings[0].profiles;
+    notices.extend(links::unused_datagram_settings(&scenario.network, profiles));
     notices.extend(balancing::notices(scenario));
     notices.extend(unused_policies::notices(scenario));
     notices.extend(global::notices(scenario));

@@ -57,7 +57,7 @@ declare! {
 choices! {
     /// The transport protocol of a link.
     pub enum Transport {
-        /// Like TCP: messages arrive in order, and a lost message is retransmitted after a delay.
+        /// Like TCP: the messages of one connection arrive in order, and a lost message is retransmitted after a delay.
         Stream = "stream",
         /// Like UDP: messages can be lost, duplicated or reordered.
         Datagram = "datagram",

@@ -32,15 +32,18 @@ impl Simulation {
         }
         let caller = self.shape.processes[call.process as usize].replica;
         let context = &call.context;
-        self.send(Packet {
+        let link = self.shape.routes[call.route as usize].link(caller, attempt.callee);
+        // It has the random draws of its request, and therefore does not overtake it.
+        let packet = Packet {
             fortune: context.fortune,
-            link: self.shape.routes[call.route as usize].link(caller, attempt.callee),
+            link,
             request: context.request,
             attempt: attempt.number,
             kind: MessageKind::Cancel,
             traced: context.traced,
             body: Body::Cancel { call: id },
-        });
+        };
+        self.send_on(self.stream_of_attempt(link, call, attempt), packet);
     }
 
     /// A fan-out has enough answers: cancels its outstanding calls, if their route has `cancel`.

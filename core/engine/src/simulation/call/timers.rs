@@ -3,7 +3,7 @@
 use netsplit_base::time::Span;
 
 use crate::packet::CallId;
-use crate::simulation::event::{Event, TimerList};
+use crate::simulation::event::{Event, RouteTimers, TimerOwner};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::attempt_timers::Timer;
 
@@ -14,7 +14,7 @@ impl Simulation {
     pub(super) fn start_attempt_timer(
         &mut self,
         process: u32,
-        list: TimerList,
+        list: RouteTimers,
         span: Span,
         (call, attempt): (CallId, u16),
     ) {
@@ -27,7 +27,7 @@ impl Simulation {
         let sequence = self.queue.reserve();
         if timers.is_empty() {
             self.queue
-                .schedule_reserved(at, sequence, Event::FirstTimer(list));
+                .schedule_reserved(at, sequence, TimerOwner::Attempts(list).into());
         }
         timers.push_back(Timer {
             at,
@@ -38,13 +38,16 @@ impl Simulation {
     }
 
     /// Removes the first timer of a list and returns its event. The next one whose call has not ended takes its place.
-    pub(in crate::simulation) fn expire_first(&mut self, list: TimerList) -> Option<Event> {
+    pub(in crate::simulation) fn expire_first(&mut self, list: RouteTimers) -> Option<Event> {
         let timers = self.attempt_timers.list(list);
         let expired = timers.pop_front()?;
         while let Some(next) = timers.front() {
             if self.calls.get(next.call).is_some() || self.events >= self.budget {
-                self.queue
-                    .schedule_reserved(next.at, next.sequence, Event::FirstTimer(list));
+                self.queue.schedule_reserved(
+                    next.at,
+                    next.sequence,
+                    TimerOwner::Attempts(list).into(),
+                );
                 break;
             }
             // A cancelled timer counts as an event, whichever queue it is in.

@@ -10,7 +10,7 @@ use netsplit_base::time::Instant;
 use crate::kernel::Sequence;
 use crate::packet::CallId;
 use crate::plan::Plan;
-use crate::simulation::event::{AttemptTimer, TimerList};
+use crate::simulation::event::{AttemptTimer, RouteTimers};
 
 /// A running timer.
 #[derive(Clone, Copy)]
@@ -32,7 +32,7 @@ impl AttemptTimers {
 
     /// The timers of a list, in the order in which they expire.
     #[inline]
-    pub(crate) fn list(&mut self, list: TimerList) -> &mut VecDeque<Timer> {
+    pub(crate) fn list(&mut self, list: RouteTimers) -> &mut VecDeque<Timer> {
         &mut self.0[list.route as usize][usize::from(list.kind == AttemptTimer::Hedge)]
     }
 

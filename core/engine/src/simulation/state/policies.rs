@@ -10,7 +10,7 @@ use netsplit_machines::detection::HealthChecks;
 use netsplit_machines::resilience::{Ejection, Hedging, RetryLimits};
 use netsplit_machines::traffic::{Endpoints, InstanceSet, LoadBalancer, Policy};
 
-use super::call::Call;
+use super::call::{Call, Tickets};
 use super::interned::Interned;
 use crate::gate::{GATES, Gate};
 use crate::packet::CallId;
@@ -266,6 +266,18 @@ impl CallPolicies {
     /// Makes each gate take the current settings when it acts next.
     pub(crate) fn reconfigure_gates(&mut self) {
         self.configured.fill([false; GATES]);
+    }
+
+    /// The connection that a process's pool has given to the attempt with these tickets.
+    pub(crate) fn connection_of(
+        &self,
+        process: u32,
+        route: u16,
+        tickets: Tickets,
+    ) -> Option<CallId> {
+        let gates = &self.gates[self.shape.load_balancer(process, route)];
+        let mut tickets = tickets.all();
+        tickets.find_map(|(gate, ticket)| gates[gate].as_ref()?.connection_of(ticket))
     }
 
     /// Takes a gate out while it acts, and says whether it has the current settings. [`Self::put_gate`] returns it.

@@ -1,5 +1,9 @@
 //! Transport: moves packets over links, and stores protocol payloads while they are in flight.
 
+mod ordered;
+
+pub(crate) use ordered::Sharing;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -7,10 +11,12 @@ use netsplit_base::luck::{Fortune, Luck, Purpose};
 use netsplit_base::time::Instant;
 
 use crate::driver::{Conversation, Way};
-use crate::kernel::{Class, LinkCondition, MessageLuck, Network, Queue, Transit};
+use crate::kernel::{
+    Class, LinkCondition, LinkProfile, MessageLuck, Network, Queue, Streams, Transit,
+};
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet};
-use crate::plan::{Settings, Shape};
+use crate::plan::{Plan, Settings, Shape};
 use crate::recording::{MessageNote, Recorder};
 use crate::simulation::event::Event;
 use crate::vocabulary::MessageKind;
@@ -41,6 +47,43 @@ impl Packet {
     }
 }
 
+/// The inputs that decide the fate of a packet on its link.
+#[derive(Clone, Copy)]
+pub(crate) struct Path<'a> {
+    luck: Luck,
+    settings: &'a Settings,
+    condition: LinkCondition,
+}
+
+impl<'a> Path<'a> {
+    #[inline]
+    pub(crate) fn new(luck: Luck, settings: &'a Settings, condition: LinkCondition) -> Self {
+        Self {
+            luck,
+            settings,
+            condition,
+        }
+    }
+
+    /// The random draws of a packet, and the link's condition with the delay of the packet's message type.
+    #[inline(always)]
+    fn of(&self, packet: &Packet, shape: &Shape) -> (MessageLuck, LinkCondition) {
+        let route = shape.topology.links[packet.link as usize].route as usize;
+        let luck = MessageLuck {
+            luck: self.luck,
+            entity: shape.routes[route].entity,
+            fortune: packet.fortune,
+            attempt: packet.leg(),
+            answer: packet.kind.is_response(),
+        };
+        let mut condition = self.condition;
+        if let Some(longer) = self.settings.message_times[route].of(packet.kind) {
+            condition.extra = condition.extra + longer.sample(luck.draw(Purpose::Kind, 0));
+        }
+        (luck, condition)
+    }
+}
+
 /// Where the transport schedules deliveries and records them.
 pub(crate) struct Output<'a> {
     now: Instant,
@@ -64,11 +107,20 @@ impl<'a> Output<'a> {
 
     #[inline(always)]
     fn travel(&mut self, packet: Packet, arrives: Instant) {
+        self.note_sent(&packet, arrives);
+        self.schedule(arrives, Event::Deliver(packet));
+    }
+
+    #[inline(always)]
+    fn schedule(&mut self, at: Instant, event: Event) {
+        self.queue.schedule(at, Class::Normal, event);
+    }
+
+    #[inline(always)]
+    fn note_sent(&mut self, packet: &Packet, arrives: Instant) {
         if packet.traced {
             self.recorder.sent(self.now, packet.note(), arrives);
         }
-        self.queue
-            .schedule(arrives, Class::Normal, Event::Deliver(packet));
     }
 
     fn note_lost(&mut self, packet: &Packet) {
@@ -88,33 +140,37 @@ impl<'a> Output<'a> {
 /// The network, the payloads in flight and the conversations between drivers.
 pub(crate) struct Transport {
     shape: Arc<Shape>,
-    network: Network<Event>,
+    network: Network<Packet>,
+    streams: Streams<Packet>,
+    /// By link.
+    sharing: Vec<Sharing>,
     payloads: Letters,
     conversations: BTreeMap<u64, Conversation>,
 }
 
 impl Transport {
-    pub(crate) fn new(shape: &Arc<Shape>) -> Self {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        let shape = &plan.shape;
         let links = shape.topology.links.iter();
         Self {
             shape: Arc::clone(shape),
+            streams: Streams::new(links.len()),
+            sharing: Sharing::of_links(plan),
             network: Network::new(links.map(|link| link.from).collect()),
             payloads: Letters::default(),
             conversations: BTreeMap::new(),
         }
     }
 
-    /// Sends or retransmits a packet over a link in the given condition.
+    /// Sends or retransmits a datagram, or a packet that has a connection to itself.
     #[inline]
-    pub(crate) fn send(
-        &mut self,
-        packet: Packet,
-        luck: Luck,
-        settings: &Settings,
-        condition: LinkCondition,
-        mut out: Output<'_>,
-    ) {
-        match self.transmit(&packet, out.now, luck, settings, condition) {
+    pub(crate) fn send(&mut self, packet: Packet, path: Path<'_>, mut out: Output<'_>) {
+        let (shape, link) = (&self.shape, packet.link);
+        let (luck, condition) = path.of(&packet, shape);
+        let profile = profile_of(shape, path.settings, link);
+        let size = || size_on(shape, path.settings, link);
+        let network = &mut self.network;
+        match network.send(out.now, link, profile, condition, size, luck) {
             Transit::Arrives(at, second) => {
                 out.travel(packet, at);
                 if let Some(second) = second {
@@ -126,40 +182,9 @@ impl Transport {
         }
     }
 
-    /// Decides the fate of a packet that leaves now. Fortune, attempt and direction name the luck of it.
-    #[inline]
-    fn transmit(
-        &mut self,
-        packet: &Packet,
-        now: Instant,
-        luck: Luck,
-        settings: &Settings,
-        mut condition: LinkCondition,
-    ) -> Transit {
-        let place = packet.link as usize;
-        let route = self.shape.topology.links[place].route as usize;
-        let luck = MessageLuck {
-            luck,
-            entity: self.shape.routes[route].entity,
-            fortune: packet.fortune,
-            attempt: packet.leg(),
-            answer: packet.kind.is_response(),
-        };
-        let profile = &settings.profiles[self.shape.link_profiles[place] as usize];
-
-        if let Some(longer) = settings.message_times[route].of(packet.kind) {
-            condition.extra = condition.extra + longer.sample(luck.draw(Purpose::Kind, 0));
-        }
-
-        let size = || size_on(&self.shape, settings, packet.link, route);
-        self.network
-            .send(now, packet.link, profile, condition, size, luck)
-    }
-
     /// Handles a packet on a partitioned link: a stream keeps it for retransmission, other links lose it.
     pub(crate) fn block(&mut self, packet: Packet, settings: &Settings, out: Output<'_>) {
-        let profile = self.shape.link_profiles[packet.link as usize];
-        if settings.profiles[profile as usize].stream {
+        if profile_of(&self.shape, settings, packet.link).stream {
             self.hold(packet, out);
         } else {
             self.lose(packet, out);
@@ -190,8 +215,7 @@ impl Transport {
     /// A stream keeps a packet that does not get through, and tries again.
     fn hold(&mut self, packet: Packet, mut out: Output<'_>) {
         out.note_lost(&packet);
-        self.network
-            .hold(packet.link, out.now, Event::Deliver(packet));
+        self.network.hold(packet.link, out.now, packet);
     }
 
     /// Nobody will read it.
@@ -203,14 +227,10 @@ impl Transport {
 
     /// A process is gone, and with it what its streams kept.
     pub(crate) fn forget_held_by(&mut self, process: u32) {
-        for forgotten in self.network.forget(process) {
-            if let Event::Deliver(Packet {
-                body: Body::Letter(letter),
-                ..
-            }) = forgotten
-            {
-                self.payloads.discard(letter);
-            }
+        let mut forgotten = self.streams.forget(process);
+        forgotten.extend(self.network.forget(process));
+        for packet in &forgotten {
+            self.discard(packet);
         }
     }
 
@@ -222,19 +242,11 @@ impl Transport {
         out: &mut Output<'_>,
     ) {
         let shape = &self.shape;
-        let with_first_wait = |link: &u32| {
-            let profile = shape.link_profiles[*link as usize];
-            (*link, settings.profiles[profile as usize].retransmit)
-        };
+        let with_first_wait = |link: &u32| (*link, profile_of(shape, settings, *link).retransmit);
         let healed = healed.iter().map(with_first_wait);
-        for (next, kept) in self.network.release(out.now, healed) {
-            let Event::Deliver(packet) = kept else {
-                continue;
-            };
+        for (next, packet) in self.network.release(out.now, healed) {
             match next {
-                Some(next) => out
-                    .queue
-                    .schedule(next, Class::Normal, Event::Resend(packet)),
+                Some(next) => out.schedule(next, Event::Resend(packet)),
                 None => self.discard(&packet),
             }
         }
@@ -251,7 +263,7 @@ impl Transport {
 
     /// The number of packets that streams keep for retransmission.
     pub(crate) fn held_count(&self) -> u64 {
-        self.network.held() as u64
+        (self.network.held() + self.streams.len()) as u64
     }
 
     pub(crate) fn conversation(&mut self, id: u64) -> Option<&mut Conversation> {
@@ -293,8 +305,14 @@ impl Transport {
     }
 }
 
+#[inline]
+fn profile_of<'a>(shape: &Shape, settings: &'a Settings, link: u32) -> &'a LinkProfile {
+    &settings.profiles[shape.link_profiles[link as usize] as usize]
+}
+
 /// Size of what travels on a link, in bytes: requests go out on even links, responses come back on odd ones.
-fn size_on(shape: &Shape, settings: &Settings, link: u32, route: usize) -> u64 {
+fn size_on(shape: &Shape, settings: &Settings, link: u32) -> u64 {
+    let route = shape.topology.links[link as usize].route as usize;
     if shape.is_between_peers(route as u16) {
         PEER_SIZE
     } else if link.is_multiple_of(2) {

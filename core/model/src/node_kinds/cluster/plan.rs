@@ -58,6 +58,10 @@ impl NodeKind for Cluster {
         format!("{processes}{by}")
     }
 
+    fn gossips(&self) -> bool {
+        true
+    }
+
     fn peer_messages(&self) -> &'static [MessageKind] {
         match self.detector {
             Detector::Timeout(_) | Detector::Phi(_) => &[MessageKind::Heartbeat],

@@ -364,6 +364,10 @@ impl Gate for PoolGate {
         Some(self.leases.of(ticket).callee)
     }
 
+    fn connection_of(&self, ticket: Ticket) -> Option<CallId> {
+        self.leases.of(ticket).connection
+    }
+
     fn is_connected(&self, ticket: Ticket) -> bool {
         self.leases.of(ticket).connection.is_some()
     }

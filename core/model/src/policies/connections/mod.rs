@@ -138,6 +138,10 @@ impl GateSettings for Settings {
         true
     }
 
+    fn multiplexes(&self) -> bool {
+        self.streams > 1
+    }
+
     fn as_any(&self) -> &dyn Any {
         self
     }

@@ -1,0 +1,185 @@
+//! Packets that share a connection: schedules and records what [`Streams`](crate::kernel::Streams) decides.
+
+use netsplit_base::luck::Purpose;
+use netsplit_base::time::Instant;
+use slotmap::Key;
+
+use super::{Output, Path, Transport, profile_of, size_on};
+use crate::kernel::{Expiry, SegmentId, StreamId};
+use crate::packet::{CallId, Packet};
+use crate::plan::{Plan, Settings};
+use crate::simulation::event::{Event, TimerOwner};
+
+/// How the messages of a link share connections.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Sharing {
+    /// Not at all: they are datagrams, or each attempt has a connection to itself.
+    Exclusive,
+    /// Each connection of the caller's pool carries several attempts.
+    Multiplexed,
+    /// One connection carries all messages between two replicas. A network partition breaks it, and their protocol recovers.
+    Replication,
+}
+
+impl Sharing {
+    pub(super) fn of_links(plan: &Plan) -> Vec<Self> {
+        let shape = &plan.shape;
+        let of_profile = |(profile, &(route, _)): (usize, &(u16, _))| {
+            let routes = plan.settings.iter().map(|all| &all.routes[route as usize]);
+            let mut gates = routes.flat_map(|own| own.gates.iter().flatten());
+            if !plan.settings[0].profiles[profile].stream {
+                Self::Exclusive
+            } else if shape.is_between_peers(route) {
+                Self::Replication
+            } else if gates.any(|gate| gate.multiplexes()) {
+                Self::Multiplexed
+            } else {
+                Self::Exclusive
+            }
+        };
+        let by_profile: Vec<_> = shape.distances.iter().enumerate().map(of_profile).collect();
+        let links = shape.link_profiles.iter();
+        links.map(|profile| by_profile[*profile as usize]).collect()
+    }
+}
+
+impl Transport {
+    #[inline]
+    pub(crate) fn sharing(&self, link: u32) -> Sharing {
+        self.sharing[link as usize]
+    }
+
+    /// The stream of a pool's connection on a link, or the only stream of that link.
+    #[inline]
+    pub(crate) fn stream(&self, link: u32, connection: Option<CallId>) -> StreamId {
+        StreamId {
+            sender: self.shape.topology.links[link as usize].from,
+            link,
+            connection: connection.map_or(0, |id| id.data().as_ffi()),
+        }
+    }
+
+    /// Frees both streams of a pool's connection.
+    pub(crate) fn close(&mut self, link: u32, connection: CallId) {
+        for link in [link, link ^ 1] {
+            self.streams.close(self.stream(link, Some(connection)));
+        }
+    }
+
+    /// Sends a packet on an ordered stream.
+    #[inline]
+    pub(crate) fn send_ordered(
+        &mut self,
+        stream: StreamId,
+        packet: Packet,
+        path: Path<'_>,
+        mut out: Output<'_>,
+    ) {
+        match self.transmit(&packet, 0, path, out.now) {
+            Some(at) if !self.streams.is_blocked(stream) => {
+                out.travel(packet, self.streams.in_order(stream, at));
+            }
+            None if self.is_broken(stream, path) => self.lose(packet, out),
+            arrives => {
+                let id = self.streams.push(stream, packet);
+                self.track(id, &packet, arrives, path, &mut out);
+            }
+        }
+    }
+
+    /// Handles an expired retransmission timer.
+    pub(crate) fn retransmit(&mut self, id: SegmentId, path: Path<'_>, mut out: Output<'_>) {
+        match self.streams.expire(id, out.now) {
+            None => {}
+            Some(Expiry::Retransmit(packet, losses)) if !self.is_broken(id.stream, path) => {
+                let arrives = self.transmit(&packet, losses, path, out.now);
+                self.track(id, &packet, arrives, path, &mut out);
+            }
+            Some(Expiry::Retransmit(..) | Expiry::GiveUp) => {
+                if let Some(packet) = self.streams.remove(id) {
+                    self.discard(&packet);
+                }
+                self.deliver_unblocked(id.stream, &mut out);
+            }
+        }
+    }
+
+    /// Handles a packet that a network partition has stopped in flight.
+    pub(crate) fn block_ordered(
+        &mut self,
+        stream: StreamId,
+        packet: Packet,
+        settings: &Settings,
+        mut out: Output<'_>,
+    ) {
+        if self.sharing(stream.link) == Sharing::Replication {
+            return self.lose(packet, out);
+        }
+        let id = self.streams.reinsert(stream, packet);
+        self.start_timeout(id, &packet, settings, &mut out);
+    }
+
+    fn is_broken(&self, stream: StreamId, path: Path<'_>) -> bool {
+        path.condition.cut && self.sharing(stream.link) == Sharing::Replication
+    }
+
+    /// The arrival time of one transmission; `None` if it is lost.
+    #[inline(always)]
+    fn transmit(
+        &mut self,
+        packet: &Packet,
+        losses: u32,
+        path: Path<'_>,
+        now: Instant,
+    ) -> Option<Instant> {
+        let (shape, link) = (&self.shape, packet.link);
+        let (luck, condition) = path.of(packet, shape);
+        let profile = profile_of(shape, path.settings, link);
+        let size = || size_on(shape, path.settings, link);
+        self.network
+            .transmit(now, link, (profile, condition), size, (luck, losses))
+    }
+
+    /// Acts on the fate of a transmission from the backlog.
+    #[cold]
+    fn track(
+        &mut self,
+        id: SegmentId,
+        packet: &Packet,
+        arrives: Option<Instant>,
+        path: Path<'_>,
+        out: &mut Output<'_>,
+    ) {
+        let Some(arrives) = arrives else {
+            return self.start_timeout(id, packet, path.settings, out);
+        };
+        out.note_sent(packet, arrives);
+        let draw = path.of(packet, &self.shape).0.draw(Purpose::Latency, 1);
+        let latency = &profile_of(&self.shape, path.settings, packet.link).latency;
+        let acknowledged = arrives + path.condition.extra + latency.sample(draw);
+        for lost in self.streams.arrive(id, arrives, acknowledged) {
+            out.schedule(acknowledged, TimerOwner::Segment(lost).into());
+        }
+        self.deliver_unblocked(id.stream, out);
+    }
+
+    fn start_timeout(
+        &mut self,
+        id: SegmentId,
+        packet: &Packet,
+        settings: &Settings,
+        out: &mut Output<'_>,
+    ) {
+        out.note_lost(packet);
+        let timeout = profile_of(&self.shape, settings, packet.link).retransmit;
+        if let Some(expires) = self.streams.lose(id, out.now, timeout) {
+            out.schedule(expires, TimerOwner::Segment(id).into());
+        }
+    }
+
+    fn deliver_unblocked(&mut self, stream: StreamId, out: &mut Output<'_>) {
+        while let Some((at, packet)) = self.streams.pop(stream, out.now) {
+            out.schedule(at, Event::Deliver(packet));
+        }
+    }
+}
