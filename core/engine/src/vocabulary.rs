@@ -311,13 +311,13 @@ pub enum Observed {
         /// The change.
         change: LeaseChange,
     },
-    /// A transaction came under a lock that somebody else had got since.
+    /// A request acts under a lock that another request has acquired since: a transaction at a database, or a `locked` step at a service.
     Outdated {
         /// The client's request that it is for.
         request: u32,
         /// The request of the newer owner.
         newer: u32,
-        /// True if the database refused it, else it has written.
+        /// True if the database rejected it by its fencing token.
         refused: bool,
     },
     /// A router wants so many of its keys at a shard from now on.

@@ -274,6 +274,26 @@ pub trait Runtime {
         None
     }
 
+    /// A primary on this timeline of its log is about to run a transaction. Returns the response instead if the transaction belongs to
+    /// an idempotent saga step and must not run.
+    #[doc(hidden)]
+    fn check_saga_transaction(
+        &mut self,
+        _: TaskId,
+        _: &Request,
+        _timeline: u32,
+    ) -> Option<Outcome> {
+        None
+    }
+
+    /// Reports that the commit with this number, made for a request, has become visible or was lost.
+    #[doc(hidden)]
+    fn note_commit(&mut self, _: &Request, _commit: u32, _is_lost: bool) {}
+
+    /// Reports that a new primary has started this timeline. Transactions on other timelines can no longer commit.
+    #[doc(hidden)]
+    fn note_timeline(&mut self, _timeline: u32) {}
+
     /// Runs one of the node's background programs for a request that nobody has sent; [`Driver::finished`] tells the end of it.
     ///
     /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
@@ -441,6 +461,18 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
     /// The payload of a write that a driver sends to this node with [`Runtime::call`], which gives only a value.
     fn decode_write(&self, value: u32) -> Payload {
         Payload::Value(value)
+    }
+
+    /// The columns that one of its transactions writes, in ascending order, each with the amount that it adds to a new row.
+    #[doc(hidden)]
+    fn column_changes(&self, _transaction: u32) -> Vec<(u32, i64)> {
+        Vec::new()
+    }
+
+    /// True if it rejects transactions with an outdated fencing token.
+    #[doc(hidden)]
+    fn fences(&self) -> bool {
+        false
     }
 
     /// The same as any value, to be asked for its type.

@@ -145,6 +145,16 @@ pub enum Load {
 }
 
 impl Settings {
+    /// The machine that runs the transactions sent to a node: its own, or that of a router's first shard.
+    pub(crate) fn database(&self, shape: &Shape, node: u16) -> Option<&dyn MachineSettings> {
+        let routes = &shape.routes_of[node as usize];
+        let mut callees = routes.iter().map(|route| shape.routes[*route as usize].to);
+        let shard = callees.find(|callee| shape.traits[node as usize].is_router && *callee != node);
+        self.nodes[shard.unwrap_or(node) as usize]
+            .machine
+            .as_deref()
+    }
+
     /// True if a call may be made more than once.
     pub fn may_repeat(&self) -> bool {
         let mut routes = self.routes.iter();

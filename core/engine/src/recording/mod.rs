@@ -12,6 +12,7 @@ mod observation;
 mod pairs;
 mod passing;
 mod recorder;
+mod saga_writes;
 mod series;
 mod steps;
 mod unfinished;
@@ -24,6 +25,8 @@ pub use messages::MessageNote;
 pub use observation::Observation;
 pub use pairs::with_second_keys;
 pub use recorder::Recorder;
+#[doc(hidden)]
+pub use saga_writes::SagaWrite;
 pub use series::{NodeTotals, NodeWindow, ProcessBin, ProcessSeries, RouteSeries, RouteWindow};
 pub use steps::{Step, Stepped};
 pub use unfinished::Unfinished;

@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Unfinished {
+    /// See [`Recording::saga_writes`](super::Recording::saga_writes). A recording has no other private state.
+    pub(crate) saga_writes: Vec<super::SagaWrite>,
     /// Pairs of a client request and a node that has work for it.
     work: BTreeSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.

@@ -232,6 +232,33 @@ impl Runtime for Context<'_> {
         self.run.saga_steps.call(request.call)
     }
 
+    fn check_saga_transaction(
+        &mut self,
+        task: TaskId,
+        request: &Request,
+        timeline: u32,
+    ) -> Option<Outcome> {
+        let run = &mut *self.run;
+        let primary = (run.processes[self.process].node, timeline);
+        let kind = run.recorder.kind_of(request.request);
+        run.saga_steps
+            .begin_transaction((request.call, task), primary, (&run.plan, kind))
+    }
+
+    fn note_commit(&mut self, request: &Request, commit: u32, is_lost: bool) {
+        let node = self.run.processes[self.process].node;
+        if is_lost {
+            self.run.saga_steps.lose_commit(request.call);
+        } else {
+            self.run.saga_steps.commit(request.call, node, commit);
+        }
+    }
+
+    fn note_timeline(&mut self, timeline: u32) {
+        let node = self.run.processes[self.process].node;
+        self.run.saga_steps.start_timeline(node, timeline);
+    }
+
     fn start(&mut self, program: u16, request: &Request) {
         self.start_with(program, request, request.edited_payload());
     }

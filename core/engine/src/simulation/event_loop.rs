@@ -170,7 +170,11 @@ impl Simulation {
         }
         self.close_cpus(end);
         self.processes.record_open_work(end, &mut self.recorder);
-        let unfinished = self.processes.unfinished(&self.tasks, &self.faults);
+        let mut unfinished = self.processes.unfinished(&self.tasks, &self.faults);
+        for call in self.calls.values().filter(|call| call.is_in_transit(end)) {
+            unfinished.add_work(call.request(), self.processes[call.process].node);
+        }
+        unfinished.saga_writes = self.saga_steps.into_writes();
         Recording {
             unfinished,
             ..self

@@ -8,8 +8,12 @@ pub mod commands;
 #[doc(hidden)]
 pub mod log;
 mod orchestrator;
+#[doc(hidden)]
+pub mod pairing;
 mod participant;
 mod settings;
+#[doc(hidden)]
+pub mod stored;
 pub mod waiting;
 
 pub(crate) use calls::is_rejection;

@@ -1,15 +1,16 @@
 //! The process of a participant: orders in, work, disk, reports out.
 
 use netsplit_base::machine::Output;
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 use netsplit_machines::transactions::saga::{
-    Command, Entry, Order, Participant, ParticipantOutput, Report,
+    Command, Effect, Entry, Order, Participant, ParticipantOutput, Report,
 };
 
 use super::commands::{InService, Sender, accepts};
-use super::settings::ParticipantSettings;
+use super::settings::{ParticipantSettings, StoredParticipant};
+use super::stored::{AGAIN, Completed, StoredLog};
 use super::waiting::{Waiting, next_output, part};
-use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
+use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use crate::kernel::Disk;
 use crate::letters::Letter;
 use crate::packet::{Packet, Request};
@@ -20,17 +21,23 @@ pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
     disk: Disk<Entry, Waiting<ParticipantOutput>>,
+    /// Its log, if that is in a store, and the delay before it retries a failed call to the store.
+    stored: Option<(StoredLog, Span)>,
+    /// True while it reads that log back.
+    is_reading: bool,
     /// Sum of all accounts, in dollars.
     total: i64,
     working: InService<(Sender, Order<Command>)>,
 }
 
 impl ParticipantDriver {
-    pub(super) fn new(settings: ParticipantSettings) -> Self {
+    pub(super) fn new(settings: ParticipantSettings, stored: Option<(StoredLog, Span)>) -> Self {
         Self {
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
+            stored,
+            is_reading: false,
             total: 0,
             working: InService::default(),
         }
@@ -54,23 +61,56 @@ impl ParticipantDriver {
         // Whatever moves money is news: the verdicts must not take it on trust that a repeated order moves none.
         let mut news = entry
             .filter(|entry| before != Some(entry.effect) || entry.change != 0)
-            .map(|entry| Observed::Saga {
-                saga: key.saga,
-                change: SagaChange::Step {
-                    step: key.step,
-                    effect: entry.effect,
-                    change: entry.change as i32,
-                },
-            });
+            .map(observed);
         for output in part(&mut self.disk, doing, |_| news.take()) {
             perform(&output, run);
         }
-        begin_sync(&mut self.disk, run);
+        self.sync(run);
+        self.report(run);
+    }
+
+    /// Starts making the new records durable, unless a sync is in progress.
+    fn sync(&mut self, run: &mut dyn Runtime) {
+        if self.disk.begin_sync() {
+            match &mut self.stored {
+                Some((log, _)) => log.write(&self.disk, self.disk.fresh()[0].key.saga as u32, run),
+                None => run.sync(),
+            }
+        }
+    }
+
+    /// Rebuilds the accounts from the log. A record that the store has lost is observed as undone.
+    fn replay(&mut self, run: &mut dyn Runtime) {
+        let all = self.disk.durable();
+        let returned = self.stored.as_mut().map(|(log, _)| log.returned(all));
+        let (kept, lost) = returned
+            .as_ref()
+            .map_or((all, &[][..]), |own| (&own.0, &own.1));
+        self.machine = Participant::recover(&self.settings.opened(), kept);
+        for entry in lost {
+            run.observe(observed(Entry {
+                effect: self.machine.effect(entry.key).unwrap_or(Effect::Refused),
+                change: -entry.change,
+                ..*entry
+            }));
+        }
+        (self.total, self.is_reading) = (self.machine.total(), false);
         self.report(run);
     }
 
     fn report(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Balance, self.total.cast_unsigned())]);
+    }
+}
+
+fn observed(entry: Entry) -> Observed {
+    Observed::Saga {
+        saga: entry.key.saga,
+        change: SagaChange::Step {
+            step: entry.key.step,
+            effect: entry.effect,
+            change: entry.change as i32,
+        },
     }
 }
 
@@ -87,11 +127,11 @@ fn perform(output: &ParticipantOutput, run: &mut dyn Runtime) {
 }
 
 impl Driver for ParticipantDriver {
-    /// Its accounts are as they were opened, and then as the log says.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.machine = Participant::recover(&self.settings.opened(), self.disk.durable());
-        self.total = self.machine.total();
-        self.report(run);
+        self.is_reading = self.stored.as_mut().is_some_and(|(log, _)| log.read(run));
+        if !self.is_reading {
+            self.replay(run);
+        }
     }
 
     /// It takes orders, not requests.
@@ -102,6 +142,7 @@ impl Driver for ParticipantDriver {
     /// An order: it works on it.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         if let Some(order) = run.letters().open::<Order<Command>>(letter)
+            && !self.is_reading
             && let Some(from) = Sender::of(process, packet, run)
         {
             self.working
@@ -111,8 +152,20 @@ impl Driver for ParticipantDriver {
 
     /// The work on an order is done: the machine acts on it. One that was lost in a crash is not there any more.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let Some((from, order)) = self.working.finish(key.setting, run) {
+        if let (AGAIN, Some((log, _))) = (key.timer, &mut self.stored) {
+            log.call_again(key.setting, run);
+        } else if let Some((from, order)) = self.working.finish(key.setting, run) {
             self.step(from, order, run);
+        }
+    }
+
+    /// A call to its store has ended.
+    fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
+        let stored = self.stored.as_mut();
+        match stored.and_then(|(log, pause)| log.called(number, (outcome, value), *pause, run)) {
+            Some(Completed::Write) => self.synced(run),
+            Some(Completed::Reading) => self.replay(run),
+            None => {}
         }
     }
 
@@ -122,17 +175,22 @@ impl Driver for ParticipantDriver {
         while let Some(output) = next_output(&mut self.disk, run) {
             perform(&output, run);
         }
-        begin_sync(&mut self.disk, run);
+        self.sync(run);
     }
 
     /// The orders that it worked on are gone; its disk keeps what it has.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
+        if let Some((log, _)) = &mut self.stored {
+            log.crash();
+        }
         self.working.crash(run);
     }
 
     fn lose_disk(&mut self) {
-        self.disk = Disk::default();
+        if self.stored.is_none() {
+            self.disk = Disk::default();
+        }
     }
 
     fn records(&self) -> u64 {
@@ -146,6 +204,10 @@ impl Driver for ParticipantDriver {
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<ParticipantSettings>() {
             self.settings = settings.clone();
+        } else if let Some(settings) = settings.as_any().downcast_ref::<StoredParticipant>()
+            && let Some((_, pause)) = &mut self.stored
+        {
+            (self.settings, *pause) = (settings.base.clone(), settings.pause);
         }
     }
 

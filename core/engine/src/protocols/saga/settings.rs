@@ -9,6 +9,7 @@ use netsplit_machines::transactions::saga;
 use super::calls::CallStep;
 use super::orchestrator::OrchestratorDriver;
 use super::participant::ParticipantDriver;
+use super::stored::StoredLog;
 use crate::driver::{Driver, MachineSettings};
 use crate::plan::Plan;
 
@@ -138,6 +139,13 @@ impl MachineSettings for OrchestratorSettings {
 }
 
 impl ParticipantSettings {
+    /// The participant with its log in the store at the end of a route. It retries a failed call after `pause`.
+    #[doc(hidden)]
+    pub fn with_store(self, route: u16, pause: Span) -> impl MachineSettings {
+        let base = self;
+        StoredParticipant { base, route, pause }
+    }
+
     /// Each account with its opening balance.
     #[doc(hidden)]
     pub fn opened(&self) -> Vec<(u32, i64)> {
@@ -150,12 +158,39 @@ impl ParticipantSettings {
 
 impl MachineSettings for ParticipantSettings {
     fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(ParticipantDriver::new(self.clone()))
+        Box::new(ParticipantDriver::new(self.clone(), None))
     }
 
     /// None: it takes orders, which their orchestrator counts.
     fn expected_events(&self) -> f64 {
         0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+/// See [`ParticipantSettings::with_store`].
+#[derive(Debug)]
+pub(super) struct StoredParticipant {
+    pub(super) base: ParticipantSettings,
+    route: u16,
+    pub(super) pause: Span,
+}
+
+impl MachineSettings for StoredParticipant {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        let stored = Some((StoredLog::new(self.route), self.pause));
+        Box::new(ParticipantDriver::new(self.base.clone(), stored))
+    }
+
+    fn expected_events(&self) -> f64 {
+        self.base.expected_events()
+    }
+
+    fn embedded(&self) -> Option<&dyn MachineSettings> {
+        Some(&self.base)
     }
 
     fn as_any(&self) -> &dyn Any {

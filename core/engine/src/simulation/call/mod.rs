@@ -76,9 +76,6 @@ impl Simulation {
         {
             self.calls.track_cancellable(task, id);
         }
-        if !self.saga_steps.is_empty() {
-            self.forward_step(caller, id);
-        }
         let called = Stepped::Called {
             call: id,
             by: caller.task(),
@@ -373,9 +370,11 @@ impl Simulation {
     fn remove_call(&mut self, id: CallId, outcome: Outcome) -> Option<Call> {
         let call = self.calls.remove(id)?;
         self.policies.forget_tried(id);
-        // A sampled run counts no duplicate writes. It needs the lineage only to draw the failures of events.
+        // A sampled run counts no duplicate writes. It needs the lineage only for saga steps, and to draw the failures of events.
         if self.calls.may_repeat()
-            && (self.recorder.keeps_all() || call.context.verb == Verb::Event)
+            && (self.recorder.keeps_all()
+                || call.context.verb == Verb::Event
+                || !self.saga_steps.is_empty())
         {
             self.calls.keep_lineage(id, &call, outcome);
         }

@@ -49,7 +49,10 @@ impl Simulation {
         };
         // Another attempt to get here has other luck further on.
         let place = u64::from(attempt) << 32;
-        self.call(caller, process, errand.route, place, context);
+        let id = self.call(caller, process, errand.route, place, context);
+        if let Some(task) = errand.task.filter(|_| !self.saga_steps.is_empty()) {
+            self.propagate_step(task, id);
+        }
     }
 
     /// The tag of a [`Payload::Encoded`] on a route. A callee without a driver forwards it as it is.
@@ -88,6 +91,7 @@ impl Simulation {
         let caller = Caller::Machine { number, task: None };
         let id = self.call(caller, process, call.target.route, place, context);
         self.saga_steps.insert(id, *call);
+        self.note_step_transaction(id);
     }
 
     /// No client waits for it: its luck is that of the process, by its number. A value that is written once more is that of the request

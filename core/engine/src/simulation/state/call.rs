@@ -8,6 +8,7 @@ use netsplit_machines::resilience::{CallKind, Deadline};
 
 use crate::driver::TaskId;
 use crate::gate::{GATES, Ticket};
+use crate::observer::IN_TRANSIT;
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::RouteSettings;
 use crate::vocabulary::{Outcome, Verb};
@@ -273,6 +274,12 @@ impl Call {
     /// True if an attempt may still bring an answer.
     pub(crate) fn is_pending(&self) -> bool {
         self.in_flight.count() > 0 || self.at_gate.is_some()
+    }
+
+    /// True for a call that no task awaits, and whose request may not have arrived yet.
+    pub(crate) fn is_in_transit(&self, now: Instant) -> bool {
+        let mut attempts = self.in_flight.attempts();
+        matches!(self.caller, Caller::Nobody) && attempts.any(|own| now - own.sent < IN_TRANSIT)
     }
 
     /// The calling process, the route, and the client's request.

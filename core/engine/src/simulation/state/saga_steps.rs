@@ -1,4 +1,4 @@
-//! What the callees of saga steps have executed. Verdicts rely on this, never on the orchestrator's view.
+//! The idempotency keys of saga steps.
 //!
 //! An idempotent callee records each step's key in storage that its replicas share:
 //!
@@ -6,18 +6,24 @@
 //! recorded       action               compensation
 //! nothing        runs                 is only recorded
 //! running        conflict             conflict
-//! interrupted    runs again           runs, unless the action was a transaction, which has rolled back
+//! interrupted    runs again           runs
 //! applied        succeeds again       runs
 //! rejected       is declined again    is only recorded
 //! compensated    is declined          succeeds again
 //! ```
+//!
+//! That decides whether a handler runs. [`barrier`] then decides on each database transaction that the handler reaches.
+
+mod barrier;
 
 use std::collections::BTreeMap;
 
 use netsplit_machines::transactions::saga::{Effect, Key};
 
+use self::barrier::{Barrier, WriteId};
 use crate::driver::TaskId;
-use crate::packet::CallId;
+use crate::packet::{CallId, Request};
+use crate::protocols::saga::pairing::Pairings;
 use crate::protocols::saga::{StepCall, is_rejection};
 use crate::vocabulary::Outcome;
 
@@ -25,8 +31,21 @@ use crate::vocabulary::Outcome;
 #[derive(Default)]
 pub(crate) struct SagaSteps {
     /// Includes ended calls, whose requests may still arrive.
-    calls: BTreeMap<CallId, StepCall>,
+    calls: BTreeMap<CallId, StepContext>,
     steps: BTreeMap<Key, StepState>,
+    pairings: Pairings,
+    /// The newest timeline of each database's log, by node.
+    timelines: BTreeMap<u16, u32>,
+}
+
+/// The step that a call works for, as a header would propagate it.
+#[derive(Clone, Copy)]
+struct StepContext {
+    step: StepCall,
+    /// The attempt whose handler caused the call; `None` for the orchestrator's call itself, also when it is forwarded.
+    execution: Option<(CallId, u16)>,
+    /// Set if it calls a writing transaction.
+    write: Option<WriteId>,
 }
 
 /// The history of one step.
@@ -41,6 +60,7 @@ pub(crate) struct StepState {
     /// True once the action, or the compensation, has succeeded.
     succeeded: [bool; 2],
     is_rejected: bool,
+    barrier: Barrier,
 }
 
 impl SagaSteps {
@@ -61,17 +81,36 @@ impl SagaSteps {
         *count - 1
     }
 
-    pub(crate) fn insert(&mut self, id: CallId, call: StepCall) {
-        self.calls.insert(id, call);
+    /// Registers a call of the orchestrator.
+    pub(crate) fn insert(&mut self, id: CallId, step: StepCall) {
+        let context = StepContext {
+            step,
+            execution: None,
+            write: None,
+        };
+        self.calls.insert(id, context);
     }
 
+    /// Passes the step of a request, if it has one, to a call that the request causes.
+    pub(crate) fn propagate(&mut self, request: &Request, id: CallId, is_forwarded: bool) {
+        if let Some(mut context) = self.calls.get(&request.call).copied() {
+            if !is_forwarded {
+                let attempt = (request.call, request.attempt);
+                context.execution.get_or_insert(attempt);
+            }
+            self.calls.insert(id, context);
+        }
+    }
+
+    /// The step that a call executes or works for.
     pub(crate) fn call(&self, id: CallId) -> Option<StepCall> {
-        self.calls.get(&id).copied()
+        self.calls.get(&id).map(|context| context.step)
     }
 
+    /// The step that a call executes; `None` for the calls that its handler makes.
     pub(crate) fn get_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
-        let call = self.call(id)?;
-        Some((call, self.steps.get_mut(&call.key)?))
+        let context = self.calls.get(&id).filter(|own| own.execution.is_none())?;
+        Some((context.step, self.steps.get_mut(&context.step.key)?))
     }
 }
 
@@ -93,8 +132,13 @@ impl StepState {
     }
 
     /// True if a compensation has succeeded without running.
-    pub(crate) fn has_skipped_compensation(&self) -> bool {
+    fn has_skipped_compensation(&self) -> bool {
         self.succeeded[1] && !self.started[1]
+    }
+
+    /// True if the action may no longer take effect.
+    fn is_closed(&self) -> bool {
+        self.succeeded[1] || self.started[1] || self.is_rejected
     }
 
     fn deduplicate(&mut self, call: &StepCall) -> Option<(Outcome, Option<Effect>)> {
@@ -103,7 +147,7 @@ impl StepState {
             return Some((Outcome::Conflict, None));
         }
         if !call.compensates {
-            let is_closed = compensated || self.started[1] || self.is_rejected;
+            let is_closed = self.is_closed();
             let outcome = if is_closed {
                 Outcome::Declined
             } else {
@@ -114,9 +158,7 @@ impl StepState {
         if compensated {
             return Some((Outcome::Success, None));
         }
-        let is_interrupted =
-            self.started[0] && !self.is_rejected && call.step.action.transaction.is_none();
-        if applied || is_interrupted {
+        if applied || self.started[0] && !self.is_rejected {
             return None;
         }
         self.succeeded[1] = true;

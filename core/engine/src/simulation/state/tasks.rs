@@ -37,6 +37,8 @@ pub(crate) struct Tasks {
     executed: BTreeSet<Fortune>,
     may_be_tied: bool,
     pub(crate) forks: Forks,
+    /// The tasks inside a `locked` step, by lock service and key. Some may have crashed since.
+    lock_holders: BTreeMap<(u16, u32), Vec<TaskId>>,
 }
 
 impl Tasks {
@@ -46,6 +48,7 @@ impl Tasks {
             all: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
             workers: processes.map(|_| Workers::default()).collect(),
+            lock_holders: BTreeMap::new(),
             ready: VecDeque::new(),
             cancellable: BTreeMap::new(),
             executed: BTreeSet::new(),
@@ -207,6 +210,24 @@ impl Tasks {
     pub(crate) fn see(&mut self, id: TaskId, position: u32) {
         if let Some(task) = self.all.get_mut(id) {
             task.seen = task.seen.max(position);
+        }
+    }
+
+    /// Adds a holder of a lock. Returns the latest other holder, if there is one.
+    pub(crate) fn enter_lock(&mut self, lock: (u16, u32), id: TaskId) -> Option<Task> {
+        let holders = self.lock_holders.entry(lock).or_default();
+        while holders.pop_if(|own| !self.all.contains_key(*own)).is_some() {}
+        let other = holders.last().map(|own| self.all[*own]);
+        holders.push(id);
+        other
+    }
+
+    pub(crate) fn leave_lock(&mut self, lock: (u16, u32), id: TaskId) {
+        if let Some(holders) = self.lock_holders.get_mut(&lock) {
+            holders.retain(|own| *own != id);
+            if holders.is_empty() {
+                self.lock_holders.remove(&lock);
+            }
         }
     }
 

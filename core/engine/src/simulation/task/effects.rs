@@ -31,6 +31,9 @@ impl Simulation {
 
     /// A write was carried out where it has its effect: again, if another attempt had been here before.
     pub(super) fn note_execution(&mut self, task: &Task) {
+        if !self.saga_steps.is_empty() && self.saga_steps.was_skipped(task.request.call) {
+            return;
+        }
         let node = self.processes[task.process].node;
         // Whoever keeps a sample has no room for all that was done.
         let remembers =

@@ -14,6 +14,7 @@ mod cpu;
 mod effects;
 mod forks;
 mod jobs;
+mod locks;
 mod saga_steps;
 mod slots;
 
@@ -320,8 +321,8 @@ impl Simulation {
         if let (true, Some(task)) = (waits, self.tasks.get_mut(id)) {
             task.await_calls(count as u16);
         }
-        if let (true, Some(task)) = (unlocks, self.tasks.get_mut(id)) {
-            task.release_lock();
+        if let (true, Some(route)) = (unlocks, next) {
+            self.leave_locked_step(id, route);
         }
         // Another attempt to get here has other luck further on.
         let place = u64::from(task.request.attempt) << 32 | u64::from(task.place) << 16;
@@ -335,7 +336,10 @@ impl Simulation {
             } else {
                 Caller::Nobody
             };
-            self.call(caller, task.process, route, place | index as u64, context);
+            let call = self.call(caller, task.process, route, place | index as u64, context);
+            if !self.saga_steps.is_empty() {
+                self.propagate_step(id, call);
+            }
             index += 1;
             // Most instructions make one call, and need no other look at their program.
             next = if index < count {
@@ -371,8 +375,10 @@ impl Simulation {
         let Some(result) = task.take_result(awaited, outcome, value) else {
             return;
         };
-        if matches!(awaited, JoinPolicy::Quorum { .. }) {
-            self.cancel_outstanding(id);
+        match awaited {
+            JoinPolicy::Quorum { .. } => self.cancel_outstanding(id),
+            JoinPolicy::Lock if result.is_ok() => self.enter_locked_step(id),
+            JoinPolicy::Lock | JoinPolicy::All | JoinPolicy::Read => {}
         }
         match (result, alternative) {
             (Ok(()), _) => self.worked(id),

@@ -4,11 +4,12 @@ use netsplit_machines::transactions::saga::Effect;
 
 use crate::driver::TaskId;
 use crate::packet::CallId;
-use crate::protocols::saga::StepCall;
+use crate::payload::Payload;
+use crate::protocols::saga::pairing::Procedure;
+use crate::protocols::saga::{StepCall, is_rejection};
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::Caller;
 use crate::simulation::state::task::{Placement, Task};
-use crate::vocabulary::{Observed, Outcome, SagaChange};
+use crate::vocabulary::{Observed, Outcome, SagaChange, Verb};
 
 impl Simulation {
     /// A task is about to start. Returns true if its saga step's idempotency key has answered it instead.
@@ -29,7 +30,7 @@ impl Simulation {
         let Some((outcome, effect)) = state.start(id, &call) else {
             return false;
         };
-        self.hide_skipped_compensation(task);
+        self.hide_skipped_write(task);
         self.observe_step(&call, effect);
         self.remove_task(id);
         self.note_left(id, task);
@@ -37,11 +38,9 @@ impl Simulation {
         true
     }
 
-    /// A skipped compensation writes nothing, so store verdicts must not take its response for an acknowledged write.
-    fn hide_skipped_compensation(&mut self, task: &Task) {
-        if let Some((call, state)) = self.saga_steps.get_mut(task.request.call)
-            && call.compensates
-            && state.has_skipped_compensation()
+    /// Store verdicts must not take the response to a skipped transaction for an acknowledged write.
+    fn hide_skipped_write(&mut self, task: &Task) {
+        if self.saga_steps.was_skipped(task.request.call)
             && let Some(waiting) = self.calls.get_mut(task.request.call)
         {
             waiting.number = None;
@@ -53,30 +52,56 @@ impl Simulation {
         traits.forwards || traits.is_router
     }
 
-    /// A task has made a call. If a load balancer or a router forwards a saga step, the new call executes that step.
+    /// A task has made a call, which works for the task's saga step. Events leave the step.
     #[cold]
-    pub(in crate::simulation) fn forward_step(&mut self, caller: Caller, id: CallId) {
-        let task = caller.task().and_then(|task| self.tasks.get(task));
-        let received = task
-            .filter(|task| self.forwards(task))
-            .map(|task| task.request.call);
-        if let Some((call, _)) = received.and_then(|call| self.saga_steps.get_mut(call)) {
-            self.saga_steps.insert(id, call);
+    pub(in crate::simulation) fn propagate_step(&mut self, task: TaskId, id: CallId) {
+        if let (Some(task), Some(call)) = (self.tasks.get(task), self.calls.get(id))
+            && call.context.verb != Verb::Event
+        {
+            let is_forwarded = self.forwards(task);
+            self.saga_steps.propagate(&task.request, id, is_forwarded);
+            self.note_step_transaction(id);
         }
     }
 
-    /// Records the effect of a finished task, if it executed a saga step.
-    #[cold]
-    pub(super) fn finish_step(&mut self, id: TaskId, task: &Task, outcome: Outcome) {
-        if self.forwards(task) {
-            return self.hide_skipped_compensation(task);
+    /// Registers a call of a saga step if it runs a transaction.
+    pub(in crate::simulation) fn note_step_transaction(&mut self, id: CallId) {
+        if let Some(call) = self.calls.get(id)
+            && let Payload::Transaction(order) = Payload::join(call.context.tag, call.context.value)
+        {
+            let procedure = Procedure {
+                node: self.shape.routes[call.route as usize].to,
+                index: order.transaction,
+            };
+            let kind = self.recorder.kind_of(call.request());
+            self.saga_steps
+                .call_transaction((id, call.lineage()), procedure, (&self.plan, kind));
         }
+    }
+
+    /// Records the effect of a finished task, if it executed a saga step. Returns the outcome to respond with.
+    #[cold]
+    pub(super) fn finish_step(&mut self, id: TaskId, task: &Task, outcome: Outcome) -> Outcome {
+        let received = task.request.call;
+        self.saga_steps.end_transaction(received, id, outcome);
+        self.hide_skipped_write(task);
+        let is_forwarded = self.forwards(task);
+        let Some((call, _)) = self.saga_steps.get_mut(received).filter(|_| !is_forwarded) else {
+            return outcome;
+        };
+        // A rejection says that nothing needs to be undone, so it cannot follow a commit.
+        let is_late = call.step.idempotent
+            && !call.compensates
+            && is_rejection(outcome)
+            && self.saga_steps.may_have_written(&call);
+        let outcome = if is_late { Outcome::Error } else { outcome };
         let node = self.processes[task.process].node;
         let deduplicates = self.shape.traits[node as usize].remembers_requests;
-        if let Some((call, state)) = self.saga_steps.get_mut(task.request.call) {
+        if let Some((_, state)) = self.saga_steps.get_mut(received) {
             let effect = state.finish(id, &call, outcome, deduplicates);
             self.observe_step(&call, effect);
         }
+        outcome
     }
 
     /// The first process of the action's callee stands for all replicas, so that a step has one lane in a figure.

@@ -153,9 +153,11 @@ impl Simulation {
         if outcome.is_success() {
             self.note_event(&task);
         }
-        if !self.saga_steps.is_empty() {
-            self.finish_step(id, &task, outcome);
-        }
+        let outcome = if self.saga_steps.is_empty() {
+            outcome
+        } else {
+            self.finish_step(id, &task, outcome)
+        };
         if outcome == Outcome::Success {
             self.note_forgery(&task);
         }

@@ -21,5 +21,5 @@ mod settings;
 #[cfg(test)]
 mod tests;
 
-pub(super) use observer::DATABASES;
+pub(super) use observer::{DATABASES, surviving_commits};
 pub(super) use settings::{nodes_with_rows, outboxes};

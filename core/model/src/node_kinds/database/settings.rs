@@ -1,6 +1,7 @@
 //! The live values of a database.
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use netsplit_base::luck::Sampler;
@@ -231,6 +232,32 @@ impl MachineSettings for Settings {
         } else {
             Payload::Value(value)
         }
+    }
+
+    fn column_changes(&self, transaction: u32) -> Vec<(u32, i64)> {
+        let (mut row, mut written) = (self.start.clone(), BTreeSet::new());
+        for planned in self
+            .transactions
+            .get(transaction as usize)
+            .into_iter()
+            .flatten()
+        {
+            let Statement::Write(assignments) = &planned.statement else {
+                continue;
+            };
+            let before = row.clone();
+            for (column, formula) in assignments {
+                let value = formula.evaluate(|column| before[column as usize]);
+                row[*column as usize] = value.unwrap_or(i64::MAX);
+                written.insert(*column as usize);
+            }
+        }
+        let change = |column: usize| (column as u32, row[column].wrapping_sub(self.start[column]));
+        written.into_iter().map(change).collect()
+    }
+
+    fn fences(&self) -> bool {
+        self.fencing
     }
 
     fn repeats(&self) -> bool {

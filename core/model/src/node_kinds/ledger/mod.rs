@@ -8,5 +8,5 @@ mod states;
 #[cfg(test)]
 mod tests;
 
-pub(super) use observer::ORDERS;
+pub(super) use observer::{ORDERS, has_ledgers, money_conserved};
 pub(crate) use plan::Settings as LedgerSettings;

@@ -1,5 +1,9 @@
 //! Orders: whether all ledgers agree on each in the end, and what was taken on the way for orders that came to nothing.
 
+mod money;
+
+pub(in crate::node_kinds) use money::money_conserved;
+
 use std::collections::BTreeMap;
 
 use netsplit_base::params::listed;
@@ -84,7 +88,7 @@ fn ledgers(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
 }
 
 /// True if there are ledgers that may disagree.
-fn has_ledgers(plan: &Plan) -> bool {
+pub(in crate::node_kinds) fn has_ledgers(plan: &Plan) -> bool {
     ledgers(plan).nth(1).is_some()
 }
 

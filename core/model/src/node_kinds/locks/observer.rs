@@ -87,64 +87,75 @@ fn changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a>
     })
 }
 
-/// Only what is written can show that two owners were at work at once.
-fn exclusion(facts: &Facts<'_>) -> Judgement {
-    let all = facts.recording.observations.iter();
-    let outdated = |wanted: bool| {
-        all.clone().filter_map(move |seen| match seen.what {
-            Observed::Outdated {
-                request,
-                newer,
-                refused,
-            } if refused == wanted => Some((seen, request, newer)),
-            _ => None,
-        })
-    };
-    let [refused, written] = [true, false].map(|wanted| outdated(wanted).count());
-    let print = |count: usize| Unit::Count.print(count as f64);
-    let leases = all.clone().filter_map(|seen| match seen.what {
-        Observed::Lease { change, .. } => Some(change),
-        _ => None,
-    });
-    let is_transaction = |seen: &Observation| matches!(seen.what, Observed::Transaction { .. });
-    if leases.clone().any(|change| change == LeaseChange::Expired)
-        && !all.clone().any(is_transaction)
-    {
-        let says = "A lease expired, so two requests may have held the same lock at once. Netsplit detects mutual exclusion violations only in database transactions, and this run has no transactions.";
-        return Judgement::inconclusive(says.to_owned());
-    }
-    let says = match (written, refused) {
-        (0, 0) => "No request wrote after losing its lock.".to_owned(),
-        (0, _) => format!(
-            "No request wrote after losing its lock. Writes rejected by fencing tokens: {}.",
-            print(refused)
-        ),
-        (_, _) => format!(
-            "Writes made after the lock had passed to another holder: {}.",
-            print(written)
-        ),
-    };
-    let evidence = outdated(false)
-        .next()
-        .map(|(seen, request, newer)| Evidence {
-            at: seen.at.as_secs(),
-            requests: vec![request, newer],
-            processes: vec![seen.process],
-            says: if request == newer {
-                format!("Two attempts of request {request} overlapped: the older attempt wrote after the lock had passed to the newer attempt.")
-            } else {
-                format!("Request {request} wrote after its lock had passed to request {newer}.")
-            },
-        });
-    Judgement::checked(leases.count(), "granted locks", says, evidence)
+/// True if a service made the observation. There, an outdated lock means two holders; at a database, a stale write.
+fn is_at_service(facts: &Facts<'_>, seen: &Observation) -> bool {
+    let shape = &facts.plan.shape;
+    shape.traits[shape.processes[seen.process as usize].node as usize].takes_events
 }
 
-fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+/// Two holders of a lock are harmless only if fencing tokens guard their writes.
+fn exclusion(facts: &Facts<'_>) -> Judgement {
+    let (mut granted, mut fenced) = (0, 0);
+    let (mut overlaps, mut writes) = (Vec::new(), Vec::new());
+    for seen in &facts.recording.observations {
+        match seen.what {
+            Observed::Lease {
+                change: LeaseChange::Granted { .. },
+                ..
+            } => granted += 1,
+            Observed::Outdated { refused: true, .. } => fenced += 1,
+            Observed::Outdated { request, newer, .. } if is_at_service(facts, seen) => {
+                overlaps.push((seen, request, newer));
+            }
+            Observed::Outdated { request, newer, .. } => writes.push((seen, request, newer)),
+            _ => {}
+        }
+    }
+    let print = |count: usize| Unit::Count.print(count as f64);
+    let says = match (writes.len(), overlaps.len(), fenced) {
+        (0, 0, 0) => "No request wrote after losing its lock.".to_owned(),
+        (0, 0, _) => format!(
+            "No request wrote after losing its lock. Writes rejected by fencing tokens: {}.",
+            print(fenced)
+        ),
+        (0, count, _) => format!(
+            "Requests that entered a locked step while another request was still inside: {}.",
+            print(count)
+        ),
+        (count, _, _) => format!(
+            "Writes made after the lock had passed to another holder: {}.",
+            print(count)
+        ),
+    };
+    let did = if writes.is_empty() {
+        "was still in its locked step"
+    } else {
+        "wrote"
+    };
+    let first = writes.first().or(overlaps.first());
+    let evidence = first.map(|&(seen, request, newer)| Evidence {
+        at: seen.at.as_secs(),
+        requests: vec![request, newer],
+        processes: vec![seen.process],
+        says: if request == newer {
+            format!("Two attempts of request {request} overlapped: the older attempt {did} after the lock had passed to the newer attempt.")
+        } else {
+            format!("Request {request} {did} after its lock had passed to request {newer}.")
+        },
+    });
+    Judgement::checked(granted, "granted locks", says, evidence)
+}
+
+fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Lease {
             request,
             change: LeaseChange::Expired,
         } => Some((format!("expires the lease of request {request}"), true)),
+        Observed::Outdated { request, newer, .. } if is_at_service(facts, observation) => Some((
+            format!("still runs request {request}, whose lock has passed to request {newer}"),
+            true,
+        )),
         Observed::Outdated {
             request,
             refused: false,

@@ -69,9 +69,9 @@ node! {
         /// A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the
         /// service. A participant's `call` setting is not supported in sagas.
         call: Option<String> = None, @fixed;
-        /// A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant
-        /// writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed
-        /// waits forever. Saga participants cannot keep their log in a remote store.
+        /// A remote store in which a saga or 2PC participant keeps its log, instead of on its local disk. The participant
+        /// writes each step, vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed
+        /// waits forever.
         store: Option<String> = None, @fixed;
         /// Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a
         /// remote `store` ignores `fsync`.
@@ -97,7 +97,7 @@ declare! {
         /// The handler in the `compensate` service that undoes this saga step. By default, the compensation runs the
         /// handler that matches the client's request type.
         compensate_endpoint: Option<String> = None, @fixed;
-        /// Idempotent step: the callee uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never started, and reject a step that arrives after its compensation.
+        /// Idempotent step: the callee uses idempotency keys to ignore a duplicate step, undo only the transactions that the step committed, and reject a step that arrives after its compensation.
         idempotent: bool = true, @fixed;
     }
 }

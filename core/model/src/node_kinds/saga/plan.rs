@@ -172,10 +172,10 @@ impl NodeKind for Participant {
             site.check_no_policies(peer, SETTLES, issues);
         }
         if let Some(service) = &self.call {
-            check_behind(site, service, "service", &path.child("call"), issues);
+            check_call(site, service, &path.child("call"), issues);
         }
         if let Some(store) = &self.store {
-            check_behind(site, store, "store", &path.child("store"), issues);
+            check_kind(site.scenario, store, "store", &path.child("store"), issues);
             check_unshared(site, store, &path.child("store"), issues);
         }
     }
@@ -184,10 +184,15 @@ impl NodeKind for Participant {
         let coordinators: Vec<_> = orchestrators(resolver.scenario, resolver.name).collect();
         let mut promising = coordinators.iter();
         let promises = promising.find(|(_, own)| own.protocol != Protocol::Saga);
+        let store = self.store.as_ref();
+        let store = store.and_then(|name| resolver.shape.route(resolver.node, name));
         Ok(NodeSettings {
-            machine: Some(match promises {
-                None => Arc::new(settings::participant(self)),
-                Some((_, coordinator)) => Arc::new(two_phase::ParticipantSettings::new(
+            machine: Some(match (promises, store.zip(coordinators.first())) {
+                (None, None) => Arc::new(settings::participant(self)),
+                (None, Some((route, (_, orchestrator)))) => {
+                    Arc::new(settings::participant(self).with_store(route, orchestrator.timeout))
+                }
+                (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
                     resolver,
                     self,
                     coordinator,
@@ -330,9 +335,9 @@ fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
     peers.filter(move |peer| *peer > site.name)
 }
 
-/// Reports a node behind a participant that is of another kind, or that would never be called.
-fn check_behind(site: Site<'_>, name: &str, kind: &str, path: &Path, issues: &mut Issues) {
-    check_kind(site.scenario, name, kind, path, issues);
+/// Reports a participant's `call` that names no service, or that would never be made.
+fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+    check_kind(site.scenario, name, "service", path, issues);
     if orchestrators(site.scenario, site.name).any(|(_, own)| own.protocol == Protocol::Saga) {
         let problem = "expected protocol two-phase, cooperative or three-phase, found saga; saga participants do not support this setting";
         issues.add(path, problem);

@@ -15,6 +15,8 @@ pub(super) struct EventCounts {
     pub(super) repeated: BTreeSet<u32>,
     /// Requests with an event that has not left its outbox.
     pub(super) incomplete: BTreeSet<u32>,
+    /// Requests with a published event whose outbox has lost all their commits.
+    pub(super) orphaned: BTreeSet<u32>,
 }
 
 /// One request in one topic.
@@ -22,6 +24,8 @@ pub(super) struct EventCounts {
 struct Count {
     /// Commits at the topic's outboxes, without lost commits and re-executions.
     writes: i64,
+    /// The surviving commits there, with re-executions; `None` if there never was one.
+    commits: Option<i64>,
     events: i64,
 }
 
@@ -41,11 +45,26 @@ impl Derived for EventCounts {
                     .iter()
                     .find(|(node, _)| node.processes().contains(&seen.process))
             {
-                counts.entry((request, *topic)).or_default().writes += writes;
+                let count = counts.entry((request, *topic)).or_default();
+                count.writes += writes;
+                if !matches!(seen.what, Observed::Repeated { .. }) {
+                    *count.commits.get_or_insert(0) += writes;
+                }
             }
         }
         let mut all = Self::default();
-        for ((request, _), Count { writes, events }) in counts {
+        for (
+            (request, _),
+            Count {
+                writes,
+                commits,
+                events,
+            },
+        ) in counts
+        {
+            if events > 0 && commits == Some(0) {
+                all.orphaned.insert(request);
+            }
             if events > writes.max(1) {
                 all.repeated.insert(request);
             } else if events < writes {

@@ -148,6 +148,8 @@ impl Derived for Pairs {
         }
         let (unfinished, all) = (&facts.recording.unfinished, pairs.len());
         pairs.retain(|request, pair| {
+            // A row in another database does not make up for a lost one.
+            pair.row = pair.row.filter(|_| !counts.orphaned.contains(request));
             let has_both = pair.row.is_some() && pair.event.is_some();
             has_both && !counts.incomplete.contains(request) || !unfinished.has(*request)
         });

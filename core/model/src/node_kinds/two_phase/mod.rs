@@ -9,7 +9,7 @@
 //!
 //! A `database` node can be a participant: it runs a named transaction and holds its locks until the decision.
 //!
-//! A participant may use ordinary nodes: a store instead of its disk (`stored`), and a service that it calls before it votes.
+//! A participant may use ordinary nodes: a store instead of its disk, and a service that it calls before it votes.
 //!
 //! In three-phase commit, participants also talk to each other to finish the transactions of a failed coordinator.
 //!
@@ -22,10 +22,9 @@ mod observer;
 mod participant;
 mod routing;
 mod settings;
-mod stored;
 #[cfg(test)]
 mod tests;
 
-pub(super) use observer::TRANSACTIONS;
+pub(super) use observer::{TRANSACTIONS, requests_in_doubt};
 pub(crate) use settings::CoordinatorSettings;
 pub(super) use settings::ParticipantSettings;

@@ -1,6 +1,6 @@
 //! The process of a participant: orders in, work, disk, answers out; and what participants say to each other.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
@@ -11,6 +11,7 @@ use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::protocols::saga::alarms::Alarms;
 use netsplit_engine::protocols::saga::commands::{InService, Sender, accepts};
+use netsplit_engine::protocols::saga::stored::{AGAIN, Completed, StoredLog};
 use netsplit_engine::protocols::saga::waiting::{Waiting, next_output, part};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, ReportName, Verb, written_by};
 use netsplit_machines::transactions::saga::Command;
@@ -19,9 +20,8 @@ use netsplit_machines::transactions::two_phase::{
     ParticipantOutput, PeerMessage, PeerWord,
 };
 
-use super::branch::reached;
+use super::branch::{lost, reached};
 use super::settings::ParticipantSettings;
-use super::stored::{AGAIN, Completed, StoredLog};
 
 /// The timers of parts in doubt. Timer 0 ends a piece of work.
 const DOUBT: u32 = 1;
@@ -40,6 +40,21 @@ pub(super) struct ParticipantDriver {
     working: InService<(Sender, Order<Command>)>,
     /// Messages from one part of a transaction to another one at the same participant.
     own: VecDeque<PeerMessage>,
+}
+
+/// The records that a store has kept. Observes the branches with a lost record, and what is left of them.
+fn surviving(
+    (kept, gone): (Vec<BranchRecord>, Vec<BranchRecord>),
+    run: &mut dyn Runtime,
+) -> Vec<BranchRecord> {
+    let damaged: BTreeSet<_> = gone.iter().map(|record| record.branch.key).collect();
+    for branch in &damaged {
+        run.observe(lost(*branch));
+    }
+    for record in kept.iter().filter(|own| damaged.contains(&own.branch.key)) {
+        run.observe(reached(record.branch.key, record.turn));
+    }
+    kept
 }
 
 impl ParticipantDriver {
@@ -61,7 +76,10 @@ impl ParticipantDriver {
         let opened = self.settings.base.opened();
         let mut doing = Vec::new();
         let log = self.disk.durable();
-        let returned = self.stored.as_mut().map(|own| own.returned(log, run));
+        let returned = self
+            .stored
+            .as_mut()
+            .map(|own| surviving(own.returned(log), run));
         let log = returned.as_deref().unwrap_or(log);
         self.machine = Participant::recover(self.settings.patience, &opened, log, &mut doing);
         self.is_reading = false;
@@ -73,7 +91,10 @@ impl ParticipantDriver {
     fn sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
             match &mut self.stored {
-                Some(stored) => stored.write(&self.disk, run),
+                Some(stored) => {
+                    let request = self.disk.fresh()[0].branch.key.transaction as u32;
+                    stored.write(&self.disk, request, run);
+                }
                 None => run.sync(),
             }
         }
@@ -247,7 +268,7 @@ impl Driver for ParticipantDriver {
         match stored.and_then(|own| own.called(number, (outcome, value), pause, run)) {
             Some(Completed::Write) => self.synced(run),
             Some(Completed::Reading) => self.replay(run),
-            None => {}
+            Some(_) | None => {}
         }
     }
 

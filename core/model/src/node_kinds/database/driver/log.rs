@@ -68,6 +68,11 @@ impl Log {
         self.tail.is_some()
     }
 
+    /// The timeline to which the primary appends.
+    pub(super) fn timeline(&self) -> u32 {
+        self.tail.map_or(0, |(timeline, _)| timeline as u32)
+    }
+
     /// The last record of the primary, durable or not.
     pub(super) fn last(&self) -> Lsn {
         self.tail.map_or(self.acknowledged, |(_, last)| last)

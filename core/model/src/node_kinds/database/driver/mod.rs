@@ -121,10 +121,23 @@ impl DatabaseDriver {
             self.log.read(query, run);
         } else if !self.log.is_primary() {
             self.log.redirect(query, run);
+        } else {
+            self.write(query, run);
+        }
+    }
+
+    /// Starts a write on the primary, unless its saga step or its idempotency key decides the response.
+    fn write(&mut self, query: Query, run: &mut dyn Runtime) {
+        let decided = run.check_saga_transaction(query.task, &query.request, self.log.timeline());
+        // The database's own keys may let a conflicting retry wait for the first attempt.
+        if let Some(outcome) = decided.filter(|outcome| *outcome != Outcome::Conflict) {
+            run.note_seen(query.task, self.log.position());
+            run.reply(query.task, outcome, 0);
         } else if self.is_first_attempt(query, run) {
-            match query.procedure() {
-                Some(procedure) => self.begin_for(query, procedure, self.log.acknowledged(), run),
-                None => self.write_plain(query, run),
+            match (decided, query.procedure()) {
+                (Some(conflict), _) => self.reply(query, conflict, 0, run),
+                (None, Some(index)) => self.begin_for(query, index, self.log.acknowledged(), run),
+                (None, None) => self.write_plain(query, run),
             }
         }
     }

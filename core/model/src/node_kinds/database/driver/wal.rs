@@ -131,11 +131,15 @@ impl Wal {
     /// Starts a timeline. Exposed records after its head are lost.
     pub(super) fn fork(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
         self.expose(head, run);
+        run.note_timeline(self.timelines.len() as u32);
         self.timelines.push(head);
         self.acknowledged = head;
         for entry in &mut self.entries[head.0 as usize..] {
             if matches!(entry.status, Status::Exposed) {
                 entry.lose(run);
+                if let Some(branch) = entry.record.branch() {
+                    run.observe(lost(branch));
+                }
             }
         }
         self.timelines.len() - 1
@@ -176,13 +180,19 @@ impl Wal {
         let newest = self.timelines.len();
         for lsn in hidden.into_iter().rev() {
             let entry = &mut self.entries[lsn.0 as usize - 1];
-            if let Status::Hidden(all) = std::mem::replace(&mut entry.status, Status::Exposed) {
+            // The newest primary exposed its whole log when it started, so only a replaced one has such a record.
+            let is_stale = entry.timeline + 1 < newest;
+            if let Status::Hidden(mut all) = std::mem::replace(&mut entry.status, Status::Exposed) {
+                // The state of a 2PC branch is its state on the newest primary.
+                all.retain(|own| !(is_stale && matches!(own, Observed::Commitment { .. })));
                 for observed in all {
                     run.observe(observed);
                 }
             }
-            // The newest primary exposed its whole log when it started, so only a replaced one has this record.
-            if entry.timeline + 1 < newest {
+            if let Record::Committed(own) = &*entry.record {
+                run.note_commit(&own.request, own.commit, false);
+            }
+            if is_stale {
                 entry.lose(run);
             }
         }
@@ -235,20 +245,25 @@ impl Wal {
 impl Entry {
     fn lose(&mut self, run: &mut dyn Runtime) {
         self.status = Status::Lost;
-        let branch = match &*self.record {
-            Record::Committed(own) => {
-                if own.changes_data() {
-                    let change = TransactionChange::Lost { commit: own.commit };
-                    let request = own.request.request;
-                    run.observe(Observed::Transaction { request, change });
-                }
-                own.branch
-            }
-            Record::Prepared(own) => Some(own.branch),
-            Record::RolledBack(_) | Record::Relayed(_) => None,
+        let Record::Committed(own) = &*self.record else {
+            return;
         };
-        if let Some(branch) = branch {
-            run.observe(lost(branch));
+        run.note_commit(&own.request, own.commit, true);
+        if own.changes_data() {
+            let change = TransactionChange::Lost { commit: own.commit };
+            let request = own.request.request;
+            run.observe(Observed::Transaction { request, change });
+        }
+    }
+}
+
+impl Record {
+    /// The 2PC branch whose vote or commit it holds.
+    fn branch(&self) -> Option<Key> {
+        match self {
+            Self::Committed(own) => own.branch,
+            Self::Prepared(own) => Some(own.branch),
+            Self::RolledBack(_) | Self::Relayed(_) => None,
         }
     }
 }

@@ -104,3 +104,12 @@ impl Derived for Transactions {
         Self(all.collect())
     }
 }
+
+/// The node and number of every commit that is still in its database at the end of the run.
+pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> BTreeSet<(u16, u32)> {
+    let all = facts.get::<Transactions>();
+    let node = |one: &Ended| facts.plan.shape.processes[one.process as usize].node;
+    let kept = all.ended().filter(|one| !one.is_lost);
+    kept.filter_map(|one| Some((node(one), one.commit()?)))
+        .collect()
+}

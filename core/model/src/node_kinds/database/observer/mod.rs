@@ -1,5 +1,6 @@
 //! Database metrics and verdicts: transaction outcomes, serializability and invariants.
 
+mod final_state;
 mod fold;
 mod isolation;
 mod rules;
@@ -15,6 +16,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 
 use super::settings::{Settings, transactional};
+pub(in crate::node_kinds) use fold::surviving_commits;
 use fold::{Ended, Transactions};
 use isolation::Reports;
 
@@ -41,7 +43,7 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
                 let mut databases = transactional(plan);
                 databases.any(|(_, settings)| !settings.at_rest.is_empty())
             },
-            check: rules::at_rest,
+            check: final_state::check,
         },
     ],
     charts: &[ChartDefinition {

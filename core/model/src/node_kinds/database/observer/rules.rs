@@ -1,8 +1,7 @@
-//! Do the rules of the data hold after every commit, and do rows add up at the end?
+//! Checks the invariants of a database after every commit.
 
 use std::collections::BTreeMap;
 
-use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Facts, Judgement};
@@ -12,25 +11,29 @@ use super::fold::{Ended, Transactions};
 use super::{Settings, transactional};
 
 /// A condition that does not hold, and the commit that left it so.
-struct Breach<'a> {
+pub(super) struct Breach<'a> {
     settings: &'a Settings,
-    ended: &'a Ended,
-    condition: &'a Formula,
+    pub(super) ended: &'a Ended,
+    pub(super) condition: &'a Formula,
     row: u32,
     /// The row after the commit.
     values: Vec<i64>,
 }
 
 /// A row after a commit.
-struct Row<'a> {
-    number: u32,
-    before: Vec<i64>,
-    after: Vec<i64>,
-    ended: &'a Ended,
+#[derive(Clone)]
+pub(super) struct Row<'a> {
+    pub(super) number: u32,
+    pub(super) before: Vec<i64>,
+    pub(super) after: Vec<i64>,
+    pub(super) ended: &'a Ended,
 }
 
 /// The rows that commits wrote, one commit after the other.
-fn written<'a>(settings: &Settings, ended: &'a [Ended]) -> impl Iterator<Item = Row<'a>> {
+pub(super) fn written<'a>(
+    settings: &Settings,
+    ended: &'a [Ended],
+) -> impl Iterator<Item = Row<'a>> {
     let (columns, start) = (settings.start.len() as u32, settings.start.clone());
     let mut rows: BTreeMap<u32, Vec<i64>> = BTreeMap::new();
     let mut by_commit: BTreeMap<u32, Vec<i64>> = BTreeMap::new();
@@ -58,15 +61,18 @@ fn written<'a>(settings: &Settings, ended: &'a [Ended]) -> impl Iterator<Item = 
 }
 
 /// True if a condition holds. A number that does not fit into 64 bits breaks it.
-fn holds(condition: &Formula, values: &[i64]) -> bool {
+pub(super) fn holds(condition: &Formula, values: &[i64]) -> bool {
     condition.evaluate(|column| values[column as usize]) == Some(1)
 }
 
 /// After every commit.
 pub(super) fn always(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Transactions>();
-    let databases = transactional(facts.plan).zip(&all.0);
-    let breaches = databases.flat_map(|((_, settings), ended)| {
+    let databases = || {
+        let all = transactional(facts.plan).zip(&all.0);
+        all.filter(|((_, settings), _)| !settings.rules.is_empty())
+    };
+    let breaches = databases().flat_map(|((_, settings), ended)| {
         let broken = written(settings, ended).filter_map(|row| {
             let mut rules = settings.rules.iter();
             let broken = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
@@ -75,7 +81,8 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
         broken.collect::<Vec<_>>()
     });
     let breaches: Vec<_> = breaches.collect();
-    let count = all.ended().filter(|one| !one.writes.is_empty()).count();
+    let ended = databases().flat_map(|(_, ended)| ended);
+    let count = ended.filter(|one| !one.writes.is_empty()).count();
     let commits = Unit::Count.print(count as f64);
     let says = match breaches.first() {
         None => format!(
@@ -95,51 +102,11 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
     )
 }
 
-/// At the end, in rows that no request is at work on any more.
-pub(super) fn at_rest(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<Transactions>();
-    let (mut count, mut breaches) = (0, Vec::new());
-    for ((_, settings), ended) in transactional(facts.plan).zip(&all.0) {
-        let kept = written(settings, ended).filter(|row| !row.ended.is_lost);
-        let last = kept.map(|row| (row.number, row));
-        let last: BTreeMap<_, _> = last.collect();
-        for row in last.into_values() {
-            let request = facts.recording.operations.get(row.ended.request as usize);
-            if request.is_none_or(|request| request.outcome.is_none())
-                || facts.recording.unfinished.has(row.ended.request)
-            {
-                continue;
-            }
-            count += 1;
-            let mut conditions = settings.at_rest.iter();
-            let broken = conditions.find(|condition| !holds(condition, &row.after));
-            breaches.extend(broken.map(|condition| breach(settings, condition, row)));
-        }
-    }
-    sort::by_key(&mut breaches, |breach| breach.ended.at);
-    let resting = Unit::Count.print(count as f64);
-    let says = match breaches.first() {
-        None => {
-            format!(
-                "At the end of the run, every written row satisfied its invariants ({resting} checked)."
-            )
-        }
-        Some(first) => format!(
-            "Written rows that violated an invariant at the end of the run: {} of {resting}. The first such row violated the invariant {}.",
-            Unit::Count.print(breaches.len() as f64),
-            first.condition.text()
-        ),
-    };
-    Judgement::checked(
-        count,
-        "written rows without an unfinished request",
-        says,
-        breaches.first().map(evidence),
-    )
-    .of_final_state(facts)
-}
-
-fn breach<'a>(settings: &'a Settings, condition: &'a Formula, row: Row<'a>) -> Breach<'a> {
+pub(super) fn breach<'a>(
+    settings: &'a Settings,
+    condition: &'a Formula,
+    row: Row<'a>,
+) -> Breach<'a> {
     Breach {
         settings,
         ended: row.ended,
@@ -149,7 +116,7 @@ fn breach<'a>(settings: &'a Settings, condition: &'a Formula, row: Row<'a>) -> B
     }
 }
 
-fn evidence(breach: &Breach<'_>) -> Evidence {
+pub(super) fn evidence(breach: &Breach<'_>) -> Evidence {
     let Breach {
         settings, ended, ..
     } = breach;

@@ -1,12 +1,14 @@
 //! Saga metrics and verdicts: outcomes, guarantees and progress.
 
-mod executions;
+mod effects;
 mod fold;
 mod promises;
 mod table;
 mod words;
 
 pub use fold::{Saga, SagaStep, sagas};
+
+use std::collections::BTreeSet;
 
 use netsplit_base::summary::Better;
 use netsplit_base::time::{Instant, Span};
@@ -69,6 +71,13 @@ impl All {
         let ended = self.0.iter().filter(|saga| saga.outcome().is_some());
         ended.filter(move |saga| (from..to).contains(&saga.begun))
     }
+}
+
+/// The client requests whose saga has neither ended nor been abandoned at the end of the run.
+pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> BTreeSet<u32> {
+    let all = facts.get::<All>();
+    let open = all.0.iter().filter(|saga| saga.is_under_way());
+    open.map(Saga::request).collect()
 }
 
 fn compensated(facts: &Facts<'_>) -> Option<f64> {

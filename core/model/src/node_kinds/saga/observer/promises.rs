@@ -1,19 +1,20 @@
 //! Promises of sagas: each happens in whole or not at all, no money is made or lost, and none is stuck half-way.
 //!
 //! All three are computed from what was durable: the progress of each saga in the log of its orchestrator, and
-//! the fate of its orders on the disk of each participant. Money that a saga under way has taken is on
+//! the lasting effect of each step. Money that a saga under way has taken is on
 //! its way; money that one left behind is lost.
 
-use netsplit_base::summary::Evidence;
+use netsplit_base::summary::{Evidence, Holds};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Judgement, VerdictDefinition};
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_machines::transactions::saga::{Effect, SagaOutcome};
+use netsplit_machines::transactions::saga::SagaOutcome;
 
-use super::executions::miscounted;
+use super::effects::{Anomaly, Effects};
 use super::{All, Saga};
+use crate::node_kinds::ledger;
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
@@ -21,18 +22,13 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "all-or-compensated",
         name: "Saga atomicity",
         applies: Plan::has_sagas,
-        check: |facts| {
-            let sagas = &facts.get::<All>().0;
-            miscounted(facts, sagas).unwrap_or_else(|| all_or_compensated(facts.plan, sagas))
-        },
+        check: |facts| all_or_compensated(facts, &facts.get::<All>().0),
     },
     VerdictDefinition {
         id: "money-conserved",
         name: "Conservation of money",
-        applies: |plan| {
-            plan.has_sagas() && plan.nodes_with::<ParticipantSettings>().next().is_some()
-        },
-        check: |facts| money_conserved(facts.plan, &facts.get::<All>().0),
+        applies: |plan| has_accounts(plan) || ledger::has_ledgers(plan),
+        check: money_everywhere,
     },
     VerdictDefinition {
         id: "nothing-stuck",
@@ -44,55 +40,74 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     },
 ];
 
-/// True if its steps are all done or all not. One that is under way may be anything.
-fn is_whole(saga: &Saga) -> bool {
-    let effects = saga
-        .steps
-        .iter()
-        .map(|step| step.effect.map(|(effect, _)| effect));
-    match saga.outcome() {
-        Some(outcome) => outcome.agrees_with(effects),
-        None => !saga.given_up || SagaOutcome::Compensated.agrees_with(effects),
+fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
+    let mut effects = Effects::of(facts);
+    let over = sagas.iter().filter(|saga| !saga.is_under_way());
+    let found = over
+        .clone()
+        .filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
+    let (unknown, torn): (Vec<_>, Vec<_>) = found.partition(|(_, own)| own.0 == Anomaly::Unknown);
+    if let Some(&(saga, anomaly)) = torn.first() {
+        let says = format!(
+            "Some saga steps were neither applied once nor fully undone (sagas affected: {} of {}).",
+            torn.len(),
+            sagas.len()
+        );
+        return Judgement::failed(says, evidence(saga, describe(facts.plan, saga, anomaly)));
     }
-}
-
-fn all_or_compensated(plan: &Plan, sagas: &[Saga]) -> Judgement {
-    let torn: Vec<_> = sagas.iter().filter(|saga| !is_whole(saga)).collect();
-    let compensated = sagas
-        .iter()
-        .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
-    let says = match torn.len() {
-        0 => format!(
-            "Sagas: {} started, {} finished ({} completed, {} compensated).",
-            sagas.len(),
-            sagas.iter().filter(|saga| saga.outcome().is_some()).count(),
+    if let Some(&(saga, anomaly)) = unknown.first() {
+        return Judgement::inconclusive(describe(facts.plan, saga, anomaly));
+    }
+    let [completed, compensated] =
+        [SagaOutcome::Completed, SagaOutcome::Compensated].map(|outcome| {
             sagas
                 .iter()
-                .filter(|saga| saga.outcome() == Some(SagaOutcome::Completed))
-                .count(),
-            compensated.count()
-        ),
-        count => format!(
-            "Some saga steps were neither completed nor compensated (sagas affected: {count} of {}).",
-            sagas.len()
-        ),
+                .filter(|saga| saga.outcome() == Some(outcome))
+                .count()
+        });
+    let says = format!(
+        "Sagas: {} started, {} finished ({completed} completed, {compensated} compensated).",
+        sagas.len(),
+        completed + compensated
+    );
+    Judgement::checked(over.count(), "finished sagas", says, None)
+}
+
+fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
+    let outcome = match saga.outcome() {
+        Some(SagaOutcome::Completed) => "completed",
+        Some(SagaOutcome::Compensated) => "was rolled back",
+        None => "was abandoned",
     };
-    let evidence = torn.first().map(|saga| {
-        let is_done =
-            |step: u32| matches!(saga.steps[step as usize].effect, Some((Effect::Acted, _)));
-        let done: Vec<_> = (0..saga.steps.len() as u32)
-            .filter(|step| is_done(*step))
-            .map(|step| participant_label(plan, saga, step))
-            .collect();
-        let says = format!(
-            "The saga of request {} was only partially applied: it took effect only at {}.",
-            saga.request(),
-            done.join(", ")
-        );
-        evidence(saga, says)
-    });
-    let over = sagas.iter().filter(|saga| !saga.is_under_way());
-    Judgement::checked(over.count(), "finished sagas", says, evidence)
+    let problem = match anomaly {
+        Anomaly::Missing => "never took effect, or its write was lost",
+        Anomaly::Duplicated => "took effect more than once",
+        Anomaly::NotUndone => "was not undone",
+        Anomaly::Overcompensated => "was compensated more often than it took effect",
+        Anomaly::Unknown => {
+            "had committed only some of its transactions. To check its compensation, give each transaction an inverse"
+        }
+    };
+    format!(
+        "The saga of request {} {outcome}, but step {} at {} {problem}.",
+        saga.request(),
+        step + 1,
+        participant_label(plan, saga, step)
+    )
+}
+
+fn has_accounts(plan: &Plan) -> bool {
+    plan.has_sagas() && plan.nodes_with::<ParticipantSettings>().next().is_some()
+}
+
+/// The worse result of orchestrated and choreographed sagas.
+fn money_everywhere(facts: &Facts<'_>) -> Judgement {
+    let plan = facts.plan;
+    let accounts = has_accounts(plan).then(|| money_conserved(plan, &facts.get::<All>().0));
+    let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
+    let both = accounts.into_iter().chain(ledgers);
+    let worse = both.min_by_key(|own| (own.holds != Holds::No, own.holds == Holds::Yes));
+    worse.unwrap_or_else(|| Judgement::empty("finished sagas"))
 }
 
 fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
@@ -167,13 +182,13 @@ fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgemen
     Judgement::checked(sagas.len() - under_way, "finished sagas", says, evidence)
 }
 
-pub(super) fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
+fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
     let process = saga.steps[step as usize].participant;
     let node = plan.shape.processes[process as usize].node;
     plan.shape.topology.nodes[node as usize].label.clone()
 }
 
-pub(super) fn evidence(saga: &Saga, says: String) -> Evidence {
+fn evidence(saga: &Saga, says: String) -> Evidence {
     let waits_for = saga.waits_for();
     let participant = |step: u32| saga.steps.get(step as usize).map(|step| step.participant);
     Evidence {
@@ -188,9 +203,8 @@ pub(super) fn evidence(saga: &Saga, says: String) -> Evidence {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::summary::Holds;
     use netsplit_base::time::Instant;
-    use netsplit_machines::transactions::saga::Phase;
+    use netsplit_machines::transactions::saga::{Effect, Phase};
 
     use super::super::SagaStep;
     use super::*;
@@ -218,6 +232,10 @@ mod tests {
             "workload": { "users": { "loop": "open", "to": "transfer", "rate": "1/s" } }
         });
         crate::runner::plan(&Document::from_value(value).unwrap()).unwrap()
+    }
+
+    fn atomicity(sagas: &[Saga]) -> Judgement {
+        all_or_compensated(&Facts::new(&plan(), &Recording::default()), sagas)
     }
 
     fn at(millis: u64) -> Instant {
@@ -283,7 +301,7 @@ mod tests {
                 Holds::Yes,
             ),
         ] {
-            let verdict = all_or_compensated(&plan(), std::slice::from_ref(&saga));
+            let verdict = atomicity(std::slice::from_ref(&saga));
             assert_eq!(verdict.holds, holds, "{saga:?}");
         }
     }
@@ -293,12 +311,12 @@ mod tests {
         let done = saga(COMPLETED, [Some(Acted), Some(Acted)]);
         let back = saga(BACK, [Some(Compensated), Some(Refused)]);
         let sagas = [done.clone(), done, back, half_way()];
-        let verdict = all_or_compensated(&plan(), &sagas);
+        let verdict = atomicity(&sagas);
         assert_eq!(
             verdict.says,
             "Sagas: 4 started, 3 finished (2 completed, 1 compensated)."
         );
-        let evidence = all_or_compensated(&plan(), &[given_up(turning_back())]).evidence;
+        let evidence = atomicity(&[given_up(turning_back())]).evidence;
         let evidence = evidence.expect("what is wrong is shown");
         assert_eq!(
             (evidence.requests, evidence.processes),
@@ -306,7 +324,7 @@ mod tests {
         );
         assert_eq!(
             evidence.says,
-            "The saga of request 7 was only partially applied: it took effect only at a."
+            "The saga of request 7 was abandoned, but step 1 at a was not undone."
         );
     }
 

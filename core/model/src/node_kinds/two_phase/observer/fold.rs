@@ -140,8 +140,8 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
     let mut all: BTreeMap<(u64, u16), Transaction> = BTreeMap::new();
     let observations = &recording.observations;
     let known = observations.partition_point(|observation| observation.at <= until);
-    // The life that began each transaction last.
-    let mut lives: BTreeMap<u64, u16> = BTreeMap::new();
+    // The life in which each process began each transaction last. A deposed leader may still run its own attempt.
+    let mut lives: BTreeMap<(u64, u32), u16> = BTreeMap::new();
     for Observation { at, process, what } in observations[..known].iter().copied() {
         let Observed::Commitment {
             transaction,
@@ -152,12 +152,22 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
         };
         match change {
             CommitmentChange::Begun { life } => {
-                lives.insert(transaction, life);
+                lives.insert((transaction, process), life);
                 let begun = Transaction::begin(plan, at, process, transaction);
                 all.insert((transaction, life), begun);
             }
+            // Only the newest life can log a commit, and any later leader may report it.
+            CommitmentChange::Decided(Decision::Committed) => {
+                let mut attempts = all.range_mut((transaction, 0)..=(transaction, u16::MAX));
+                if let Some((_, own)) = attempts.next_back() {
+                    own.decision = Some(Decision::Committed);
+                }
+            }
             CommitmentChange::Decided(decision) => {
-                let life = lives.get(&transaction).copied().unwrap_or_default();
+                let life = lives
+                    .get(&(transaction, process))
+                    .copied()
+                    .unwrap_or_default();
                 if let Some(own) = all.get_mut(&(transaction, life)) {
                     own.decision = Some(decision);
                 }
@@ -168,7 +178,10 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
                 }
             }
             CommitmentChange::Routed { part, route } => {
-                let life = lives.get(&transaction).copied().unwrap_or_default();
+                let life = lives
+                    .get(&(transaction, process))
+                    .copied()
+                    .unwrap_or_default();
                 if let Some(own) = all.get_mut(&(transaction, life)) {
                     let shard = plan.shape.routes[route as usize].to;
                     own.parts[part as usize].participant =

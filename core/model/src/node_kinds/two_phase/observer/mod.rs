@@ -1,8 +1,11 @@
 //! Atomic commit metrics and verdicts: outcomes, time in doubt and atomicity.
 
 mod fold;
+mod in_doubt;
 mod promises;
 mod table;
+
+pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
 
 use fold::{Doubt, Transaction, transactions};
 

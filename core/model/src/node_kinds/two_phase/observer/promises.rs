@@ -3,7 +3,7 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{Judgement, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
@@ -21,14 +21,14 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
         id: "nobody-in-doubt",
         name: "Resolution of in-doubt transactions",
         applies: has_transactions,
-        check: nobody_in_doubt,
+        check: super::in_doubt::check,
     },
 ];
 
-/// True if one part was carried out that another one has forgotten or never promised, or that was decided against.
+/// True if a transaction committed although a branch aborted or has no durable vote, or although the decision was to abort.
 fn is_torn(one: &Transaction) -> bool {
     let missing = |part: &Part| part.promised.is_none();
-    one.has(Turn::Committed)
+    (one.has(Turn::Committed) || one.decision == Some(Decision::Committed))
         && (one.has(Turn::Aborted)
             || one.parts.iter().any(missing)
             || one.decision == Some(Decision::Aborted))
@@ -68,10 +68,14 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
         let is_done = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
         let done = one.parts.iter().filter(is_done);
         let names: Vec<_> = done.map(|part| label(plan, part.participant)).collect();
-        let says = format!(
-            "The transaction of request {} was not atomic: it committed only at {}.",
-            one.request(),
+        let place = if names.is_empty() {
+            label(plan, one.process)
+        } else {
             names.join(", ")
+        };
+        let says = format!(
+            "The transaction of request {} was not atomic: it committed only at {place}.",
+            one.request()
         );
         evidence(one, one.begun, says)
     });
@@ -83,50 +87,12 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
     Judgement::checked(count, "decided transactions", says, evidence)
 }
 
-fn nobody_in_doubt(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<All>();
-    // What has just been promised is on its way.
-    let patience = |one: &Transaction| {
-        super::coordinator(facts.plan, one.process).map(|own| own.patience.timeout)
-    };
-    let in_doubt = |one: &Transaction| {
-        let mut doubts = one.doubts();
-        let waits = doubts.find(|doubt| doubt.until == Instant::NEVER)?;
-        (Some(waits.span(facts)) > patience(one)).then_some(waits.since)
-    };
-    let left: Vec<_> = all
-        .0
-        .iter()
-        .filter_map(|one| Some((one, in_doubt(one)?)))
-        .collect();
-    let says = match left.len() {
-        0 => "At the end of the run, no participant has been in doubt (waiting for the commit or abort decision) for longer than the coordinator's timeout."
-            .to_owned(),
-        1 => "1 transaction is still in doubt and holds locks at the end of the run.".to_owned(),
-        count => {
-            format!("{count} transactions are still in doubt and hold locks at the end of the run.")
-        }
-    };
-    let evidence = left.first().map(|(one, since)| {
-        let says = format!(
-            "The transaction of request {} has been in doubt since {:.3} s, waiting for the decision of {}.",
-            one.request(),
-            since.as_secs(),
-            label(facts.plan, one.process)
-        );
-        evidence(one, *since, says)
-    });
-    let parts = all.0.iter().flat_map(|one| &one.parts);
-    let prepared = parts.filter(|part| part.promised.is_some()).count();
-    Judgement::checked(prepared, "prepared transactions", says, evidence).of_final_state(facts)
-}
-
-fn label(plan: &Plan, process: u32) -> String {
+pub(super) fn label(plan: &Plan, process: u32) -> String {
     let node = plan.shape.processes[process as usize].node;
     plan.shape.topology.nodes[node as usize].label.clone()
 }
 
-fn evidence(one: &Transaction, at: Instant, says: String) -> Evidence {
+pub(super) fn evidence(one: &Transaction, at: Instant, says: String) -> Evidence {
     let participants = one.parts.iter().map(|part| part.participant);
     Evidence {
         at: at.as_secs(),
@@ -172,6 +138,7 @@ mod tests {
             (yes, [done, promised], false),
             (yes, [done, forgotten], true),
             (yes, [done, refused], true),
+            (yes, [promised, refused], true),
             (no, [forgotten, refused], false),
             (no, [promised, refused], false),
             (no, [done, promised], true),

@@ -9,20 +9,18 @@
 //! arrive late. A value has no room for records: they stay in the participant's [`Disk`], and count only if the store returns their key. A
 //! segment that was not confirmed before a crash is never read, since nobody was told of it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use netsplit_base::time::Span;
-use netsplit_engine::driver::{Errand, Runtime, TimerKey};
-use netsplit_engine::kernel::Disk;
-use netsplit_engine::payload::Payload;
-use netsplit_engine::vocabulary::{Outcome, Verb, written_by};
-use netsplit_machines::transactions::two_phase::BranchRecord;
 
-use super::branch::{lost, reached};
+use crate::driver::{Errand, Runtime, TimerKey};
+use crate::kernel::Disk;
+use crate::payload::Payload;
+use crate::vocabulary::{Outcome, Verb, written_by};
 
 /// The timer after which a call that has failed is made again.
-pub(super) const AGAIN: u32 = 2;
+pub const AGAIN: u32 = 2;
 
 /// Numbers of calls to the store are above this one, and the participant's other calls below.
 const FIRST_CALL: u32 = 1 << 31;
@@ -32,7 +30,8 @@ const READS: usize = 16;
 
 /// A log in a store, and the calls that write and read it.
 #[derive(Default)]
-pub(super) struct StoredLog {
+#[non_exhaustive]
+pub struct StoredLog {
     route: u16,
     /// Those that were confirmed, in the order of their keys.
     segments: Vec<Segment>,
@@ -54,7 +53,9 @@ struct Segment {
 }
 
 /// The work that an answer of the store has completed.
-pub(super) enum Completed {
+#[derive(PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Completed {
     /// The segment is durable.
     Write,
     /// The store has answered for all segments.
@@ -62,22 +63,22 @@ pub(super) enum Completed {
 }
 
 impl StoredLog {
-    pub(super) fn new(route: u16) -> Self {
+    /// An empty log in the store at the end of a route.
+    pub fn new(route: u16) -> Self {
         Self {
             route,
             ..Self::default()
         }
     }
 
-    /// Writes the records that are not durable, on behalf of the request of the first.
-    pub(super) fn write<W>(&mut self, disk: &Disk<BranchRecord, W>, run: &mut dyn Runtime) {
+    /// Writes the records that are not durable, on behalf of a client request.
+    pub fn write<R, W>(&mut self, disk: &Disk<R, W>, request: u32, run: &mut dyn Runtime) {
         self.writing = disk.durable().len()..disk.records() as usize;
-        let request = disk.fresh()[0].branch.key.transaction as u32;
         self.call(Verb::Write, self.made, written_by(request), run);
     }
 
     /// Begins to read the log. Returns false if there is nothing to read.
-    pub(super) fn read(&mut self, run: &mut dyn Runtime) -> bool {
+    pub fn read(&mut self, run: &mut dyn Runtime) -> bool {
         self.unread = 0..self.segments.len();
         for _ in 0..READS {
             self.read_next(run);
@@ -107,7 +108,7 @@ impl StoredLog {
     }
 
     /// A call has ended. One that has failed is made again after a pause: a participant cannot do without its log.
-    pub(super) fn called(
+    pub fn called(
         &mut self,
         number: u32,
         (outcome, value): (Outcome, u32),
@@ -135,37 +136,29 @@ impl StoredLog {
     }
 
     /// The pause after a call is over.
-    pub(super) fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
+    pub fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some(failed) = self.calls.remove(&number) {
             self.call(failed.verb, failed.key, failed.value, run);
         }
     }
 
-    /// Those of all records that the store has returned. The others are gone for good, and it is observed what is left of their parts.
-    pub(super) fn returned(
-        &mut self,
-        all: &[BranchRecord],
-        run: &mut dyn Runtime,
-    ) -> Vec<BranchRecord> {
-        let (mut kept, mut damaged) = (Vec::new(), BTreeSet::new());
+    /// Splits the confirmed records into those that the store has returned and those that it has lost for good.
+    pub fn returned<R: Copy>(&mut self, all: &[R]) -> (Vec<R>, Vec<R>) {
+        let (mut kept, mut lost) = (Vec::new(), Vec::new());
         for segment in &self.segments {
-            for record in &all[segment.records.clone()] {
-                if !segment.is_lost {
-                    kept.push(*record);
-                } else if damaged.insert(record.branch.key) {
-                    run.observe(lost(record.branch.key));
-                }
-            }
+            let part = if segment.is_lost {
+                &mut lost
+            } else {
+                &mut kept
+            };
+            part.extend(&all[segment.records.clone()]);
         }
         self.segments.retain(|segment| !segment.is_lost);
-        for record in kept.iter().filter(|one| damaged.contains(&one.branch.key)) {
-            run.observe(reached(record.branch.key, record.turn));
-        }
-        kept
+        (kept, lost)
     }
 
     /// The process is gone, and its calls with it.
-    pub(super) fn crash(&mut self) {
+    pub fn crash(&mut self) {
         self.calls.clear();
     }
 }

@@ -1,0 +1,159 @@
+//! Pairs the transactions of a saga step's compensation with the transactions of its action that they undo.
+//!
+//! A scenario names only the two handlers, so the pairs follow from the data. In order of preference, a compensating transaction undoes
+//! the transactions that make the opposite change, that write one of its columns, that run in its database, or that run anywhere.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_machines::transactions::saga::Key;
+
+use super::{CallStep, CallTarget};
+use crate::plan::{Op, Plan};
+use crate::vocabulary::{RequestKind, Verb};
+
+/// A declared transaction.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[non_exhaustive]
+pub struct Procedure {
+    /// The database, or the router in front of its shards.
+    pub node: u16,
+    pub(crate) index: u32,
+}
+
+/// How often a compensating transaction is due.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Scope {
+    /// It is an exact inverse: once for each commit that it undoes.
+    Commit,
+    /// Once for each execution of the action.
+    Action,
+    /// Other transactions undo the action; this one accompanies them, as an audit record does.
+    Auxiliary,
+}
+
+/// The role of a compensating transaction.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Undo {
+    /// The transactions that it undoes; empty if the action has none.
+    pub actions: Vec<Procedure>,
+    /// How often it is due.
+    pub scope: Scope,
+}
+
+/// The writing transactions that a step can reach.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Pairing {
+    /// Those of the action.
+    pub actions: BTreeSet<Procedure>,
+    /// Those of the compensation.
+    pub compensations: BTreeMap<Procedure, Undo>,
+}
+
+/// The pairings computed so far, by orchestrator, step and request type.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Pairings(BTreeMap<(usize, u32, RequestKind), Pairing>);
+
+impl Pairings {
+    /// The pairing of a step, for a request of this type.
+    pub fn get(&mut self, plan: &Plan, key: Key, kind: RequestKind) -> &Pairing {
+        let node = (key.saga >> 32) as usize;
+        self.0.entry((node, key.step, kind)).or_insert_with(|| {
+            let orchestrator = plan.orchestrator(plan.shape.topology.nodes[node].first);
+            let step = orchestrator.and_then(|own| own.call(key.step));
+            step.map_or_else(Pairing::default, |step| Pairing::new(plan, step, kind))
+        })
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Affinity {
+    Unrelated,
+    SameDatabase,
+    SameColumn,
+    Inverse,
+}
+
+impl Pairing {
+    fn new(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
+        let actions = reachable(plan, step.action, kind);
+        let all = step.compensation.map(|own| reachable(plan, own, kind));
+        let all = all.unwrap_or_default();
+        let closest = |action: &Procedure| {
+            let best = all.iter().map(|own| affinity(plan, *own, *action)).max();
+            Some((*action, best?))
+        };
+        let closest: Vec<_> = actions.iter().filter_map(closest).collect();
+        let undo = |own: Procedure| {
+            let mut chosen = closest.clone();
+            chosen.retain(|(action, best)| affinity(plan, own, *action) == *best);
+            let best = chosen.iter().map(|(_, best)| *best).max();
+            chosen.retain(|(_, own)| Some(*own) == best);
+            let (chosen, scope) = match best {
+                Some(Affinity::Inverse) => (&chosen, Scope::Commit),
+                None if !actions.is_empty() => (&closest, Scope::Auxiliary),
+                Some(_) | None => (&chosen, Scope::Action),
+            };
+            let actions = chosen.iter().map(|(action, _)| *action).collect();
+            Undo { actions, scope }
+        };
+        Self {
+            compensations: all.iter().map(|own| (*own, undo(*own))).collect(),
+            actions,
+        }
+    }
+}
+
+fn changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
+    let database = plan.settings[0].database(&plan.shape, procedure.node);
+    database.map_or_else(Vec::new, |own| own.column_changes(procedure.index))
+}
+
+fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity {
+    if compensation.node != action.node {
+        return Affinity::Unrelated;
+    }
+    let (undone, done) = (changes(plan, compensation), changes(plan, action));
+    let inverse = done.iter().map(|&(column, by)| (column, by.wrapping_neg()));
+    let is_undone = |(column, _): &(u32, i64)| undone.iter().any(|(own, _)| own == column);
+    if inverse.eq(undone.iter().copied()) {
+        Affinity::Inverse
+    } else if done.iter().any(is_undone) {
+        Affinity::SameColumn
+    } else {
+        Affinity::SameDatabase
+    }
+}
+
+/// The writing transactions that a call can run, itself or through any chain of services and load balancers.
+fn reachable(plan: &Plan, target: CallTarget, kind: RequestKind) -> BTreeSet<Procedure> {
+    let callee = |route: u16| plan.shape.routes[route as usize].to;
+    let procedure = |route, index| Procedure {
+        node: callee(route),
+        index,
+    };
+    let direct = target.transaction.into_iter();
+    let mut found: BTreeSet<_> = direct.map(|own| procedure(target.route, own)).collect();
+    let mut visited = BTreeSet::new();
+    let mut next = vec![(callee(target.route), target.endpoint)];
+    while let Some((node, endpoint)) = next.pop() {
+        if !visited.insert((node, endpoint)) {
+            continue;
+        }
+        let forwards = plan.shape.traits[node as usize].forwards;
+        let nodes = plan.settings.iter().map(|all| &all.nodes[node as usize]);
+        for op in nodes.flat_map(|own| own.handlers.at(endpoint, Verb::Write, kind).ops()) {
+            if let Op::Transaction { route, number, .. } = *op {
+                found.insert(procedure(route, number));
+            } else if !matches!(op, Op::Read(_) | Op::Publish { .. }) {
+                let endpoint = op.endpoint().unwrap_or(if forwards { endpoint } else { 0 });
+                next.extend(op.routes().iter().map(|route| (callee(*route), endpoint)));
+            }
+        }
+    }
+    found.retain(|own| !changes(plan, *own).is_empty());
+    found
+}

@@ -1,0 +1,28 @@
+//! Attributes database commits to the saga steps that caused them.
+
+use netsplit_machines::transactions::saga::Key;
+
+use super::Recording;
+use crate::protocols::saga::pairing::Procedure;
+
+/// A transaction that a saga step has called, with all its retries.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct SagaWrite {
+    /// The step.
+    pub step: Key,
+    /// True if it belongs to the step's compensation.
+    pub compensates: bool,
+    /// The transaction.
+    pub procedure: Procedure,
+    /// The database's node and the number of each commit, including commits that were lost later.
+    pub commits: Vec<(u16, u32)>,
+}
+
+impl Recording {
+    /// The transactions of all saga steps, ordered by step.
+    #[doc(hidden)]
+    pub fn saga_writes(&self) -> &[SagaWrite] {
+        &self.unfinished.saga_writes
+    }
+}

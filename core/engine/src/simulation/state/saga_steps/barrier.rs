@@ -1,0 +1,251 @@
+//! Makes each database transaction of an idempotent saga step take effect once, and be undone only if it committed.
+//!
+//! This is a subtransaction barrier: a row with the step's key that commits with the transaction. It therefore survives a crash or a
+//! failover exactly when the transaction does, whatever responses were lost.
+//!
+//! ```text
+//! the transaction      in an action                          in a compensation
+//! has committed        succeeds again                        succeeds again
+//! may still commit     conflict                              conflict
+//! otherwise            runs, unless the step is closed       runs if a transaction that it undoes has committed
+//! ```
+
+use std::collections::BTreeMap;
+
+use netsplit_base::luck::Fortune;
+
+use super::{SagaSteps, StepCall, StepState};
+use crate::driver::TaskId;
+use crate::packet::CallId;
+use crate::plan::Plan;
+use crate::protocols::saga::pairing::{Pairing, Procedure, Scope};
+use crate::recording::SagaWrite;
+use crate::vocabulary::{Outcome, RequestKind};
+
+/// A transaction of a step. It is the same in every execution of the handler.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct WriteId {
+    compensates: bool,
+    procedure: Procedure,
+    /// The number of earlier calls of the same procedure in one execution.
+    occurrence: usize,
+}
+
+/// An attempt that a primary has begun, and whose fate is unknown.
+struct InDoubt {
+    task: TaskId,
+    node: u16,
+    timeline: u32,
+}
+
+#[derive(Default)]
+struct Write {
+    /// The database's node and the number of each commit.
+    commits: Vec<(u16, u32)>,
+    lost: usize,
+    in_doubt: Vec<InDoubt>,
+    /// True once an attempt has succeeded without running.
+    was_skipped: bool,
+}
+
+type Timelines = BTreeMap<u16, u32>;
+
+impl Write {
+    fn is_committed(&self) -> bool {
+        self.commits.len() > self.lost
+    }
+
+    /// True if it has not committed, but still may.
+    fn is_in_doubt(&self, timelines: &Timelines) -> bool {
+        let is_current = |own: &InDoubt| timelines.get(&own.node) == Some(&own.timeline);
+        !self.is_committed() && self.in_doubt.iter().any(is_current)
+    }
+}
+
+/// The calls of one procedure in one execution of a handler.
+type Calls = ((CallId, u16), Procedure);
+
+/// The transactions of one step.
+#[derive(Default)]
+pub(super) struct Barrier {
+    writes: BTreeMap<WriteId, Write>,
+    /// The lineage of each call, in order. A retry further down has the lineage of the call that it repeats.
+    lineages: BTreeMap<Calls, Vec<Fortune>>,
+}
+
+impl Barrier {
+    /// The number of selected transactions that have committed, and of those in doubt.
+    fn count(&self, timelines: &Timelines, select: impl Fn(&WriteId) -> bool) -> (usize, usize) {
+        let selected = self.writes.iter().filter(|(id, _)| select(id));
+        selected.fold((0, 0), |(committed, in_doubt), (_, own)| {
+            (
+                committed + usize::from(own.is_committed()),
+                in_doubt + usize::from(own.is_in_doubt(timelines)),
+            )
+        })
+    }
+}
+
+impl StepState {
+    /// The response to a transaction that must not run.
+    fn check(&self, id: WriteId, pairing: &Pairing, timelines: &Timelines) -> Option<Outcome> {
+        let write = self.barrier.writes.get(&id)?;
+        if write.is_committed() {
+            Some(Outcome::Success)
+        } else if write.is_in_doubt(timelines) {
+            Some(Outcome::Conflict)
+        } else if id.compensates {
+            self.check_compensation(id.procedure, pairing, timelines)
+        } else {
+            self.is_closed().then_some(Outcome::Declined)
+        }
+    }
+
+    fn check_compensation(
+        &self,
+        procedure: Procedure,
+        pairing: &Pairing,
+        timelines: &Timelines,
+    ) -> Option<Outcome> {
+        let undo = pairing.compensations.get(&procedure)?;
+        if undo.actions.is_empty() {
+            return (!self.succeeded[0]).then_some(Outcome::Success);
+        }
+        let is_action = |id: &WriteId| !id.compensates && undo.actions.contains(&id.procedure);
+        let is_equivalent = |id: &WriteId| {
+            let is_inverse = id.compensates && undo.scope == Scope::Commit;
+            is_inverse && pairing.compensations.get(&id.procedure) == Some(undo)
+        };
+        let (done, doing) = self.barrier.count(timelines, is_action);
+        let (undone, undoing) = self.barrier.count(timelines, is_equivalent);
+        if doing == 0 && done <= undone {
+            Some(Outcome::Success)
+        } else {
+            (doing > 0 || done <= undone + undoing).then_some(Outcome::Conflict)
+        }
+    }
+}
+
+impl SagaSteps {
+    /// Registers a call of a transaction, if it works for a step and writes.
+    pub(crate) fn call_transaction(
+        &mut self,
+        (id, lineage): (CallId, Fortune),
+        procedure: Procedure,
+        (plan, kind): (&Plan, RequestKind),
+    ) {
+        let Some(context) = self.calls.get_mut(&id).filter(|own| own.write.is_none()) else {
+            return;
+        };
+        let StepCall {
+            key, compensates, ..
+        } = context.step;
+        let pairing = self.pairings.get(plan, key, kind);
+        if !pairing.actions.contains(&procedure) && !pairing.compensations.contains_key(&procedure)
+        {
+            return;
+        }
+        let barrier = &mut self.steps.entry(key).or_default().barrier;
+        let occurrence = context.execution.map_or(0, |execution| {
+            let earlier = barrier.lineages.entry((execution, procedure)).or_default();
+            let known = earlier.iter().position(|own| *own == lineage);
+            known.unwrap_or_else(|| {
+                earlier.push(lineage);
+                earlier.len() - 1
+            })
+        });
+        let write = WriteId {
+            compensates,
+            procedure,
+            occurrence,
+        };
+        barrier.writes.entry(write).or_default();
+        context.write = Some(write);
+    }
+
+    fn write_mut(&mut self, id: CallId) -> Option<&mut Write> {
+        let context = self.calls.get(&id)?;
+        let barrier = &mut self.steps.get_mut(&context.step.key)?.barrier;
+        barrier.writes.get_mut(&context.write?)
+    }
+
+    /// A primary begins a transaction, unless this returns the response to it.
+    pub(crate) fn begin_transaction(
+        &mut self,
+        (id, task): (CallId, TaskId),
+        (node, timeline): (u16, u32),
+        (plan, kind): (&Plan, RequestKind),
+    ) -> Option<Outcome> {
+        let context = self.calls.get(&id).filter(|own| own.step.step.idempotent)?;
+        let pairing = self.pairings.get(plan, context.step.key, kind);
+        let state = self.steps.get(&context.step.key)?;
+        let response = state.check(context.write?, pairing, &self.timelines);
+        let write = self.write_mut(id)?;
+        write.was_skipped |= response == Some(Outcome::Success);
+        if response.is_none() {
+            write.in_doubt.push(InDoubt {
+                task,
+                node,
+                timeline,
+            });
+        }
+        response
+    }
+
+    /// A task has ended. Only a deposed primary leaves its transaction in doubt.
+    pub(crate) fn end_transaction(&mut self, id: CallId, task: TaskId, outcome: Outcome) {
+        if let Some(write) = self.write_mut(id).filter(|_| outcome != Outcome::Deposed) {
+            write.in_doubt.retain(|own| own.task != task);
+        }
+    }
+
+    pub(crate) fn commit(&mut self, id: CallId, node: u16, commit: u32) {
+        if let Some(write) = self.write_mut(id) {
+            write.commits.push((node, commit));
+        }
+    }
+
+    /// A crash or failover has lost a commit, and the step's idempotency key with it.
+    pub(crate) fn lose_commit(&mut self, id: CallId) {
+        let Some(write) = self.write_mut(id) else {
+            return;
+        };
+        write.lost += 1;
+        if let Some(call) = self.call(id)
+            && let Some(state) = self.steps.get_mut(&call.key)
+        {
+            state.succeeded[usize::from(call.compensates)] = false;
+        }
+    }
+
+    pub(crate) fn start_timeline(&mut self, node: u16, timeline: u32) {
+        self.timelines.insert(node, timeline);
+    }
+
+    /// True if a successful response to a call may stand for no write.
+    pub(crate) fn was_skipped(&mut self, id: CallId) -> bool {
+        let step = self.get_mut(id);
+        step.is_some_and(|(call, state)| call.compensates && state.has_skipped_compensation())
+            || self.write_mut(id).is_some_and(|write| write.was_skipped)
+    }
+
+    /// True if a transaction of a step's action has committed, or still may.
+    pub(crate) fn may_have_written(&self, call: &StepCall) -> bool {
+        let state = self.steps.get(&call.key);
+        state.is_some_and(|own| own.barrier.count(&self.timelines, |id| !id.compensates) != (0, 0))
+    }
+
+    /// The commits of every step, for the recording.
+    pub(crate) fn into_writes(self) -> Vec<SagaWrite> {
+        let all = self.steps.into_iter().flat_map(|(step, state)| {
+            let writes = state.barrier.writes.into_iter();
+            writes.map(move |(id, write)| SagaWrite {
+                step,
+                compensates: id.compensates,
+                procedure: id.procedure,
+                commits: write.commits,
+            })
+        });
+        all.collect()
+    }
+}

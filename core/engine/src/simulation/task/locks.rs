@@ -1,0 +1,62 @@
+//! Records tasks that are inside the `locked` steps of one lock at the same time.
+
+use crate::driver::{MachineSettings, TaskId};
+use crate::plan::Op;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::task::Task;
+use crate::vocabulary::Observed;
+
+impl Simulation {
+    /// A task has received its lock.
+    pub(super) fn enter_locked_step(&mut self, id: TaskId) {
+        let Some(&task) = self.tasks.get(id) else {
+            return;
+        };
+        let Some(&Op::Lock(route)) = self.program_of(&task).op(task.place) else {
+            return;
+        };
+        let lock = (self.shape.routes[route as usize].to, task.request.key);
+        if let Some(other) = self.tasks.enter_lock(lock, id)
+            && !(self.is_fenced(&task) && self.is_fenced(&other))
+        {
+            let overlap = Observed::Outdated {
+                request: other.request.request,
+                newer: task.request.request,
+                refused: false,
+            };
+            self.recorder.observe(self.now, other.process, overlap);
+        }
+    }
+
+    pub(super) fn leave_locked_step(&mut self, id: TaskId, route: u16) {
+        if let Some(task) = self.tasks.get_mut(id) {
+            task.release_lock();
+            let lock = (self.shape.routes[route as usize].to, task.request.key);
+            self.tasks.leave_lock(lock, id);
+        }
+    }
+
+    /// True if the task's `locked` step writes, and only through transactions whose database checks fencing tokens.
+    fn is_fenced(&self, task: &Task) -> bool {
+        let ops = self.program_of(task).ops();
+        let mut passed = ops.iter().take(usize::from(task.place) + 1);
+        let start = passed.rposition(|op| matches!(op, Op::Lock(_)));
+        let body = ops.iter().skip(start.map_or(0, |lock| lock + 1));
+        let callee = |route: &u16| self.shape.routes[*route as usize].to;
+        let stores = |route: &u16| self.shape.traits[callee(route) as usize].keeps_writes;
+        let mut is_fenced = false;
+        for op in body.take_while(|op| !matches!(op, Op::Unlock(_))) {
+            if let Op::Transaction { route, verb, .. } = op {
+                let database = self.settings.database(&self.shape, callee(route));
+                let fences = database.is_some_and(MachineSettings::fences);
+                if verb.mutates() && !fences {
+                    return false;
+                }
+                is_fenced |= fences;
+            } else if !matches!(op, Op::Read(_)) && op.routes().iter().any(stores) {
+                return false;
+            }
+        }
+        is_fenced
+    }
+}

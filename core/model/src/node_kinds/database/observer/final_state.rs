@@ -1,0 +1,147 @@
+//! Checks the `at_rest` invariants of every written row at the end of a run.
+//!
+//! Requests arrive until the end, so a busy row may hold half of an unfinished request. Such a row is checked without the changes of
+//! those requests, and as of the last time that it was at rest.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
+use netsplit_machines::transactions::database::Formula;
+
+use super::fold::Transactions;
+use super::rules::{Row, breach, evidence, holds, written};
+use super::transactional;
+use crate::node_kinds::{broker, saga, two_phase};
+
+/// The progress of a client request at the end of the run, with all the work that it caused.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Progress {
+    Finished,
+    /// It arrived too late to finish.
+    InFlight,
+    /// It has had the whole cool-down to finish.
+    Overdue,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Finding {
+    Holds,
+    Violated,
+    Unknown,
+}
+
+fn progress<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> Progress + use<'a> {
+    let is_pending = broker::is_pending(facts);
+    let mut open: BTreeSet<u32> = saga::observer::unfinished_requests(facts);
+    open.extend(two_phase::requests_in_doubt(facts));
+    let (recording, (_, cool_down)) = (facts.recording, facts.window());
+    move |number| {
+        let Some(request) = recording.operations.get(number as usize) else {
+            return Progress::Finished;
+        };
+        if request.outcome.is_some() && !is_pending(number) && !open.contains(&number) {
+            Progress::Finished
+        } else if request.arrived >= cool_down || request.arrived + IN_TRANSIT >= recording.end {
+            Progress::InFlight
+        } else {
+            Progress::Overdue
+        }
+    }
+}
+
+/// The surviving versions of one row, oldest first, each with the progress of the request that wrote it.
+#[derive(Default)]
+struct Versions<'a>(Vec<(Row<'a>, Progress)>);
+
+impl Versions<'_> {
+    /// The latest version that holds only whole requests.
+    fn last_at_rest(&self) -> Option<usize> {
+        let requests = self.0.iter().map(|(row, _)| row.ended.request);
+        let last_of: BTreeMap<_, _> = requests.zip(0..).collect();
+        let finished = self.0.iter().take_while(|own| own.1 == Progress::Finished);
+        let (mut open_until, mut at_rest) = (0, None);
+        for (index, (row, _)) in finished.enumerate() {
+            open_until = last_of[&row.ended.request].max(open_until);
+            if open_until == index {
+                at_rest = Some(index);
+            }
+        }
+        at_rest
+    }
+
+    /// The final values, less the changes of the requests in flight.
+    fn without_in_flight(&self, last: &Row<'_>) -> Vec<i64> {
+        let mut values = last.after.clone();
+        for (row, _) in self.0.iter().filter(|own| own.1 == Progress::InFlight) {
+            for (value, (before, after)) in values.iter_mut().zip(row.before.iter().zip(&row.after))
+            {
+                *value = value.wrapping_sub(after.wrapping_sub(*before));
+            }
+        }
+        values
+    }
+
+    fn check(&self, invariant: &Formula, last: &Row<'_>) -> Finding {
+        let holds_finally = holds(invariant, &last.after);
+        let count = |wanted| self.0.iter().filter(|own| own.1 == wanted).count();
+        match count(Progress::Finished) {
+            all if all == self.0.len() && holds_finally => return Finding::Holds,
+            all if all == self.0.len() => return Finding::Violated,
+            _ => {}
+        }
+        // The initial values need not meet an invariant of the final state.
+        let is_untouched = count(Progress::InFlight) == self.0.len();
+        let at_rest = self.last_at_rest().map(|index| &self.0[index].0.after);
+        let held = at_rest.is_none_or(|values| holds(invariant, values));
+        if is_untouched || holds(invariant, &self.without_in_flight(last)) {
+            Finding::Holds
+        } else if held || holds_finally {
+            Finding::Unknown
+        } else {
+            Finding::Violated
+        }
+    }
+}
+
+pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+    let (all, progress) = (facts.get::<Transactions>(), progress(facts));
+    let (mut count, mut unknown, mut breaches) = (0, 0, Vec::new());
+    let databases = transactional(facts.plan).zip(&all.0);
+    for ((_, settings), ended) in databases.filter(|((_, own), _)| !own.at_rest.is_empty()) {
+        let mut rows: BTreeMap<u32, Versions<'_>> = BTreeMap::new();
+        for row in written(settings, ended).filter(|row| !row.ended.is_lost) {
+            let (number, progress) = (row.number, progress(row.ended.request));
+            rows.entry(number).or_default().0.push((row, progress));
+        }
+        for versions in rows.values() {
+            let (last, _) = &versions.0[versions.0.len() - 1];
+            let invariants = settings.at_rest.iter();
+            let findings: Vec<_> = invariants
+                .map(|own| (own, versions.check(own, last)))
+                .collect();
+            let find = |wanted| findings.iter().find(|own| own.1 == wanted);
+            let violated = find(Finding::Violated);
+            breaches
+                .extend(violated.map(|(invariant, _)| breach(settings, invariant, last.clone())));
+            unknown += usize::from(find(Finding::Unknown).is_some());
+            count += usize::from(versions.0.iter().any(|own| own.1 == Progress::Finished));
+        }
+    }
+    let first = breaches.iter().min_by_key(|breach| breach.ended.at);
+    let checked = Unit::Count.print(count as f64);
+    let says = match first {
+        None => format!(
+            "At the end of the run, every written row satisfied its invariants ({checked} checked)."
+        ),
+        Some(first) => format!(
+            "Written rows that violated an invariant at the end of the run: {} of {checked}. The first such row violated the invariant {}.",
+            Unit::Count.print(breaches.len() as f64),
+            first.condition.text()
+        ),
+    };
+    let cases = "rows written by a finished request";
+    Judgement::checked(count, cases, says, first.map(evidence))
+        .unless_unfinished(unknown, "rows")
+        .of_final_state(facts)
+}

@@ -1,0 +1,215 @@
+//! Compares the lasting effect of each saga step with the outcome of its saga.
+//!
+//! | the step | its effect |
+//! |---|---|
+//! | reaches database transactions | the commits that the databases still have at the end of the run |
+//! | is a command to a participant | the participant's durable log |
+//! | calls a service without transactions | the executions of its handlers |
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::pairing::{Pairing, Pairings, Procedure, Scope, Undo};
+use netsplit_engine::recording::{Recording, SagaWrite};
+use netsplit_engine::vocabulary::{Observed, SagaChange};
+use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
+
+use super::{Saga, SagaStep};
+use crate::node_kinds::database::surviving_commits;
+use crate::node_kinds::saga::params::Moves;
+
+/// A way in which a step contradicts the outcome of its saga.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Anomaly {
+    /// The saga completed without the step's effect.
+    Missing,
+    /// The step took effect more than once.
+    Duplicated,
+    /// The saga was rolled back or abandoned, and the step's effect remains.
+    NotUndone,
+    /// The compensation undid more than the step had done.
+    Overcompensated,
+    /// The action committed in part, and the compensation has no exact inverse of that part.
+    Unknown,
+}
+
+/// The effects of all saga steps in a run.
+pub(super) struct Effects<'a> {
+    plan: &'a Plan,
+    recording: &'a Recording,
+    pairings: Pairings,
+    surviving: BTreeSet<(u16, u32)>,
+    /// How often the action and the compensation of a call have run to their end.
+    executions: BTreeMap<Key, (usize, usize)>,
+}
+
+impl<'a> Effects<'a> {
+    pub(super) fn of(facts: &Facts<'a>) -> Self {
+        let mut executions: BTreeMap<_, (usize, usize)> = BTreeMap::new();
+        for seen in &facts.recording.observations {
+            if let Observed::Saga { saga, change } = seen.what
+                && let SagaChange::Step {
+                    step,
+                    effect,
+                    change: 0,
+                } = change
+            {
+                let count = executions.entry(Key { saga, step }).or_default();
+                count.0 += usize::from(effect == Effect::Acted);
+                count.1 += usize::from(effect == Effect::Compensated);
+            }
+        }
+        Self {
+            plan: facts.plan,
+            recording: facts.recording,
+            pairings: Pairings::default(),
+            surviving: surviving_commits(facts),
+            executions,
+        }
+    }
+
+    /// The anomaly of a finished or abandoned saga, and its step. A certain one takes precedence.
+    pub(super) fn anomaly(&mut self, saga: &Saga) -> Option<(Anomaly, u32)> {
+        let steps = 0..saga.steps.len() as u32;
+        steps
+            .filter_map(|step| Some((self.check(saga, step)?, step)))
+            .min()
+    }
+
+    fn check(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
+        let is_completed = saga.outcome() == Some(SagaOutcome::Completed);
+        let by_state = check_state(&saga.steps[step as usize], is_completed);
+        let orchestrator = self.plan.orchestrator(saga.process);
+        let Some(call) = orchestrator.and_then(|own| own.call(step)) else {
+            return by_state;
+        };
+        let key = Key {
+            saga: saga.number,
+            step,
+        };
+        let (done, undone) = self.executions.get(&key).copied().unwrap_or_default();
+        let kind = self.recording.kinds.get(saga.request() as usize).copied();
+        let all = self.recording.saga_writes();
+        let from = &all[all.partition_point(|own| own.step < key)..];
+        let data = StepData {
+            pairing: self.pairings.get(self.plan, key, kind.unwrap_or_default()),
+            writes: &from[..from.partition_point(|own| own.step == key)],
+            surviving: &self.surviving,
+            executions: done,
+        };
+        let writes = !data.pairing.actions.is_empty();
+        if is_completed && writes {
+            let is_pending = self.recording.unfinished.has(saga.request());
+            by_state.or(data.check_completed(is_pending))
+        } else if !is_completed && (writes || !data.pairing.compensations.is_empty()) {
+            data.check_rolled_back()
+        } else if call.idempotent {
+            by_state
+        } else if is_completed {
+            by_state.or((done > 1).then_some(Anomaly::Duplicated))
+        } else {
+            check_balance(done, undone)
+        }
+    }
+}
+
+/// Checks the last recorded effect of a step, and the money that it has moved.
+fn check_state(step: &SagaStep, is_completed: bool) -> Option<Anomaly> {
+    let is_applied = matches!(step.effect, Some((Effect::Acted, _)));
+    if is_completed {
+        let has_moved = step.moves == Moves::Nothing || step.moved != 0;
+        (!is_applied || !has_moved).then_some(Anomaly::Missing)
+    } else if step.moved != 0 && (step.moved > 0) == (step.moves == Moves::Debit) {
+        Some(Anomaly::Overcompensated)
+    } else {
+        (is_applied || step.moved != 0).then_some(Anomaly::NotUndone)
+    }
+}
+
+fn check_balance(done: usize, undone: usize) -> Option<Anomaly> {
+    let anomaly = if done > undone {
+        Anomaly::NotUndone
+    } else {
+        Anomaly::Overcompensated
+    };
+    (done != undone).then_some(anomaly)
+}
+
+/// The transactions of one step.
+struct StepData<'a> {
+    pairing: &'a Pairing,
+    writes: &'a [SagaWrite],
+    surviving: &'a BTreeSet<(u16, u32)>,
+    /// How often the action's handler has run to its end.
+    executions: usize,
+}
+
+impl StepData<'_> {
+    fn kept(&self, write: &SagaWrite) -> usize {
+        let commits = write.commits.iter();
+        commits.filter(|own| self.surviving.contains(own)).count()
+    }
+
+    /// The surviving commits of each selected transaction of the action, or of the compensation.
+    fn commits(
+        &self,
+        compensates: bool,
+        select: impl Fn(&Procedure) -> bool,
+    ) -> impl Iterator<Item = usize> {
+        let writes = self.writes.iter();
+        let selected =
+            writes.filter(move |own| own.compensates == compensates && select(&own.procedure));
+        selected.map(|own| self.kept(own))
+    }
+
+    fn has_lost_write(&self) -> bool {
+        let mut writes = self.writes.iter();
+        writes.any(|own| !own.commits.is_empty() && self.kept(own) == 0)
+    }
+
+    /// `is_pending` is true if an asynchronous transaction may still commit.
+    fn check_completed(&self, is_pending: bool) -> Option<Anomaly> {
+        match self.commits(false, |_| true).max()? {
+            2.. => Some(Anomaly::Duplicated),
+            0 if !is_pending => Some(Anomaly::Missing),
+            _ => self.has_lost_write().then_some(Anomaly::Missing),
+        }
+    }
+
+    fn check_rolled_back(&self) -> Option<Anomaly> {
+        let all = self.pairing.compensations.iter();
+        let essential = all.filter(|(_, undo)| undo.scope != Scope::Auxiliary);
+        let has_no_undo = |own: &Procedure| {
+            !essential
+                .clone()
+                .any(|(_, undo)| undo.actions.contains(own))
+        };
+        if self.commits(false, has_no_undo).any(|count| count > 0) {
+            return Some(Anomaly::NotUndone);
+        }
+        essential
+            .filter_map(|(own, undo)| self.check_undo(*own, undo))
+            .min()
+    }
+
+    fn check_undo(&self, procedure: Procedure, undo: &Undo) -> Option<Anomaly> {
+        let done = self.commits(false, |own| undo.actions.contains(own));
+        if undo.scope == Scope::Commit {
+            let is_equivalent = |own: &Procedure| self.pairing.compensations.get(own) == Some(undo);
+            return check_balance(done.sum(), self.commits(true, is_equivalent).sum());
+        }
+        let undone = self
+            .commits(true, |own| *own == procedure)
+            .max()
+            .unwrap_or(0);
+        if undo.actions.is_empty() {
+            return check_balance(self.executions, undone);
+        }
+        let done: Vec<_> = done.collect();
+        let is_interrupted = self.executions == 0 && done.len() < undo.actions.len();
+        let is_partial = is_interrupted || done.iter().any(|count| *count != undone);
+        let balance = check_balance(done.into_iter().max().unwrap_or(0), undone);
+        balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown))
+    }
+}

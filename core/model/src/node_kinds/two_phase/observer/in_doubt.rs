@@ -1,0 +1,110 @@
+//! Checks that no participant is blocked at the end of a run, waiting for a decision that it cannot learn.
+//!
+//! A transaction that a reachable coordinator is still retrying is slow, not blocked.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::kernel::Conditions;
+use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::plan::RoutePlan;
+use netsplit_machines::transactions::two_phase::Patience;
+
+use super::fold::Transaction;
+use super::promises::{evidence, label};
+use super::{All, coordinator};
+
+/// The participants of a transaction that are in doubt, each with the time of its vote.
+fn waiting(one: &Transaction) -> impl Iterator<Item = (u32, Instant)> {
+    let open = one.parts.iter().filter(|part| part.end.is_none());
+    open.filter_map(|part| Some((part.participant, part.promised?)))
+}
+
+/// The client requests with a branch in doubt at the end of the run.
+pub(in crate::node_kinds) fn requests_in_doubt(facts: &Facts<'_>) -> Vec<u32> {
+    let all = facts.get::<All>();
+    let open = all.0.iter().filter(|one| waiting(one).next().is_some());
+    open.map(Transaction::request).collect()
+}
+
+/// True if a majority of the caller's replicas can each exchange messages with half of the callee's.
+fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> bool {
+    let nodes = &facts.plan.shape.topology.nodes;
+    let (from, to) = (&nodes[route.from as usize], &nodes[route.to as usize]);
+    let is_up = |process: u32| {
+        let own = &conditions.processes[process as usize];
+        !facts.recording.unfinished.is_unready(process) && !own.stands_still() && own.errors < 1.0
+    };
+    let is_open = |link: u32| {
+        let own = conditions.links[link as usize];
+        !own.cut && own.loss < 1.0
+    };
+    let reaches = |caller: u32, callee: u32| {
+        let link = route.link(caller, callee);
+        is_up(from.first + caller) && is_up(to.first + callee) && is_open(link) && is_open(link ^ 1)
+    };
+    let connected = (0..from.members()).filter(|caller| {
+        let reached = (0..to.members()).filter(|callee| reaches(*caller, *callee));
+        reached.count() as u32 * 2 >= to.members()
+    });
+    connected.count() as u32 * 2 > from.members()
+}
+
+/// The pairs of a calling and a called node that faults separate at the end of the run.
+fn separated(facts: &Facts<'_>) -> BTreeSet<(u16, u16)> {
+    let (plan, recording) = (facts.plan, facts.recording);
+    let is_active = |fault: usize| {
+        let own = &plan.faults[fault];
+        own.from < recording.end && recording.end <= own.to
+    };
+    let conditions = plan.conditions(is_active, &recording.resolved_targets);
+    let routes = plan.shape.routes.iter();
+    let broken = routes.filter(|route| !is_usable(facts, &conditions, route));
+    broken.map(|route| (route.from, route.to)).collect()
+}
+
+/// The time for all attempts at the vote, and for the longest wait before the decision is sent again.
+fn retry_horizon(timeouts: Patience) -> Span {
+    let votes = (1..=timeouts.attempts).map(|attempt| timeouts.wait(attempt).1);
+    votes.fold(timeouts.wait(u32::MAX).1, |sum, wait| sum + wait)
+}
+
+pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+    let (all, separated) = (facts.get::<All>(), separated(facts));
+    let node = |process: u32| facts.plan.shape.processes[process as usize].node;
+    let (mut blocked, mut slow) = (Vec::new(), 0);
+    for one in &all.0 {
+        let Some(timeouts) = coordinator(facts.plan, one.process).map(|own| own.patience) else {
+            continue;
+        };
+        let waited = |since: Instant| facts.recording.end - since;
+        let late = || waiting(one).filter(|(_, since)| waited(*since) > timeouts.timeout);
+        let is_blocked = |&(participant, since): &(u32, Instant)| {
+            separated.contains(&(node(one.process), node(participant)))
+                || waited(since) > retry_horizon(timeouts)
+        };
+        blocked.extend(late().find(is_blocked).map(|(_, since)| (one, since)));
+        slow += usize::from(one.begun < facts.window().1 && late().next().is_some());
+    }
+    let says = match blocked.len() {
+        0 => "At the end of the run, no participant is blocked in doubt (waiting for the commit or abort decision).".to_owned(),
+        1 => "1 transaction is still in doubt and holds locks at the end of the run.".to_owned(),
+        count => {
+            format!("{count} transactions are still in doubt and hold locks at the end of the run.")
+        }
+    };
+    let evidence = blocked.first().map(|(one, since)| {
+        let says = format!(
+            "The transaction of request {} has been in doubt since {:.3} s, waiting for the decision of {}.",
+            one.request(),
+            since.as_secs(),
+            label(facts.plan, one.process)
+        );
+        evidence(one, *since, says)
+    });
+    let parts = all.0.iter().flat_map(|one| &one.parts);
+    let prepared = parts.filter(|part| part.promised.is_some()).count();
+    Judgement::checked(prepared, "prepared transactions", says, evidence)
+        .unless_unfinished(slow, "transactions")
+        .of_final_state(facts)
+}
