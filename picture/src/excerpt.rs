@@ -7,8 +7,8 @@
 //!
 //! Where transactions depend on each other in a circle, numbered arrows lead around it.
 
-use netsplit_core::panel::Tone;
-use netsplit_core::views::{Bar, Because, Excerpt, Lane};
+use netsplit_analysis::views::{Bar, Because, Excerpt, Lane};
+use netsplit_base::panel::Tone;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};
@@ -313,8 +313,8 @@ fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element>
 mod tests {
     use super::*;
     use crate::svg::to_text;
+    use netsplit_analysis::views::excerpt;
     use netsplit_core::verdicts::judge::{Question, judge};
-    use netsplit_core::views::excerpt;
 
     fn drawn(events: &[(u32, &str, &str, &str)], width: f64) -> Scene {
         let lines = events.iter().map(|(process, kind, function, value)| {

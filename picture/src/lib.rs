@@ -1,7 +1,7 @@
 //! Frames to scenes of shapes to SVG text.
 //!
 //! The page, static exports and the command line share this crate: it knows neither a browser nor the simulation,
-//! only what a run came to ([`netsplit_core::topology`], [`netsplit_core::frame`], [`netsplit_core::summary`]).
+//! only what a run came to ([`netsplit_base::topology`], [`netsplit_base::frame`], [`netsplit_base::summary`]).
 //!
 //! ```text
 //! Topology -> layout::Layout --+

@@ -3,8 +3,8 @@
 //! Kinds, outcomes and evidence are told apart by letters and shapes too: `r` and `w`, a cross at the end of what
 //! failed, an open end where nobody knows, a triangle at what proves a verdict.
 
-use netsplit_core::panel::Tone;
-use netsplit_core::views::{Bar, Lane, Operations};
+use netsplit_analysis::views::{Bar, Lane, Operations};
+use netsplit_base::panel::Tone;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name, shown};

@@ -2,8 +2,8 @@
 
 use std::mem;
 
-use netsplit_core::sort;
-use netsplit_core::summary::FaultSpan;
+use netsplit_base::sort;
+use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};

@@ -5,7 +5,7 @@ use crate::chart::thin_line;
 use crate::geometry::{Point, Rect};
 use crate::scene::{Element, Scene};
 use crate::spans;
-use netsplit_core::unit::Unit;
+use netsplit_base::unit::Unit;
 
 /// Space around the line, for its own width.
 const EDGE: f64 = 2.0;

@@ -1,7 +1,7 @@
 //! States over time as spans in rows, on the axis of the charts: who led when, when a breaker was open.
 
-use netsplit_core::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
-use netsplit_core::summary::FaultSpan;
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name, shown};

@@ -1,6 +1,6 @@
 //! Parts that all pictures of a stretch of a run have: the axis with room for names, the faults, and the cursor.
 
-use netsplit_core::summary::FaultSpan;
+use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
 use crate::scene::{Element, Scene};

@@ -2,9 +2,9 @@
 //!
 //! Parts are told apart by their numbers too, and each row says what it is.
 
-use netsplit_core::panel::Tone;
-use netsplit_core::unit::Unit;
-use netsplit_core::views::{Group, Part, Row, Spent, Waterfall, Why};
+use netsplit_analysis::views::{Group, Part, Row, Spent, Waterfall, Why};
+use netsplit_base::panel::Tone;
+use netsplit_base::unit::Unit;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};

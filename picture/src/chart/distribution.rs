@@ -1,8 +1,8 @@
 //! Charts that are not over time: a histogram of latencies, the share below each latency, and any curve over a number.
 
-use netsplit_core::sort;
-use netsplit_core::summary::{Curve, Histogram};
-use netsplit_core::unit::Unit;
+use netsplit_base::sort;
+use netsplit_base::summary::{Curve, Histogram};
+use netsplit_base::unit::Unit;
 
 use super::scale::alone;
 use super::{Scale, levels, trace};

@@ -1,6 +1,6 @@
 //! The cost and latency frontier of an optimization, as a scatter plot.
 
-use netsplit_core::experiment::optimize::{DesignResult, Outcome, Status};
+use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
 
 use super::distribution::Sheet;
 use super::{GREEN, RED, Scale, legend, trace};

@@ -1,8 +1,8 @@
 //! A metric over the values of two settings: a cell for each pair, the darker the larger, and crossed out where an objective is missed.
 
-use netsplit_core::experiment::seeds::Estimate;
-use netsplit_core::experiment::sweep::Limit;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::seeds::Estimate;
+use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_base::unit::Unit;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};

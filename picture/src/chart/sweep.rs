@@ -1,8 +1,8 @@
 //! A metric over the values of a setting: means with their intervals, objectives, and where these tip.
 
-use netsplit_core::experiment::seeds::{Domain, Estimate};
-use netsplit_core::experiment::sweep::Limit;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::seeds::{Domain, Estimate};
+use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_base::unit::Unit;
 
 use super::{Scale, levels, trace};
 use crate::geometry::{Point, Rect};

@@ -1,8 +1,8 @@
 //! Charts as numbers: a table to read, and CSV to work with.
 
-use netsplit_core::run_export::cell;
-use netsplit_core::summary::Chart;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::views::csv_cell as cell;
+use netsplit_base::summary::Chart;
+use netsplit_base::unit::Unit;
 
 use crate::lettering::name;
 use crate::number::trimmed;
@@ -65,7 +65,7 @@ fn unit_name(unit: Unit) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::summary::Line;
+    use netsplit_base::summary::Line;
 
     fn chart() -> Chart {
         let line = |name: &str, values: &[f64]| Line {

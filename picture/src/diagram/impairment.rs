@@ -5,7 +5,7 @@
 //! slow: hourglass    errors: exclamation mark    wrong clock: hands    lost messages: a broken line
 //! ```
 
-use netsplit_core::frame::{Impairment, Kind};
+use netsplit_base::frame::{Impairment, Kind};
 
 use super::{View, message, words};
 use crate::geometry::{Point, Rect};

@@ -1,6 +1,6 @@
 //! The signs of the diagram, each with its meaning.
 
-use netsplit_core::frame::{Kind, ProcessFrame};
+use netsplit_base::frame::{Kind, ProcessFrame};
 
 use super::{impairment, message, process};
 use crate::geometry::Point;

@@ -1,8 +1,8 @@
 //! Messages in flight: they travel along the curve of their call, requests on one side and responses on the other.
 
-use netsplit_core::frame::Flight;
-use netsplit_core::sort;
-use netsplit_core::topology::LinkShape;
+use netsplit_base::frame::Flight;
+use netsplit_base::sort;
+use netsplit_base::topology::LinkShape;
 
 use super::{View, ring, words};
 use crate::geometry::Point;

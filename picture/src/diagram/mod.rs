@@ -15,8 +15,8 @@ mod zone;
 pub use icon::outline;
 pub use key::key;
 
-use netsplit_core::frame::Frame;
-use netsplit_core::topology::Topology;
+use netsplit_base::frame::Frame;
+use netsplit_base::topology::Topology;
 
 use crate::layout::Layout;
 use crate::scene::{Element, Group, Scene};

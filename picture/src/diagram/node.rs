@@ -2,7 +2,7 @@
 
 use std::iter;
 
-use netsplit_core::topology::NodeShape;
+use netsplit_base::topology::NodeShape;
 
 use super::icon::icon;
 use super::words::{self, Load};

@@ -6,7 +6,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_core::frame::ProcessFrame;
+use netsplit_base::frame::ProcessFrame;
 
 use super::icon::icon;
 use super::{Part, View, impairment, sign, words};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::frame::RouteFrame;
-use netsplit_core::topology::{LinkShape, RouteShape};
+use netsplit_base::frame::RouteFrame;
+use netsplit_base::topology::{LinkShape, RouteShape};
 
 use super::{Part, View, node, words};
 use crate::geometry::{Point, Rect};

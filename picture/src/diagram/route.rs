@@ -1,7 +1,7 @@
 //! Calls: curves as thick as the traffic, what failed, what is cut, and the words beside them.
 
-use netsplit_core::frame::RouteFrame;
-use netsplit_core::topology::RouteShape;
+use netsplit_base::frame::RouteFrame;
+use netsplit_base::topology::RouteShape;
 
 use super::{Part, View, impairment, sign, words};
 use crate::geometry::{Point, Rect};

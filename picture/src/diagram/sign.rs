@@ -6,7 +6,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_core::panel::{Mark, Tone};
+use netsplit_base::panel::{Mark, Tone};
 
 use crate::geometry::Point;
 use crate::lettering::{Face, shown};

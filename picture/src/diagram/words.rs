@@ -1,8 +1,8 @@
 //! Words of the diagram: labels, and sentences for those who do not see it.
 
-use netsplit_core::frame::{Flight, Frame, ProcessFrame, RouteFrame};
-use netsplit_core::topology::{NodeShape, RouteShape, Topology};
-use netsplit_core::unit::Unit;
+use netsplit_base::frame::{Flight, Frame, ProcessFrame, RouteFrame};
+use netsplit_base::topology::{NodeShape, RouteShape, Topology};
+use netsplit_base::unit::Unit;
 
 use crate::lettering::{name, shown};
 use crate::number::{percent, plural, trimmed};

@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_core::panel::Tone;
+use netsplit_base::panel::Tone;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{self, Face};

@@ -1,7 +1,7 @@
 //! Draws the consensus figure: the cluster on the left, the last election and the logs on the right.
 
-use netsplit_core::figures::consensus::{Consensus, Member};
-use netsplit_core::panel::Tone;
+use netsplit_base::panel::Tone;
+use netsplit_model::figures::consensus::{Consensus, Member};
 
 use super::canvas::{Canvas, Color, Paint, Text, on_circle};
 use super::labels::{self, Labels};

@@ -1,6 +1,6 @@
 //! Captions, and labels that give way to each other.
 
-use netsplit_core::figures::consensus::Caption;
+use netsplit_model::figures::consensus::Caption;
 
 use super::canvas::{Canvas, Paint, Text};
 use crate::geometry::{Point, Rect};

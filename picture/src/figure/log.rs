@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use netsplit_core::figures::log::{Log, Partition, Subscription};
-use netsplit_core::panel::Tone;
+use netsplit_base::panel::Tone;
+use netsplit_model::figures::log::{Log, Partition, Subscription};
 
 use super::canvas::{Canvas, Color, Paint, Text};
 use crate::geometry::{Point, Rect};

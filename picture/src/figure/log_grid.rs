@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use netsplit_core::figures::replicas::Log;
+use netsplit_model::figures::replicas::Log;
 
 use super::Canvas;
 use super::canvas::{Color, Paint, Text};

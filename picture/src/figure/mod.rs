@@ -10,7 +10,7 @@ mod replicas;
 mod ring;
 mod transaction;
 
-use netsplit_core::figures::{Body, Figure};
+use netsplit_model::figures::{Body, Figure};
 
 use crate::scene::Scene;
 use canvas::Canvas;

@@ -1,7 +1,7 @@
 //! Draws the replicas figure: replicas as columns above their quorums or conflicts, or as rows beside their logs.
 
-use netsplit_core::figures::replicas::{Lane, Replica, Replicas};
-use netsplit_core::panel::Tone;
+use netsplit_base::panel::Tone;
+use netsplit_model::figures::replicas::{Lane, Replica, Replicas};
 
 use super::Canvas;
 use super::canvas::{Color, Paint, Text};

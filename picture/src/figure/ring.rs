@@ -1,6 +1,6 @@
 //! Draws the ring figure: the key space on the left; the shards, their load and the keys that flow between them on the right.
 
-use netsplit_core::figures::ring::{KeyRange, Layout, Ring, Shard};
+use netsplit_model::figures::ring::{KeyRange, Layout, Ring, Shard};
 
 use super::Canvas;
 use super::canvas::{Color, Paint, Text, on_circle};

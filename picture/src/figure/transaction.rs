@@ -1,7 +1,7 @@
 //! Draws the transaction figure: a sequence diagram with one lane per process, above the outcomes of recent transactions.
 
-use netsplit_core::figures::transaction::{Arrow, Lane, Period, Transaction};
-use netsplit_core::panel::Tone;
+use netsplit_base::panel::Tone;
+use netsplit_model::figures::transaction::{Arrow, Lane, Period, Transaction};
 
 use super::canvas::{Canvas, Color, Paint, Text};
 use super::labels::{self, Labels};

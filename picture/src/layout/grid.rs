@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::sort;
-use netsplit_core::topology::Topology;
+use netsplit_base::sort;
+use netsplit_base::topology::Topology;
 
 use super::neighbours::Neighbours;
 use super::{Direction, NodeBox, is_inside, measure, rank};

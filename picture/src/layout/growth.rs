@@ -1,6 +1,6 @@
 //! Cost of a layout as systems grow: counted steps, never time.
 
-use netsplit_core::topology::{Auxiliaries, NodeShape, ProcessShape, RouteShape, Topology};
+use netsplit_base::topology::{Auxiliaries, NodeShape, ProcessShape, RouteShape, Topology};
 
 use super::{Direction, Layout};
 use crate::steps;

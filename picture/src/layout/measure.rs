@@ -1,7 +1,7 @@
 //! Size of each box, and the places of its processes in it.
 
-use netsplit_core::sort;
-use netsplit_core::topology::{NodeShape, Topology};
+use netsplit_base::sort;
+use netsplit_base::topology::{NodeShape, Topology};
 
 use super::{Crowd, Form, NodeBox, Seat, Spacing, ZoneBox, ring};
 use crate::geometry::{Point, Rect};

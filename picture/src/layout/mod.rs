@@ -30,7 +30,7 @@ mod stack;
 mod tag;
 mod wire;
 
-use netsplit_core::topology::{RouteShape, Topology};
+use netsplit_base::topology::{RouteShape, Topology};
 
 use crate::curve::Curve;
 use crate::geometry::{Point, Rect};

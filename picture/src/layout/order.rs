@@ -1,6 +1,6 @@
 //! Order within layers: sweeps that put each item at the mean of its neighbours, keeping the best order found.
 
-use netsplit_core::sort;
+use netsplit_base::sort;
 
 use super::grid::Grid;
 use super::neighbours::Neighbours;

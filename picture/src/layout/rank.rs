@@ -1,7 +1,7 @@
 //! Layer of each node: the longest path from the clients, cycles tolerated, or where the author placed it.
 
-use netsplit_core::sort;
-use netsplit_core::topology::{NodeShape, Topology};
+use netsplit_base::sort;
+use netsplit_base::topology::{NodeShape, Topology};
 
 use super::neighbours::Neighbours;
 
@@ -144,7 +144,7 @@ fn dense(columns: &[f64]) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::topology::{Auxiliaries, RouteShape};
+    use netsplit_base::topology::{Auxiliaries, RouteShape};
 
     fn topology(kinds: &[&str], calls: &[(u32, u32)]) -> Topology {
         let node = |kind: &&str| NodeShape {

@@ -7,7 +7,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_core::topology::{NodeShape, Topology};
+use netsplit_base::topology::{NodeShape, Topology};
 
 use super::measure::{self, Block, RADIUS};
 use super::{Crowd, Spacing};

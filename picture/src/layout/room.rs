@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::sort;
+use netsplit_base::sort;
 
 use crate::geometry::{Point, Rect};
 

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
-use netsplit_core::topology::Topology;
+use netsplit_base::topology::Topology;
 
 use super::Wire;
 use super::room::Room;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::sort;
-use netsplit_core::topology::Topology;
+use netsplit_base::sort;
+use netsplit_base::topology::Topology;
 
 use super::grid::Grid;
 use crate::curve::Curve;

@@ -1,7 +1,7 @@
 //! Legend of a space-time diagram: the colours and marks that are there.
 
-use netsplit_core::panel::Tone;
-use netsplit_core::views::{Fate, SpaceTime};
+use netsplit_analysis::views::{Fate, SpaceTime};
+use netsplit_base::panel::Tone;
 
 use super::messages::class;
 use crate::geometry::Point;

@@ -1,8 +1,8 @@
 //! The lines of processes, node by node.
 
-use netsplit_core::sort;
-use netsplit_core::topology::Topology;
-use netsplit_core::views::SpaceTime;
+use netsplit_analysis::views::SpaceTime;
+use netsplit_base::sort;
+use netsplit_base::topology::Topology;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};

@@ -1,7 +1,7 @@
 //! Marks on the lines: requests, what machines did, and when a process was not up.
 
-use netsplit_core::panel::Tone;
-use netsplit_core::views::{Happening, StatusSpan};
+use netsplit_analysis::views::{Happening, StatusSpan};
+use netsplit_base::panel::Tone;
 
 use super::Sketch;
 use crate::geometry::{Point, Rect};

@@ -1,7 +1,7 @@
 //! Messages: slanted lines from their sending to their receipt.
 
-use netsplit_core::sort;
-use netsplit_core::views::{Arrow, Fate, Tie};
+use netsplit_analysis::views::{Arrow, Fate, Tie};
+use netsplit_base::sort;
 
 use super::Sketch;
 use crate::geometry::Point;

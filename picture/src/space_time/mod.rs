@@ -10,9 +10,9 @@ mod marks;
 mod messages;
 mod traffic;
 
-use netsplit_core::summary::Evidence;
-use netsplit_core::topology::Topology;
-use netsplit_core::views::{SpaceTime, Tie};
+use netsplit_analysis::views::{SpaceTime, Tie};
+use netsplit_base::summary::Evidence;
+use netsplit_base::topology::Topology;
 
 use crate::geometry::{Point, Rect};
 use crate::number::plural;

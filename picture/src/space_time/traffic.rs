@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use netsplit_core::views::SpaceTime;
+use netsplit_analysis::views::SpaceTime;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::Face;

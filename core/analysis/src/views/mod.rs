@@ -5,6 +5,7 @@
 
 mod causal_trace;
 mod causality;
+mod csv;
 mod excerpt;
 mod lanes;
 mod operations;
@@ -18,6 +19,7 @@ mod why;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+pub use csv::csv_cell;
 pub use excerpt::{Because, Excerpt, excerpt};
 pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
 pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};

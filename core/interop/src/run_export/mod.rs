@@ -12,8 +12,9 @@ mod series;
 mod tests;
 
 pub use account::account;
+#[doc(inline)]
+pub use netsplit_analysis::views::csv_cell as cell;
 pub use report::{markdown_text, report};
-pub use series::cell;
 
 use std::str::FromStr;
 

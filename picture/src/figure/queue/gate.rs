@@ -1,6 +1,6 @@
 //! Draws gates: a circuit breaker's state machine, a token bucket, permits, and cache entries.
 
-use netsplit_core::figures::queue::{Gate, GateState};
+use netsplit_model::figures::queue::{Gate, GateState};
 
 use super::super::canvas::{Canvas, Color, Paint, Text};
 use super::{LINE, cells, left_of, right_of, take_bottom, take_left, take_right, take_top, write};

@@ -5,8 +5,8 @@ mod stage;
 
 use std::fmt::Write;
 
-use netsplit_core::figures::queue::{GateState, Message, Queue, Replica};
-use netsplit_core::panel::Tone;
+use netsplit_base::panel::Tone;
+use netsplit_model::figures::queue::{GateState, Message, Queue, Replica};
 
 use super::Canvas;
 use super::canvas::{Color, Paint, Text};

@@ -1,8 +1,8 @@
 //! Draws nodes: a lane for one replica, or a card for all replicas together.
 
-use netsplit_core::figures::queue::{Queue, Replica, Stage};
-use netsplit_core::panel::Tone;
-use netsplit_core::unit::Unit;
+use netsplit_base::panel::Tone;
+use netsplit_base::unit::Unit;
+use netsplit_model::figures::queue::{Queue, Replica, Stage};
 
 use super::super::canvas::{Canvas, Color, Paint, Text};
 use super::{
