@@ -2,7 +2,7 @@
 //!
 //! A test that reads it has `shared_data` in its name and `#[ignore = "needs the shared data"]`, so it shows as skipped by default.
 //! `cargo xtask test` runs these tests when the folder exists; so does `cargo test shared_data -- --ignored`.
-//! Crates include this file by a symbolic link or with `#[path]`, so that their unit tests do not depend on `netsplit-tests`.
+//! Crates include this file with `#[path]`, so that their unit tests do not depend on `netsplit-tests`.
 
 use std::path::{Path, PathBuf};
 

@@ -2,6 +2,7 @@
 
 use crate::Outcome;
 use std::env;
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 /// The root of the checkout.
@@ -64,10 +65,43 @@ pub(crate) fn tool(name: &str, version: &str) -> Outcome<PathBuf> {
     Ok(cache()?.join("tools").join(format!("{name}-{version}")))
 }
 
-/// The first file of this name on the search path.
+/// The first program of this name on the search path.
 pub(crate) fn on_path(program: &str) -> Option<PathBuf> {
-    let path = env::var_os("PATH")?;
-    env::split_paths(&path)
-        .flat_map(|dir| [dir.join(program), dir.join(format!("{program}.exe"))])
-        .find(|file| file.is_file())
+    // On Windows, `npm` without a suffix is a shell script that cannot be started.
+    let suffixes: &[&str] = if cfg!(windows) {
+        &[".exe", ".cmd"]
+    } else {
+        &[""]
+    };
+    find(&env::var_os("PATH")?, program, suffixes)
+}
+
+fn find(path: &OsStr, program: &str, suffixes: &[&str]) -> Option<PathBuf> {
+    env::split_paths(path).find_map(|folder| {
+        let mut files = suffixes
+            .iter()
+            .map(|suffix| folder.join(format!("{program}{suffix}")));
+        files.find(|file| file.is_file())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_is_found_by_its_suffix() {
+        let path = env::join_paths([root().join("docs"), root()]).unwrap();
+        let found = find(&path, "Trunk", &[".exe", ".toml"]);
+        assert_eq!(found, Some(root().join("Trunk.toml")));
+        assert_eq!(find(&path, "Trunk", &[""]), None);
+    }
+
+    /// Git on Windows checks a symbolic link out as a text file with the target's path.
+    #[test]
+    fn no_tracked_file_is_a_symbolic_link() {
+        let mut git = crate::run::command("git", ["ls-files", "--stage"]);
+        let files = crate::run::printed(&mut git).expect("a Git checkout");
+        assert_eq!(files.lines().find(|line| line.starts_with("120000")), None);
+    }
 }

@@ -30,6 +30,7 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[cfg(test)]
+#[path = "../../../tests/shared_data.rs"]
 mod shared_data;
 
 pub mod config_export;

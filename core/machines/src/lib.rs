@@ -40,6 +40,7 @@
 #[doc(hidden)]
 mod deprecated;
 #[cfg(test)]
+#[path = "../../../tests/shared_data.rs"]
 mod shared_data;
 
 pub mod consensus;

@@ -31,6 +31,12 @@ const PROGRAMS: [&str; 4] = [
     "chromium-browser",
 ];
 
+const INSTALLED: [&str; 3] = [
+    "Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "Applications/Chromium.app/Contents/MacOS/Chromium",
+    "Google/Chrome/Application/chrome.exe",
+];
+
 /// Finds the browser and its driver, and installs them if they are missing.
 pub(crate) fn install() -> Outcome<Browser> {
     if let Some(browser) = present() {
@@ -42,19 +48,29 @@ pub(crate) fn install() -> Outcome<Browser> {
     })
 }
 
-/// The browser for end-to-end tests: Debian's headless shell if it can be installed, because it needs a quarter less CPU time.
+/// The browser for end-to-end tests: any Chrome, without a driver. Debian's headless shell is preferred, because it needs a quarter less CPU time.
 pub(crate) fn install_lightest() -> Outcome<PathBuf> {
     const SHELL: &str = "chromium-headless-shell";
     let installed = || {
-        places::on_path("chromium")?;
-        apt::install(&[SHELL], "Chromium's headless shell").ok()?;
-        places::on_path(SHELL)
+        apt::install(&[SHELL], "Chrome or Chromium (or set CHROME to its path)")?;
+        places::on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
     };
-    let browser = install()?;
-    let lightest = named_by("CHROME")
-        .or_else(|| places::on_path(SHELL))
-        .or_else(installed);
-    Ok(lightest.unwrap_or(browser.program))
+    let found = named_by("CHROME").or_else(|| places::on_path(SHELL));
+    found.or_else(chrome).map_or_else(installed, Ok)
+}
+
+/// Chrome or Chromium: on the search path, or in the folders that installers use on macOS and Windows.
+fn chrome() -> Option<PathBuf> {
+    let variables = ["HOME", "PROGRAMFILES", "PROGRAMFILES(X86)", "LOCALAPPDATA"];
+    let roots = variables
+        .into_iter()
+        .filter_map(env::var_os)
+        .map(PathBuf::from);
+    let mut files = roots
+        .chain(["/".into()])
+        .flat_map(|root| INSTALLED.map(|file| root.join(file)));
+    let on_path = PROGRAMS.into_iter().find_map(places::on_path);
+    on_path.or_else(|| files.find(|file| file.is_file()))
 }
 
 /// Finds Firefox, and installs it if it is missing.
@@ -72,7 +88,7 @@ fn firefox() -> Option<PathBuf> {
 }
 
 fn present() -> Option<Browser> {
-    let program = named_by("CHROME").or_else(|| PROGRAMS.into_iter().find_map(places::on_path))?;
+    let program = named_by("CHROME").or_else(chrome)?;
     let driver = named_by("CHROMEDRIVER")
         .or_else(hosted_driver)
         .or_else(|| places::on_path("chromedriver"))?;
@@ -88,5 +104,6 @@ fn named_by(variable: &str) -> Option<PathBuf> {
 /// GitHub's runners name the folder of the driver that fits their Chrome.
 fn hosted_driver() -> Option<PathBuf> {
     let folder = env::var_os("CHROMEWEBDRIVER")?;
-    Some(PathBuf::from(folder).join("chromedriver")).filter(|file| file.is_file())
+    Some(PathBuf::from(folder).join(format!("chromedriver{}", env::consts::EXE_SUFFIX)))
+        .filter(|file| file.is_file())
 }

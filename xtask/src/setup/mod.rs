@@ -6,6 +6,7 @@ mod cargo_tools;
 mod conda;
 mod npm;
 mod published;
+mod root;
 mod venv;
 mod wasm_std;
 

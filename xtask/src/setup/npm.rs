@@ -62,10 +62,10 @@ pub(crate) fn install_locked(folder: PathBuf, purpose: &str) -> Outcome {
 }
 
 fn npm(arguments: &[&str], folder: PathBuf) -> Outcome {
-    if !has("npm") || !has("node") {
+    let Some(program) = places::on_path("npm").filter(|_| has("node")) else {
         return Err("Node 20 or newer and npm are needed: install them (Debian: `apt-get install nodejs npm`)".into());
-    }
-    let mut npm = command("npm", []);
+    };
+    let mut npm = command(&program.to_string_lossy(), []);
     npm.args(arguments).args(QUIET).current_dir(folder);
     run(&mut npm, "Is the npm registry reachable?")
 }

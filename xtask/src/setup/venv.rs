@@ -9,6 +9,8 @@ use std::path::{Path, PathBuf};
 
 const REQUIREMENTS: &str = "bindings/python/requirements.txt";
 
+const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
+
 /// Creates the environment if it is missing, and returns its interpreter.
 pub(crate) fn for_python() -> Outcome<PathBuf> {
     let wanted = fs::read(places::root().join(REQUIREMENTS))
@@ -19,11 +21,11 @@ pub(crate) fn for_python() -> Outcome<PathBuf> {
     if stamp.exists() && python.exists() {
         return Ok(python);
     }
-    if !has("python3") || printed(&mut command("python3", ["-c", "import ensurepip"])).is_none() {
+    if !has(PYTHON) || printed(&mut command(PYTHON, ["-c", "import ensurepip"])).is_none() {
         apt::install(&["python3-venv"], "Python 3.11 or later with venv")?;
     }
     println!("installing the Python tools, about a minute, once");
-    let mut venv = command("python3", ["-m", "venv", "--clear"]);
+    let mut venv = command(PYTHON, ["-m", "venv", "--clear"]);
     run(venv.arg(&folder), "Is the cache folder writable?")?;
     let mut pip = command(&python.to_string_lossy(), ["-m", "pip", "install"]);
     pip.args(["--quiet", "--disable-pip-version-check"]);

@@ -3,7 +3,7 @@
 //! `rustup target add` installs it. Where rustup cannot download, Debian's security archive has a current Rust with the
 //! sources of its library, from which the library for WebAssembly compiles in about a minute.
 
-use super::{apt, has};
+use super::{apt, has, root};
 use crate::run::{command, printed, run, succeeds_within};
 use crate::toolchain::{STAMP, Toolchain, WASM, present};
 use crate::{Outcome, places};
@@ -112,12 +112,24 @@ fn place_library(scratch: &Path) -> Outcome {
             .join("release")
             .join("deps"),
     )?;
+    let sources: Vec<_> = files
+        .iter()
+        .chain([&stamp])
+        .map(|file| format!("'{}'", file.display()))
+        .collect();
+    let copy = format!("cp {}", sources.join(" "));
+    let commands =
+        ["rm -rf", "mkdir -p", &copy].map(|start| format!("{start} '{}'", library.display()));
+    let root = root::obtain(
+        "The standard library for WebAssembly is compiled, but not installed",
+        &commands,
+    )?;
     let advice = "Run `cargo xtask setup` as a user who may write there.";
     // The library of an older compiler must not stay beside the new one.
-    run(apt::as_root("rm").arg("-rf").arg(&library), advice)?;
-    run(apt::as_root("mkdir").arg("-p").arg(&library), advice)?;
+    run(root.command("rm").arg("-rf").arg(&library), advice)?;
+    run(root.command("mkdir").arg("-p").arg(&library), advice)?;
     run(
-        apt::as_root("cp").args(files).arg(stamp).arg(&library),
+        root.command("cp").args(files).arg(stamp).arg(&library),
         advice,
     )
 }

@@ -1,1 +1,0 @@
-../../../tests/shared_data.rs
