@@ -101,17 +101,8 @@
   const late = (script) => import(address(versioned(script)));
 
   /** Keeps the site for visits without a connection, after everything else; a frame is somebody else's page. */
-  const keep = async () => {
-    const { serviceWorker } = navigator;
-    if (!serviceWorker || framed || self !== top) return;
-    await serviceWorker.register(address("./offline.js"));
-    const { active } = await serviceWorker.ready;
-    const files = ["./", `./worker-boot.js?${pageJs.split("/").pop()}`, versioned("products"), `./import-form.js?${tools}`, `./${tools}.js`, `./${tools}_bg.wasm`];
-    files.push(versioned("system"), versioned("system-worker"), versioned("import-form"), versioned("system", "css"));
-    files.push(versioned("guidance"), versioned("guidance-worker"), versioned("guidance", "css"), "./study.css");
-    const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
-    active.postMessage([...files.map((file) => address(file).href), ...loaded]);
-  };
+  const keeps = () => !framed && self === top && !opaque && navigator.serviceWorker;
+  const keep = async (binary) => (await late("offline-cache")).cacheVisit(binary, address(`./worker-boot.js?${pageJs.split("/").pop()}`).href);
 
   const trackProgress = async (body) => {
     const reader = body.getReader();
@@ -137,10 +128,11 @@
     if (!opaque) hire();
     try {
       const [{ default: load, openPage }, response] = await Promise.all([import(address(pageJs)), download()]);
+      const binary = keeps() && response.clone();
       await load({ module_or_path: response });
       openPage(worker, late);
       // Where the browser keeps nothing, the page works all the same.
-      setTimeout(() => keep().catch(() => {}), 3000);
+      if (binary) setTimeout(() => keep(binary).catch(() => {}), 3000);
     } catch (error) {
       console.error(error);
       const alert = document.createElement("p");

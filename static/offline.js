@@ -9,10 +9,10 @@ const PROGRAMS = 2;
 self.oninstall = () => self.skipWaiting();
 self.onactivate = (event) => event.waitUntil(self.clients.claim());
 
-/** A page is found whatever its link says. So is the worker script, which boot.js and the program version differently. */
+/** A page is found whatever its link says, and a script whatever version its query names. */
 const found = async (request) => {
-  const ignoreSearch = request.mode === "navigate" || request.url.includes("/worker-boot.js?");
-  return (await caches.open(KEPT)).match(request, { ignoreSearch });
+  const kept = await caches.open(KEPT);
+  return (await kept.match(request)) ?? kept.match(request, { ignoreSearch: true });
 };
 
 async function keep(request, answer) {
@@ -40,7 +40,8 @@ async function answer(event) {
     return fresh;
   } catch (error) {
     const here = await found(request);
-    if (here) return here;
+    // A copy has no address, so a script keeps the query that it was requested with.
+    if (here) return new Response(here.body, here);
     throw error;
   }
 }
@@ -49,19 +50,3 @@ self.onfetch = (event) => {
   const { method, url } = event.request;
   if (method === "GET" && url.startsWith(self.registration.scope)) event.respondWith(answer(event));
 };
-
-/** The first page was loaded before this was here: it says what it is made of, and that goes into the store, with all labs. */
-self.onmessage = (event) => event.waitUntil(collect(event.data));
-
-async function collect(addresses) {
-  const kept = await caches.open(KEPT);
-  const add = async (address) => {
-    if (address.startsWith(self.registration.scope) && !(await kept.match(address))) await kept.add(address).catch(() => {});
-  };
-  const here = (name) => new URL(name, self.registration.scope).href;
-  const labs = (name) => here(`./labs/${name}`);
-  const pages = ["./glossary/", "./reference/", "./plain.css", "./paths.css"].map(here);
-  for (const address of [...addresses, labs("index.json"), ...pages]) await add(address);
-  const list = await kept.match(labs("index.json"));
-  for (const { id } of list ? await list.json() : []) for (const kind of ["json", "svg"]) await add(labs(`${id}.${kind}`));
-}

@@ -1,13 +1,11 @@
 // Finishes the site at the end of each build; Trunk runs this.
 
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { compress, generate } from "./site.mjs";
 
-const { TRUNK_STAGING_DIR: site, NETSPLIT_BESIDE_TESTS: besideTests, CARGO_TARGET_DIR = "target", ...own } = process.env;
-// The toolchain and the flags of the page are not those of native programs.
-for (const name of ["RUSTUP_TOOLCHAIN", "CARGO_ENCODED_RUSTFLAGS"]) delete own[name];
+const { TRUNK_STAGING_DIR: site } = process.env;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
 
@@ -26,11 +24,5 @@ for (const name of ["index.html", "netsplit.js", "products.js", "guidance-worker
   writeFileSync(file, readFileSync(file, "utf8").replaceAll(/PROGRAM|TOOLS|WASM_BYTES/g, (placeholder) => values[placeholder]));
 }
 
-// The labs, run natively.
-const target = path.resolve(CARGO_TARGET_DIR);
-const native = { env: { ...own, CARGO_TARGET_DIR: target }, stdio: "inherit" };
-// Naming a test selects the features of the test build, so that build is reused. Otherwise an unoptimised build is the quickest.
-const [folder, ...selection] = besideTests ? ["debug", "--workspace", "--test", "suites"] : ["draft", "--profile", "draft", "-p", "netsplit-site"];
-if (process.env.TRUNK_PROFILE !== "release") selection.push("--no-default-features");
-execFileSync("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"], native);
-execFileSync(path.join(target, folder, "netsplit-site"), [site], native);
+if (process.env.TRUNK_PROFILE === "release") compress(site);
+await generate(site);

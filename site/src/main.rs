@@ -40,14 +40,14 @@ use preview::SiteUrl;
 
 fn main() -> ExitCode {
     let arguments: Vec<_> = env::args().skip(1).collect();
-    let [folder] = arguments.as_slice() else {
+    let [folder, template] = arguments.as_slice() else {
         eprintln!(
-            "error: expected one argument, the site folder, found {}",
+            "error: expected two arguments, the site folder and the page template, found {}",
             arguments.len()
         );
         return ExitCode::FAILURE;
     };
-    match write(Path::new(folder)) {
+    match write(Path::new(folder), Path::new(template)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
             eprintln!("error: {problem}");
@@ -56,7 +56,7 @@ fn main() -> ExitCode {
     }
 }
 
-fn write(folder: &Path) -> Result<(), String> {
+fn write(folder: &Path, template: &Path) -> Result<(), String> {
     let site = SiteUrl::from_environment()?;
     write_manual(&folder.join("docs"))?;
     for name in ["api/", "check/", "validate/"] {
@@ -70,7 +70,7 @@ fn write(folder: &Path) -> Result<(), String> {
         &folder.join("reference/scenario.schema.json"),
         scenario::schema().to_string(),
     )?;
-    write_labs(folder, &site)
+    write_labs(folder, template, &site)
 }
 
 fn write_manual(folder: &Path) -> Result<(), String> {
@@ -89,13 +89,13 @@ fn write_manual(folder: &Path) -> Result<(), String> {
     save(&folder.join("search.json"), json(&manual.index())?)
 }
 
-fn write_labs(folder: &Path, site: &SiteUrl) -> Result<(), String> {
+fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), String> {
     let labs: Vec<Lab> = presets::all()
         .iter()
         .map(Lab::of)
         .collect::<Result<_, _>>()?;
     let index = folder.join("index.html");
-    let template = read(&index)?;
+    let template = read(template)?;
     save(&index, page::first(&template, &labs[0], site)?)?;
     let bundle = folder.join("labs.json");
     let folder = folder.join("labs");

@@ -27,6 +27,9 @@ export const PATIENCE = 60_000;
 /** True under `cargo xtask test --full`. */
 export const FULL = Boolean(process.env.NETSPLIT_FULL);
 
+/** True if the site is the release build, whose size counts. */
+export const RELEASE = Boolean(process.env.NETSPLIT_RELEASE);
+
 const FLAGS = [
   "--no-sandbox",
   "--disable-background-networking",
@@ -69,14 +72,15 @@ export async function serve(site = SITE) {
   if (!existsSync(path.join(site, "index.html"))) {
     throw new Error(`there is no site in ${site}: run \`cargo xtask build\``);
   }
-  const own = await listen((request, response) => answer(site, request, response));
+  const served = [];
+  const own = await listen((request, response) => answer(site, request, response, served));
   const blog = await listen((request, response) => post(own.origin, request, response));
   const close = () =>
     [own, blog].forEach(({ server }) => {
       server.close();
       server.closeAllConnections();
     });
-  return { origin: own.origin, blog: blog.origin, close };
+  return { origin: own.origin, blog: blog.origin, served, close };
 }
 
 /** Serves any folder at an origin of its own. */
@@ -101,7 +105,7 @@ function post(origin, request, response) {
   response.writeHead(200, { "content-type": TYPES[".html"] }).end(page);
 }
 
-function answer(site, request, response) {
+function answer(site, request, response, served) {
   const { pathname, search } = new URL(request.url, "http://localhost");
   if (pathname in FRAMES) {
     response.writeHead(200, { "content-type": TYPES[".html"] }).end(HOST_PAGE(search.slice(1), FRAMES[pathname]));
@@ -112,6 +116,7 @@ function answer(site, request, response) {
     response.writeHead(404, { "content-type": "text/plain" }).end("not found");
     return;
   }
+  if (request.method === "GET") served?.push(file);
   const others = pathname.startsWith(OPEN) ? { "access-control-allow-origin": "*" } : {};
   response.writeHead(200, { "content-type": TYPES[path.extname(file)] ?? "application/octet-stream", ...others });
   createReadStream(file).pipe(response);

@@ -46,7 +46,7 @@ pub(crate) async fn call(script: &str, name: &str, argument: &JsValue) -> Result
         Err(error) => Err(error),
     };
     let offline =
-        "The importer could not be downloaded. Check your network connection and try again.";
+        "This feature could not be downloaded. Check your network connection and try again.";
     match result {
         Ok(text) => Ok(text.as_string().unwrap_or_default()),
         Err(error) => Err(error.as_string().unwrap_or_else(|| offline.to_owned())),

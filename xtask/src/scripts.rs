@@ -10,8 +10,8 @@ const EXEMPT: &str = include_str!("unlinted-scripts.txt");
 /// The published types, which are always checked.
 const TYPES: &str = "static/netsplit.d.ts";
 
-/// The folder whose scripts may use Node's modules.
-const NPM_PACKAGE: &str = "bindings/npm/";
+/// The folders whose scripts may use Node's modules.
+const FOR_NODE: [&str; 2] = ["bindings/npm/", "web/"];
 
 /// Runs `ESLint` on every script that is not exempt.
 pub(crate) fn lint() -> Outcome {
@@ -30,7 +30,7 @@ pub(crate) fn type_check() -> Outcome {
     sources.retain(|file| !file.starts_with("tests/"));
     let (for_node, for_browser): (Vec<_>, Vec<_>) = sources
         .into_iter()
-        .partition(|file| file.starts_with(NPM_PACKAGE));
+        .partition(|file| FOR_NODE.iter().any(|folder| file.starts_with(folder)));
     tsc(&[TYPES], &for_browser)?;
     tsc(
         &[

@@ -15,10 +15,6 @@ struct File {
     first: bool,
 }
 
-/// Budget for the gzip bytes that a cold link to the heaviest lab downloads until its sliders work.
-/// It is the measured size plus 10 %, so that a compiler update cannot exceed it. A commit that raises it gives the reason.
-const COLD_LOAD: usize = 2_560_000;
-
 /// Most bytes of the first painting as they travel: the page of a lab, its style sheets and `boot.js`.
 const PAINT: usize = 45_000;
 
@@ -29,11 +25,9 @@ pub(crate) fn table(site: &Path) -> Outcome<String> {
     Ok(render(&files))
 }
 
-/// Fails if the cold load or the first paint of any lab exceeds its budget.
+/// Fails if the first paint of any lab exceeds its budget. `tests/e2e/suites/visit.mjs` checks the download of a whole visit.
 pub(crate) fn within_budget(site: &Path) -> Outcome {
     let files = all(site)?;
-    let (lab, bytes) = heaviest_lab(&files);
-    allowed(&format!("a cold link to the lab {lab}"), bytes, COLD_LOAD)?;
     for page in files.iter().filter(|file| file.is_lab()) {
         let painted = painted(&files, page);
         allowed(&format!("what {} paints first", page.name), painted, PAINT)?;
@@ -49,29 +43,6 @@ fn allowed(what: &str, weight: usize, budget: usize) -> Outcome {
         "{what} weighs {weight} bytes, allowed are {budget}: see the table of `cargo xtask build`, make it lighter, or raise \
          the budget in xtask/src/size.rs"
     ))
-}
-
-/// The lab whose link downloads the most until its sliders work, and those gzip bytes.
-///
-/// `?lab=ID` loads the first page's files, the lab's static page, its scenario and, at most, all its revisions.
-fn heaviest_lab(files: &[File]) -> (&str, usize) {
-    let labs = files.iter().filter_map(|page| {
-        let id = page
-            .name
-            .strip_prefix("labs/")?
-            .strip_suffix("/index.html")?;
-        let prefix = format!("labs/{id}.");
-        let scenarios = files.iter().filter(|file| {
-            let suffix = file.name.strip_prefix(&prefix);
-            suffix.is_some_and(|suffix| suffix.rsplit('.').next() == Some("json"))
-        });
-        Some((
-            id,
-            page.gzip + scenarios.map(|file| file.gzip).sum::<usize>(),
-        ))
-    });
-    let (id, own) = labs.max_by_key(|(_, bytes)| *bytes).unwrap_or_default();
-    (id, own + first_page(files, |file| file.gzip))
 }
 
 /// The sum over a page and the files that it paints with.
@@ -169,12 +140,6 @@ fn render(files: &[File]) -> String {
         first_page(files, |file| file.raw),
         first_page(files, |file| file.gzip)
     );
-    let (lab, bytes) = heaviest_lab(files);
-    let _ = writeln!(
-        text,
-        "{:>12} {bytes:>12}  a cold link to the heaviest lab, {lab}",
-        ""
-    );
     let pages = files.iter().filter(|file| file.is_lab());
     let heaviest = pages.map(|page| painted(files, page)).max();
     let _ = writeln!(
@@ -196,29 +161,6 @@ mod tests {
         let loaded = ["index.html", "boot.js", "worker-boot.js"];
         assert!(loaded.into_iter().all(|name| opens_with(name, page)));
         assert!(!opens_with("labs/raft.html", page));
-    }
-
-    #[test]
-    fn a_cold_link_counts_the_first_page_and_the_heaviest_lab() {
-        let page = r#"<script data-page-wasm="./main_bg.wasm" data-tools="tools">"#;
-        let files = [
-            ("index.html", 1),
-            ("main_bg.wasm", 1000),
-            ("tools_bg.wasm", 500),
-            ("labs/a/index.html", 10),
-            ("labs/a.json", 20),
-            ("labs/a.e1.json", 30),
-            ("labs/a.svg", 400),
-            ("labs/ab/index.html", 15),
-            ("labs/ab.json", 25),
-        ];
-        let files = files.map(|(name, gzip)| File {
-            name: name.into(),
-            raw: 0,
-            gzip,
-            first: opens_with(name, page),
-        });
-        assert_eq!(heaviest_lab(&files), ("a", 1061));
     }
 
     #[test]

@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { SITE, World, serve } from "../harness.mjs";
+import { PATIENCE, SITE, World, serve } from "../harness.mjs";
 import { afterRun, button, metrics, slider, state } from "../page.mjs";
 
 export const tests = {
-  "what was visited opens without a connection, and so does every other lab": async ({ browser }) => {
+  "after Make available offline, every lab and the tools open without a connection": async ({ browser }) => {
     const site = await serve();
     const world = new World(browser, site);
     try {
@@ -22,7 +22,10 @@ export const tests = {
       assert.ok(labs.length >= 60);
       const files = labs.flatMap(({ id }) => [`labs/${id}.json`, `labs/${id}.svg`]).map((file) => world.address(file));
       const complete = (urls) => files.every((file) => urls.includes(file));
-      while (!complete(await kept())) await page.waitForTimeout(200);
+      await page.keyboard.press("?");
+      await button(page, "Make available offline").click();
+      await page.getByRole("status").filter({ hasText: "are available offline" }).waitFor({ timeout: 2 * PATIENCE });
+      assert.ok(complete(await kept()));
       const tools = await page.evaluate(async () => {
         const all = await (await caches.open("netsplit")).keys();
         return all.map(({ url }) => url.match(/netsplit-tools-\w+\.(js|wasm)$/)?.[1]).filter(Boolean);

@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use super::Dispatch;
 use super::modal::Modal;
+use super::offline::Offline;
 use crate::keys::BINDINGS;
 use crate::scene;
 use crate::state::{Action, Topic};
@@ -38,6 +39,8 @@ pub fn Help(props: &HelpProps) -> Html {
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
+            <h3>{ "Offline use" }</h3>
+            <Offline />
             <h3>{ "Keyboard shortcuts" }</h3>
             <table class="keys">
                 <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Action" }</th></tr></thead>

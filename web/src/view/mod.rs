@@ -23,6 +23,7 @@ pub mod icon;
 pub mod inspector;
 pub mod log;
 pub mod modal;
+mod offline;
 pub mod operations;
 pub mod panel;
 pub mod parameters;
