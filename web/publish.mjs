@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { writeProvisional } from "./provisional.mjs";
 import { compress, generate } from "./site.mjs";
 
 const { TRUNK_STAGING_DIR: site } = process.env;
@@ -25,4 +26,5 @@ for (const name of ["index.html", "netsplit.js", "products.js", "guidance-worker
 }
 
 if (process.env.TRUNK_PROFILE === "release") compress(site);
-await generate(site);
+if (process.env.NETSPLIT_SERVING) writeProvisional(site);
+else await generate(site);

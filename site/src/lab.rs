@@ -9,12 +9,13 @@ use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::presets::{Listed, Preset};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Scenario, controls};
-use netsplit_core::summary::Summary;
 use netsplit_core::time::Instant;
+use netsplit_core::topology::Topology;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::{figure, svg};
+use serde::{Deserialize, Serialize};
 
 /// The size of `labs/<id>.svg`.
 pub(crate) const WIDE: (f64, f64) = (680.0, 300.0);
@@ -31,13 +32,17 @@ pub(crate) struct Lab {
     pub(crate) text: &'static str,
     /// Its scenario.
     pub(crate) scenario: Arc<Scenario>,
-    summary: Summary,
+    topology: Topology,
     frame: Frame,
     /// The figure that its story opens on, unless that is the architecture diagram.
     figure: Option<Figure>,
 }
 
-impl Lab {
+/// The parts of a [`Lab`] that take a simulation.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Snapshot(Listed, Topology, Frame, Option<Figure>);
+
+impl Snapshot {
     /// Runs a preset.
     ///
     /// # Errors
@@ -75,11 +80,24 @@ impl Lab {
                 .collect(),
             metrics: measured.map(|metric| metric.name.clone()).collect(),
         };
+        Ok(Self(listed, run.summary.topology, frame, figure))
+    }
+}
+
+impl Lab {
+    #[cfg(test)]
+    pub(crate) fn of(preset: &Preset) -> Result<Self, String> {
+        Self::new(preset, Snapshot::of(preset)?)
+    }
+
+    pub(crate) fn new(preset: &Preset, snapshot: Snapshot) -> Result<Self, String> {
+        let Snapshot(listed, topology, frame, figure) = snapshot;
+        let scenario = preset.document().scenario();
         Ok(Self {
             listed,
             text: preset.text,
-            scenario,
-            summary: run.summary,
+            scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
+            topology,
             frame,
             figure,
         })
@@ -87,13 +105,8 @@ impl Lab {
 
     /// Its diagram, for wide places or for narrow ones.
     pub(crate) fn scene(&self, direction: Direction) -> Scene {
-        let layout = Layout::of(&self.summary.topology, direction);
-        diagram::draw(
-            &self.summary.topology,
-            &layout,
-            &self.frame,
-            &Marks::default(),
-        )
+        let layout = Layout::of(&self.topology, direction);
+        diagram::draw(&self.topology, &layout, &self.frame, &Marks::default())
     }
 
     /// Its figure laid out for a size, if it has one.

@@ -17,6 +17,7 @@
 //!
 //! It also adds the navigation bar to the hand-written pages. `NETSPLIT_SITE_URL` is the public address for link previews.
 
+mod cache;
 mod gallery;
 mod glossary;
 mod lab;
@@ -90,10 +91,7 @@ fn write_manual(folder: &Path) -> Result<(), String> {
 }
 
 fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), String> {
-    let labs: Vec<Lab> = presets::all()
-        .iter()
-        .map(Lab::of)
-        .collect::<Result<_, _>>()?;
+    let labs = cache::labs()?;
     let index = folder.join("index.html");
     let template = read(template)?;
     save(&index, page::first(&template, &labs[0], site)?)?;

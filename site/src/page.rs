@@ -31,10 +31,10 @@ pub(crate) fn of(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, St
     filled(template, lab, Some(head(lab)), &preview)
 }
 
-/// A hand-written page in `folder`, with the navigation bar.
+/// A hand-written page in `folder`, with the navigation bar. It keeps the placeholder, so that it can be filled again.
 pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String> {
-    replaced(page, "navigation", Some(&navigation(folder)))
-        .map_err(|problem| format!("{folder}{problem}"))
+    let bar = format!("<!-- lab:navigation -->{}<!-- /lab -->", navigation(folder));
+    replaced(page, "navigation", Some(&bar)).map_err(|problem| format!("{folder}{problem}"))
 }
 
 fn filled(

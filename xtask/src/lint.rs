@@ -1,7 +1,7 @@
 //! Automatic checks of the code: format, lints, documentation, the rules of the code base.
 
 use crate::run::{check_all, command, step};
-use crate::{Outcome, python, scripts, setup, tidy};
+use crate::{Outcome, places, python, scripts, setup, tidy};
 
 /// Runs every check, even if an earlier one fails.
 pub(crate) fn lint() -> Outcome {
@@ -9,6 +9,7 @@ pub(crate) fn lint() -> Outcome {
     check_all(&[
         format,
         clippy,
+        bindgen,
         documentation,
         scripts::lint,
         scripts::type_check,
@@ -30,6 +31,19 @@ fn clippy() -> Outcome {
     step(
         clippy.args(["--", "-D", "warnings"]),
         "Fix what is reported above; an exception needs `#[expect(.., reason = \"..\")]`.",
+    )
+}
+
+/// `xtask/bindgen` has its own workspace.
+fn bindgen() -> Outcome {
+    const MANIFEST: &str = "--manifest-path=xtask/bindgen/Cargo.toml";
+    let advice = "Fix what is reported above.";
+    step(&mut command("cargo", ["fmt", MANIFEST, "--check"]), advice)?;
+    let mut clippy = command("cargo", ["clippy", MANIFEST, "--locked", "--target-dir"]);
+    clippy.arg(places::target());
+    step(
+        clippy.args(["--", "-Dwarnings", "-Dclippy::pedantic"]),
+        advice,
     )
 }
 

@@ -19,8 +19,8 @@ mod test;
 mod tidy;
 mod toolchain;
 
+use build::Optimised;
 use clap::{Parser, Subcommand};
-use serve::Optimised;
 use std::process::ExitCode;
 
 /// Result of a chore; an error is a sentence that says what went wrong and what to do.

@@ -1,8 +1,11 @@
 //! The page on this machine, rebuilt as the sources change.
 
-use crate::{Outcome, places, setup, toolchain};
+use crate::build::{self, Optimised};
+use crate::run::{command, printed};
+use crate::{Outcome, places};
+use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 /// Number of ports to try before giving up.
 const TRIES: u16 = 100;
@@ -11,42 +14,30 @@ const TRIES: u16 = 100;
 /// after every build, so it must not be the folder of a Cargo profile either.
 const SITE_FOLDER: &str = "served-site";
 
-/// How much of the page is optimised.
-#[derive(Clone, Copy)]
-pub(crate) enum Optimised {
-    /// Nothing: the quickest build.
-    Nothing,
-    /// Mainly the engine, without link-time optimisation.
-    Engine,
-    /// The page as it is published.
-    Everything,
-}
-
-/// Serves the page until it is interrupted.
+/// Serves the page until it is interrupted. `web/serve.mjs` handles the changes that need no WebAssembly build.
 pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
-    setup::for_page()?;
+    let site = places::target().join(SITE_FOLDER);
+    let mut trunk = build::trunk("serve", optimised, &site)?;
     let port = free_port(port)?;
+    // An earlier site would start the generator before the page is built. There may be none.
+    let _ = fs::remove_dir_all(&site);
+    let sheets = printed(&mut command("git", ["ls-files", "*.css"])).unwrap_or_default();
+    let sheets = sheets
+        .lines()
+        .filter(|own| places::root().join(own).is_file());
+    let mut node = command("node", ["web/serve.mjs"]);
+    node.arg(&site).args(sheets.clone()).stdin(Stdio::piped());
+    node.envs((optimised == Optimised::Everything).then_some(("TRUNK_PROFILE", "release")));
+    let watcher = node
+        .spawn()
+        .map_err(|cause| format!("expected Node 20 or newer, but it does not start: {cause}"))?;
+    // Trunk holds the watcher's input open, so the watcher ends with it.
+    trunk.stdin(watcher.stdin.map_or_else(Stdio::null, Stdio::from));
+    trunk.args(sheets.flat_map(|sheet| ["--ignore", sheet]));
+    trunk.args(["--address", "127.0.0.1", "--port", &port.to_string()]);
     println!("Building the page, then serving it at http://127.0.0.1:{port}/ (Ctrl-C ends it).");
     println!("It is rebuilt as you save; reload to see the changes.");
-    hand_over(&mut trunk(port, optimised)?)
-}
-
-fn trunk(port: u16, optimised: Optimised) -> Outcome<Command> {
-    let mut trunk = toolchain::page_command("trunk")?;
-    trunk.args([
-        "serve",
-        "--address",
-        "127.0.0.1",
-        "--port",
-        &port.to_string(),
-    ]);
-    trunk.arg("--dist").arg(places::target().join(SITE_FOLDER));
-    match optimised {
-        Optimised::Nothing => trunk.args(["--cargo-profile", "draft"]),
-        Optimised::Engine => trunk.args(["--cargo-profile", "serve"]),
-        Optimised::Everything => trunk.arg("--release"),
-    };
-    Ok(trunk)
+    hand_over(trunk.env("NETSPLIT_SERVING", "1"))
 }
 
 /// Replaces this process by the server, so that ending one ends the other.

@@ -83,7 +83,8 @@ pub(crate) fn full() -> Outcome {
 fn all_parts(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> Outcome {
     setup::for_page()?;
     thread::scope(|scope| {
-        let site = scope.spawn(build::beside_tests);
+        let site =
+            scope.spawn(|| build::beside_tests(build::Optimised::Everything, &places::dist()));
         let tests = native(environment).and_then(|()| python::test());
         let site = site.join().map_err(|_| "the site build panicked")?;
         tests.and(site)

@@ -99,6 +99,24 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
     packaged: false,
 };
 
+/// The same command without the test runner.
+pub(crate) const BINDGEN_ONLY: CargoTool = CargoTool {
+    name: "wasm-bindgen-only",
+    package: "netsplit-bindgen",
+    options: &["--locked", "--path", "xtask/bindgen"],
+    minutes: 2,
+    published: None,
+    ..WASM_BINDGEN
+};
+
+/// Installs the `wasm-bindgen` command, without compiling its test runner.
+pub(crate) fn install_bindgen() -> Outcome {
+    if WASM_BINDGEN.is_installed()? || BINDGEN_ONLY.is_installed()? || WASM_BINDGEN.download()? {
+        return Ok(());
+    }
+    BINDGEN_ONLY.compile()
+}
+
 /// Makes small changes to the code and checks that a test notices them.
 pub(crate) const MUTANTS: CargoTool = CargoTool {
     name: "cargo-mutants",
@@ -135,35 +153,41 @@ impl CargoTool {
         Ok(places::tool(self.name, self.version)?.join("bin"))
     }
 
+    fn is_installed(&self) -> Outcome<bool> {
+        let program = self.folder()?.join(self.program);
+        Ok(program.is_file() || program.with_extension("exe").is_file())
+    }
+
     /// Installs the tool if it is missing.
     pub(crate) fn install(&self) -> Outcome {
-        let program = self.folder()?.join(self.program);
-        if program.is_file() || program.with_extension("exe").is_file() {
+        if self.is_installed()? || self.download()? {
             return Ok(());
         }
+        self.compile()
+    }
+
+    /// Installs a compiled tool. Returns false if none can be had.
+    fn download(&self) -> Outcome<bool> {
         let (package, version) = (self.package, self.version);
         if let Some(published) = &self.published {
             println!("downloading {package} {version}, once");
             if published.install(&self.folder()?, self.program) {
-                return Ok(());
+                return Ok(true);
             }
         }
-        if self.packaged && conda::install(package, version, &places::tool(self.name, version)?) {
-            return Ok(());
-        }
-        println!(
-            "compiling {package} {version}, about {} minutes, once",
-            self.minutes
-        );
-        self.compile()
+        Ok(self.packaged && conda::install(package, version, &places::tool(self.name, version)?))
     }
 
     fn compile(&self) -> Outcome {
+        let Self {
+            package,
+            version,
+            minutes,
+            ..
+        } = self;
+        println!("compiling {package} {version}, about {minutes} minutes, once");
         let scratch = places::cache()?.join("build").join(self.name);
-        let mut cargo = command(
-            "cargo",
-            ["install", self.package, "--version", self.version],
-        );
+        let mut cargo = command("cargo", ["install", package, "--version", version]);
         cargo.args(self.options);
         cargo
             .arg("--root")
@@ -190,6 +214,8 @@ mod tests {
     fn the_tool_has_the_version_of_the_crate() {
         let workspace = include_str!("../../../Cargo.toml");
         assert!(workspace.contains(&format!("wasm-bindgen = \"={}\"", WASM_BINDGEN.version)));
+        let own = include_str!("../../bindgen/Cargo.toml");
+        assert_eq!(own.matches(WASM_BINDGEN.version).count(), 2);
     }
 
     #[test]

@@ -16,11 +16,11 @@ pub(crate) use venv::{for_python, python_of};
 use crate::{Outcome, places};
 use std::path::PathBuf;
 
-/// Requirements of all verbs.
+/// Requirements of `serve` and of `.ci/run`.
 pub(crate) fn everything() -> Outcome {
-    for_page()?;
-    for_browser_tests()?;
     for_end_to_end()?;
+    for_browser_tests()?;
+    for_page()?;
     for_python()?;
     println!("Ready: `cargo xtask serve` shows the page, `cargo xtask test` tests it.");
     Ok(())
@@ -29,8 +29,13 @@ pub(crate) fn everything() -> Outcome {
 /// Requirements of building the page.
 pub(crate) fn for_page() -> Outcome {
     wasm_std::install()?;
-    cargo_tools::WASM_BINDGEN.install()?;
-    cargo_tools::TRUNK.install()?;
+    cargo_tools::install_bindgen()?;
+    cargo_tools::TRUNK.install()
+}
+
+/// Requirements of building the page as it is published.
+pub(crate) fn for_release() -> Outcome {
+    for_page()?;
     npm::install_wasm_opt()
 }
 
@@ -92,7 +97,11 @@ pub(crate) fn for_audit() -> Outcome<PathBuf> {
 
 /// Folders of the pinned tools, to be put first on the search path.
 pub(crate) fn tool_folders() -> Outcome<Vec<PathBuf>> {
-    let tools = [&cargo_tools::TRUNK, &cargo_tools::WASM_BINDGEN];
+    let tools = [
+        &cargo_tools::TRUNK,
+        &cargo_tools::WASM_BINDGEN,
+        &cargo_tools::BINDGEN_ONLY,
+    ];
     let mut folders: Vec<PathBuf> = tools
         .into_iter()
         .map(cargo_tools::CargoTool::folder)

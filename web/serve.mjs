@@ -1,0 +1,59 @@
+// Runs beside `trunk serve`: copies saved style sheets into the served site, and generates its other pages in the background.
+// It exits when its standard input closes, which Trunk holds open.
+
+import { copyFileSync, existsSync, readFileSync, statSync } from "node:fs";
+import path from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { TEMPLATE } from "./provisional.mjs";
+import { filesIn, generate } from "./site.mjs";
+
+const POLL_MS = 300;
+
+const [site, ...sheets] = process.argv.slice(2);
+const template = path.join(site, TEMPLATE);
+
+/**
+ * Runs a task whenever one of its inputs has changed. Each of Trunk's builds replaces the site, so the template is always an input.
+ * @param {() => string[]} inputs
+ * @param {() => void | Promise<void>} task
+ */
+async function watch(inputs, task) {
+  for (let done = ""; ; await delay(POLL_MS)) {
+    try {
+      const state = [template, ...inputs()].map((file) => `${file} ${statSync(file, { throwIfNoEntry: false })?.mtimeMs}`).join();
+      if (state === done || !existsSync(template)) continue;
+      done = state;
+      // Trunk moves a finished build into place file by file.
+      await delay(POLL_MS);
+      await task();
+    } catch (error) {
+      console.error(`error: ${error instanceof Error ? error.message : error}; save a file to try again`);
+    }
+  }
+}
+
+/**
+ * @param {string} page
+ * @param {RegExp} pattern
+ */
+const links = (page, pattern) => [...readFileSync(page, "utf8").matchAll(pattern)].map(([, ...groups]) => groups);
+
+/** Puts each style sheet wherever `web/index.html` has told Trunk to. */
+function copySheets() {
+  const hashed = links(template, /rel="stylesheet" href="([^"]+)"/g);
+  links("web/index.html", /rel="css" href="([^"]+)"/g).forEach(([source], index) => copyFileSync(path.join("web", source), path.join(site, hashed[index][0])));
+  for (const [source, folder] of links("web/index.html", /rel="copy-file" href="([^"]+\.css)" data-target-path="([^"]+)"/g)) {
+    copyFileSync(path.join("web", source), path.join(site, folder, path.basename(source)));
+  }
+  for (const name of filesIn("static").filter((own) => own.endsWith(".css"))) copyFileSync(path.join("static", name), path.join(site, name));
+}
+
+async function generatePages() {
+  console.log("The playground is ready. Building the gallery and the manual in the background.");
+  await generate(site, template);
+  console.log("The gallery and the manual are ready.");
+}
+
+process.stdin.on("close", () => process.exit()).resume();
+watch(() => sheets, copySheets);
+watch(() => ["docs", "site"].flatMap((folder) => filesIn(folder).map((name) => path.join(folder, name))), generatePages);
