@@ -24,16 +24,16 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The build is named after the newest tag and commit.
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: rustup toolchain install stable --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
       - run: rustup default stable
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/netsplit
@@ -42,38 +42,59 @@ jobs:
             target
           key: ${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/setup/*.rs') }}
           restore-keys: ${{ runner.os }}-
-      - run: cargo xtask lint
-      - run: cargo xtask test ${{ github.event_name == 'schedule' && '--full' || '' }}
+      - run: ${{ github.event_name == 'schedule' && 'cargo xtask test --full' || 'bash .ci/run' }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: pictures-of-failures
           path: tests/e2e/results
           if-no-files-found: ignore
-      # The end-to-end tests leave the site that they have tested.
-      - if: github.ref == 'refs/heads/main'
-        uses: actions/upload-pages-artifact@v3
-        with:
-          path: dist
 
-  # Each of these parts compiles the core again. The nightly run includes them.
-  part:
+  # Each of these stages compiles the core again. The nightly run includes them.
+  stage:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        part: [growth, wasm]
+        stage: [growth, wasm, release]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
       - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
       - run: rustup default stable
-      - run: cargo xtask test ${{ matrix.part }}
+      - run: cargo xtask test ${{ matrix.stage }}
+      # The deployed site is the release build that this job has tested.
+      - if: matrix.stage == 'release' && github.ref == 'refs/heads/main'
+        uses: actions/upload-pages-artifact@v5
+        with:
+          path: dist
+
+  platform:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
+      - run: rustup default stable
+      - run: cargo test
+      - run: cargo xtask test journeys
 
   publish:
     if: github.ref == 'refs/heads/main'
-    needs: [check, part]
+    needs: [check, stage]
     runs-on: ubuntu-latest
     permissions:
       pages: write
@@ -83,4 +104,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -22,7 +22,7 @@ jobs:
   version:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Check that the tag names the version
         if: github.ref_type == 'tag'
         run: |
@@ -39,18 +39,16 @@ jobs:
       matrix:
         include:
           # The oldest Ubuntu image, because a binary needs at least the glibc that it was built with.
-          - { os: ubuntu-22.04, target: x86_64-unknown-linux-gnu }
-          - { os: ubuntu-22.04-arm, target: aarch64-unknown-linux-gnu }
+          - { os: ubuntu-24.04, target: x86_64-unknown-linux-gnu }
+          - { os: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu }
           - { os: macos-15-intel, target: x86_64-apple-darwin }
           - { os: macos-latest, target: aarch64-apple-darwin }
           - { os: windows-latest, target: x86_64-pc-windows-msvc, suffix: .exe }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      # Labs and templates are compiled in, so their line endings must be the same everywhere.
-      - run: git config --global core.autocrlf false
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.12"
       - run: rustup toolchain install stable --profile minimal
@@ -64,7 +62,7 @@ jobs:
           grep "Digest ${digest:?}" run.txt
       # An archive keeps the executable permission, which artifacts lose.
       - run: tar -czf netsplit-${{ matrix.target }}.tar.gz LICENSE-APACHE LICENSE-MIT -C target/release netsplit${{ matrix.suffix }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: cli-${{ matrix.target }}
           path: netsplit-${{ matrix.target }}.tar.gz
@@ -79,7 +77,7 @@ jobs:
         run: |
           python -m pip install bindings/python/wheels/*.whl
           python -I -c "import netsplit; netsplit.run('start')"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: wheel-${{ matrix.target }}
           path: bindings/python/wheels/*.whl
@@ -90,24 +88,24 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The build is named after the newest tag and commit.
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
       - run: rustup default stable
       - name: Build the site and test the npm package
-        run: "cargo xtask test e2e --only npm:"
+        run: "cargo xtask test release --only npm:"
       - run: npm pack ./bindings/npm
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: npm
           path: netsplit-*.tgz
           if-no-files-found: error
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: site
           path: dist

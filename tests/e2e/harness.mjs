@@ -185,6 +185,8 @@ export class World {
     this.absent = /^$/;
     /** False if the pages should simulate only what the test asks for. */
     this.prefetches = true;
+    /** True if the pages animate even without `--full`. */
+    this.moves = false;
     /** An empty `WarmProfile`, which the first page takes unless it needs other options than a viewport and a theme. */
     this.warm = null;
     this.complaints = [];
@@ -209,6 +211,7 @@ export class World {
     const page = await context.newPage();
     if (warm && viewport) await page.setViewportSize(viewport);
     if (warm && colorScheme) await page.emulateMedia({ colorScheme });
+    if (this.moves && MOTION.reducedMotion && !options.reducedMotion) await page.emulateMedia({ reducedMotion: "no-preference" });
     if (!this.prefetches) await page.addInitScript(dropHints);
     await this.#watch(context, page);
     this.pages.push(page);

@@ -13,11 +13,17 @@ const LIMIT = 3 * PATIENCE;
 /** Tests at once: each waits for its browser most of the time. In Firefox only one window has the focus. */
 const LANES = process.env.FIREFOX ? 1 : 2;
 
-/** Prefetching simulates for seconds after each page load. Without `--full`, it is on only in these suites, which drag sliders. */
-const PREFETCHING = /^(controls|memory|playground|prefetch|system):/;
+/** Prefetching simulates for seconds after each page load. Without `--full`, it is on only in the journeys and these suites, which drag sliders. */
+const PREFETCHING = /^(memory|prefetch|system):/;
 
 /** These suites measure a first visit or a whole process. With `--full` and in Firefox, every test starts cold. */
-const COLD = FULL || process.env.FIREFOX ? /^/ : /^(loading|memory|offline):/;
+const COLD = FULL || process.env.FIREFOX ? /^/ : /^(journeys|loading|memory|offline|visit):/;
+
+/** The suites of a plain `cargo xtask test`. They run the page as shipped, with prefetching and motion. */
+const JOURNEYS = /^(controls|journeys|open|playground|time):/;
+
+const { NETSPLIT_TIER: tier = "all" } = process.env;
+const inTier = (name) => tier === "all" || JOURNEYS.test(name) === (tier === "journeys");
 
 const only = process.argv[2]?.toLowerCase() ?? "";
 
@@ -30,7 +36,7 @@ async function collect() {
       all.push({ name: `${file.replace(".mjs", "")}: ${name}`, test });
     }
   }
-  return all.filter(({ name }) => name.toLowerCase().includes(only));
+  return all.filter(({ name }) => (only ? name.toLowerCase().includes(only) : inTier(name)));
 }
 
 async function within(limit, work) {
@@ -48,7 +54,8 @@ async function within(limit, work) {
 
 async function attempt({ name, test }, browser, site, warm) {
   const world = new World(browser, site);
-  world.prefetches = FULL || PREFETCHING.test(name);
+  world.moves = JOURNEYS.test(name);
+  world.prefetches = FULL || JOURNEYS.test(name) || PREFETCHING.test(name);
   if (!COLD.test(name)) world.warm = warm;
   const start = performance.now();
   try {
@@ -78,7 +85,7 @@ function report(name, error, { complaints }, pages) {
 }
 
 async function main() {
-  rmSync(RESULTS, { recursive: true, force: true });
+  if (tier !== "rest") rmSync(RESULTS, { recursive: true, force: true });
   mkdirSync(RESULTS, { recursive: true });
   const tests = await collect();
   const site = await serve();

@@ -133,7 +133,7 @@ fn chosen(control: &ControlState, dice: &mut Dice) -> String {
 }
 
 #[test]
-fn links_carry_any_settings_of_the_controls() {
+fn links_carry_sampled_settings_of_the_controls() {
     let settings = if netsplit_tests::is_full() { 15 } else { 3 };
     for preset in presets::all() {
         for number in 0..settings {

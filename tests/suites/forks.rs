@@ -152,7 +152,7 @@ fn turn<T>(all: Vec<T>, cursor: usize) -> impl Iterator<Item = T> {
 }
 
 #[test]
-fn faults_leave_the_past_alone_and_change_the_future() {
+fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future() {
     for preset in presets::all() {
         let untouched = Untouched::new(preset);
         let servers = untouched.servers();
@@ -169,7 +169,7 @@ fn faults_leave_the_past_alone_and_change_the_future() {
 }
 
 #[test]
-fn settings_leave_the_past_alone() {
+fn settings_at_sampled_times_leave_the_past_alone() {
     for preset in presets::all() {
         let untouched = Untouched::new(preset);
         let live = live(&untouched.document);

@@ -23,13 +23,11 @@ fn topic(id: &str) -> Topic {
     topic.unwrap_or_else(|issues| panic!("{id}: {issues}"))
 }
 
-fn check(id: &str) {
+/// Checks either the long references of a topic or the others.
+fn check(id: &str, long: bool) {
     let topic = topic(id);
-    for reference in &topic.references {
-        if !netsplit_tests::is_full() && is_long(&topic, reference) {
-            println!("skipped without --full: {}", reference.name);
-            continue;
-        }
+    let all = topic.references.iter();
+    for reference in all.filter(|own| is_long(&topic, own) == long) {
         let rows = rows(&topic, reference);
         for (figure, row) in reference.figures.iter().zip(&rows) {
             assert!(row.holds, "{row:?}");
@@ -72,9 +70,17 @@ fn means_something(figure: &Figure, row: &Row) -> bool {
 #[cfg(not(target_arch = "wasm32"))]
 macro_rules! topics {
     ($($name:ident,)+) => {
-        $(#[test]
-        fn $name() {
-            check(stringify!($name));
+        $(mod $name {
+            #[test]
+            fn short_references() {
+                super::check(stringify!($name), false);
+            }
+
+            #[test]
+            #[ignore = "a long campaign; `cargo xtask test native --full` runs it"]
+            fn long_references() {
+                super::check(stringify!($name), true);
+            }
         })+
 
         #[test]
@@ -113,8 +119,8 @@ topics![
 
 #[cfg(target_arch = "wasm32")]
 #[test]
-fn calls() {
-    check("calls");
+fn short_references_of_calls() {
+    check("calls", false);
 }
 
 #[test]

@@ -5,8 +5,6 @@ use crate::{Outcome, places, setup, size, toolchain};
 use std::path::Path;
 use std::process::Command;
 
-const ADVICE: &str = "See the message above; `cargo xtask lint` may say more.";
-
 /// How much of the page is optimised.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Optimised {
@@ -20,18 +18,19 @@ pub(crate) enum Optimised {
 
 /// Builds the release site into `dist/` and prints its size.
 pub(crate) fn build() -> Outcome {
-    step(
-        &mut trunk("build", Optimised::Everything, &places::dist())?,
-        ADVICE,
-    )?;
+    site(Optimised::Everything, &places::dist(), false)?;
     print!("\n{}", size::table(&places::dist())?);
     Ok(())
 }
 
-/// Builds the site with the generator of the native tests' build, so that the core is not compiled again for it.
-pub(crate) fn beside_tests(optimised: Optimised, site: &Path) -> Outcome {
-    let mut trunk = trunk("build", optimised, site)?;
-    step(trunk.env("NETSPLIT_BESIDE_TESTS", "1"), ADVICE)
+/// Builds the site into a folder. `reuses_tests` takes the generator from the native tests' build, which saves compiling the core again.
+pub(crate) fn site(optimised: Optimised, folder: &Path, reuses_tests: bool) -> Outcome {
+    let mut trunk = trunk("build", optimised, folder)?;
+    trunk.envs(reuses_tests.then_some(("NETSPLIT_BESIDE_TESTS", "1")));
+    step(
+        &mut trunk,
+        "See the message above; `cargo xtask lint` may say more.",
+    )
 }
 
 /// A Trunk command that writes to a folder. Missing tools are installed first.

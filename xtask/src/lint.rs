@@ -6,7 +6,7 @@ use crate::{Outcome, places, python, scripts, setup, tidy};
 /// Runs every check, even if an earlier one fails.
 pub(crate) fn lint() -> Outcome {
     setup::for_lint()?;
-    check_all(&[
+    let checks = [
         format,
         clippy,
         bindgen,
@@ -15,7 +15,8 @@ pub(crate) fn lint() -> Outcome {
         scripts::type_check,
         python::lint,
         tidy::tidy,
-    ])
+    ];
+    check_all(checks.iter().map(|check| check()))
 }
 
 fn format() -> Outcome {

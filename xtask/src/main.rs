@@ -52,20 +52,8 @@ enum Verb {
     },
     /// Leaves the finished site in `dist/`.
     Build,
-    /// Runs the tests, or one part of them.
-    Test {
-        /// The part to run; without it, `native`, `python` and `e2e`.
-        part: Option<test::Part>,
-        /// End to end only: the tests whose name contains this.
-        #[arg(long)]
-        only: Option<String>,
-        /// End to end only: the browser.
-        #[arg(long, default_value = "chromium")]
-        browser: test::In,
-        /// Runs the long campaigns too: 100 seeds, 100,000 histories, Firefox, fuzzing and packaging. Takes hours.
-        #[arg(long, conflicts_with_all = ["part", "only", "browser"])]
-        full: bool,
-    },
+    /// Runs the quick tests, the named stages, or all stages with `--full`.
+    Test(test::Options),
     /// Checks format, lints, documentation and the rules of the code base.
     Lint,
     /// Checks the rules of the code base only.
@@ -123,13 +111,7 @@ fn perform(verb: Verb) -> Outcome {
         } => serve::serve(port, Optimised::Everything),
         Verb::Serve { port, .. } => serve::serve(port, Optimised::Engine),
         Verb::Build => build::build(),
-        Verb::Test { full: true, .. } => test::full(),
-        Verb::Test {
-            part,
-            only,
-            browser,
-            full: false,
-        } => test::test(part, only.as_deref(), browser),
+        Verb::Test(options) => test::test(&options),
         Verb::Lint => lint::lint(),
         Verb::Tidy => tidy::tidy(),
         Verb::Fuzz { target, seconds } => fuzz::fuzz(target, seconds),

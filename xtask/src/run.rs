@@ -34,9 +34,10 @@ pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
 }
 
 /// Runs every check, even if an earlier one fails. The error lists all failures.
-pub(crate) fn check_all(checks: &[fn() -> Outcome]) -> Outcome {
-    let failures: Vec<String> = checks.iter().filter_map(|check| check().err()).collect();
-    let passed = checks.len() - failures.len();
+pub(crate) fn check_all(checks: impl ExactSizeIterator<Item = Outcome>) -> Outcome {
+    let count = checks.len();
+    let failures: Vec<String> = checks.filter_map(Result::err).collect();
+    let passed = count - failures.len();
     println!("\n{passed} passed, {} failed", failures.len());
     if failures.is_empty() {
         Ok(())
@@ -108,9 +109,9 @@ mod tests {
 
     #[test]
     fn a_failed_check_does_not_hide_later_ones() {
-        let outcome = check_all(&[|| Err("first".into()), || Ok(()), || Err("third".into())]);
+        let outcome = check_all([Err("first".into()), Ok(()), Err("third".into())].into_iter());
         assert_eq!(outcome, Err("first\nerror: third".into()));
-        assert_eq!(check_all(&[|| Ok(())]), Ok(()));
+        assert_eq!(check_all([Ok(())].into_iter()), Ok(()));
     }
 
     #[test]

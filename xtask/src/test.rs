@@ -1,42 +1,71 @@
-//! The tests: native, counting steps, compiled for the browser, and end to end.
+//! The tests, in stages.
 
+use crate::build::{self, Optimised};
 use crate::run::{check_all, command, printed, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
-use crate::{Outcome, build, fuzz, package, places, python, size};
-use clap::ValueEnum;
+use crate::{Outcome, fuzz, package, places, python, size};
+use clap::{Args, ValueEnum};
 use serde_json::json;
-use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
-use std::thread;
+use std::sync::OnceLock;
+use std::{env, fs, thread};
 
-/// A part of the tests.
+/// The options of `cargo xtask test`.
+#[derive(Args)]
+pub(crate) struct Options {
+    /// The stages to run. The default is `native python journeys`, or all stages with `--full`.
+    stages: Vec<Stage>,
+    /// Runs only the end-to-end tests whose name contains this.
+    #[arg(long)]
+    only: Option<String>,
+    /// The browser of the end-to-end tests.
+    #[arg(long, default_value = "chromium")]
+    browser: In,
+    /// Takes no samples: every lab and validation row, 100 seeds and 100,000 histories. All stages take hours.
+    #[arg(long)]
+    full: bool,
+}
+
+/// A stage of the tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Part {
-    /// Everything that runs without a browser.
+enum Stage {
+    /// The Rust tests that run without a browser.
     Native,
     /// The Python package, with the extension module of the native tests' build.
     Python,
+    /// Open, drag, share and embed in a browser, on the site that `serve` builds.
+    Journeys,
+    /// The other end-to-end tests, on that site.
+    E2e,
+    /// The page's `wasm-bindgen-test` tests.
+    Page,
+    /// All end-to-end tests on the release site in `dist/`, with its size budget and digests.
+    Release,
     /// The tests that count steps, built with counters.
     Growth,
-    /// The tests compiled for WebAssembly, in a headless browser.
+    /// The suites of the core, compiled for WebAssembly.
     Wasm,
-    /// The finished site, used as a person would.
-    E2e,
+    /// The stage `release` in Firefox.
+    Firefox,
+    /// Ten minutes of fuzzing.
+    Fuzz,
+    /// The crates and the Python wheel, packaged and installed.
+    Package,
 }
 
 /// The browser of the end-to-end tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum In {
+enum In {
     /// Chromium or Chrome.
     Chromium,
     /// Firefox without changes.
     Firefox,
 }
 
-/// Packages with tests for the browser.
-const IN_BROWSER: [&str; 2] = ["netsplit-tests", "netsplit-web"];
+const NATIVE_ADVICE: &str =
+    "A failing test prints its seed or its input: run it alone with `cargo test <name>`.";
 
 /// Timeout of one binary of browser tests, in seconds: hundreds of simulations run in it, on slow machines too.
 const BROWSER_TESTS: &str = "1800";
@@ -54,52 +83,132 @@ const CAMPAIGNS: [(&str, &str); 3] = [
     ("NETSPLIT_FULL", "1"),
 ];
 
-/// Runs one part, or all but [`Part::Growth`] and [`Part::Wasm`], which each compile the core again. `only` selects end-to-end tests, which run in `browser`.
-pub(crate) fn test(part: Option<Part>, only: Option<&str>, browser: In) -> Outcome {
-    match part {
-        None => all_parts(&[], only, browser),
-        Some(Part::Native) => native(&[]),
-        Some(Part::Python) => python::test(),
-        Some(Part::Growth) => growth(),
-        Some(Part::Wasm) => wasm(),
-        Some(Part::E2e) => build::build().and_then(|()| end_to_end(&[], only, browser)),
+/// Runs the stages in order. A failure does not stop the later ones.
+pub(crate) fn test(options: &Options) -> Outcome {
+    let run = Run {
+        options,
+        served: OnceLock::new(),
+        released: OnceLock::new(),
+    };
+    let stages = options.stages();
+    let needs_site = stages.contains(&Stage::Journeys) || stages.contains(&Stage::E2e);
+    // Any question of the set-up comes before the long builds.
+    if needs_site {
+        setup::for_end_to_end()?;
+        if stages.contains(&Stage::Page) {
+            setup::for_browser_tests()?;
+        }
+        setup::for_page()?;
+    }
+    let outcome = thread::scope(|scope| {
+        // Each build is a chain of large crates that leaves a core idle.
+        if needs_site {
+            scope.spawn(|| run.site(Optimised::Engine));
+        }
+        check_all(stages.iter().map(|stage| run.stage(*stage)))
+    });
+    if !options.full {
+        println!("Tests over labs, seeds and histories took samples; `--full` takes all.");
+    }
+    outcome
+}
+
+impl Options {
+    fn stages(&self) -> Vec<Stage> {
+        match (self.stages.is_empty(), self.full) {
+            (false, _) => self.stages.clone(),
+            (true, false) => vec![Stage::Native, Stage::Python, Stage::Journeys],
+            // `release` runs the tests of `e2e`.
+            (true, true) => Stage::value_variants()
+                .iter()
+                .copied()
+                .filter(|own| *own != Stage::E2e)
+                .collect(),
+        }
     }
 }
 
-/// Runs every part with the long campaigns, then the growth and WebAssembly tests, the end-to-end tests in Firefox, the fuzz targets and the packages.
-/// It takes hours, so a failure does not stop the later stages.
-pub(crate) fn full() -> Outcome {
-    check_all(&[
-        || all_parts(&CAMPAIGNS, None, In::Chromium),
-        growth,
-        wasm,
-        || end_to_end(&CAMPAIGNS, None, In::Firefox),
-        || fuzz::fuzz(None, FUZZ_SECONDS),
-        package::package,
-    ])
+/// One invocation, which builds each site at most once.
+struct Run<'a> {
+    options: &'a Options,
+    served: OnceLock<Outcome>,
+    released: OnceLock<Outcome>,
 }
 
-/// The site is built beside the native tests: linking it and `wasm-opt` each use one core for minutes.
-fn all_parts(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> Outcome {
-    setup::for_page()?;
-    thread::scope(|scope| {
-        let site =
-            scope.spawn(|| build::beside_tests(build::Optimised::Everything, &places::dist()));
-        let tests = native(environment).and_then(|()| python::test());
-        let site = site.join().map_err(|_| "the site build panicked")?;
-        tests.and(site)
-    })?;
-    end_to_end(environment, only, browser)
+impl Run<'_> {
+    fn stage(&self, stage: Stage) -> Outcome {
+        let browser = self.options.browser;
+        match stage {
+            Stage::Native => native(self.options.full),
+            Stage::Python => python::test(),
+            Stage::Journeys => self.end_to_end(Optimised::Engine, "journeys", browser),
+            Stage::E2e => self.end_to_end(Optimised::Engine, "rest", browser),
+            Stage::Page => page(),
+            Stage::Release => self.end_to_end(Optimised::Everything, "all", browser),
+            Stage::Growth => growth(),
+            Stage::Wasm => wasm(),
+            Stage::Firefox => self.end_to_end(Optimised::Everything, "all", In::Firefox),
+            Stage::Fuzz => fuzz::fuzz(None, FUZZ_SECONDS),
+            Stage::Package => package::package(),
+        }
+    }
+
+    fn site(&self, optimised: Optimised) -> Outcome<PathBuf> {
+        let (built, folder) = if optimised == Optimised::Everything {
+            (&self.released, places::dist())
+        } else {
+            (&self.served, places::target().join("tested-site"))
+        };
+        let reuses_tests = self.options.stages().contains(&Stage::Native);
+        built
+            .get_or_init(|| build::site(optimised, &folder, reuses_tests))
+            .clone()?;
+        Ok(folder)
+    }
+
+    fn end_to_end(&self, optimised: Optimised, tier: &str, browser: In) -> Outcome {
+        let (variable, program) = match browser {
+            In::Chromium => ("CHROME", setup::for_end_to_end()?),
+            In::Firefox => ("FIREFOX", setup::for_firefox()?),
+        };
+        let site = self.site(optimised)?;
+        let mut node = command("node", ["tests/e2e/run.mjs"]);
+        if optimised == Optimised::Everything {
+            size::within_budget(&site)?;
+            node.env("NETSPLIT_RELEASE", "1");
+        }
+        node.args(&self.options.only)
+            .envs(campaigns(self.options.full))
+            .env_remove("FIREFOX")
+            .env(variable, program)
+            .env("NETSPLIT_TIER", tier)
+            .env("NETSPLIT_DIST", site);
+        step(
+            &mut node,
+            "Pictures of the failing tests are in tests/e2e/results; run one with `--only <name>`.",
+        )
+    }
 }
 
-fn native(environment: &[(&str, &str)]) -> Outcome {
-    let advice =
-        "A failing test prints its seed or its input: run it alone with `cargo test <name>`.";
-    let mut tests = native_runner();
+fn campaigns(full: bool) -> impl Iterator<Item = (&'static str, &'static str)> {
+    CAMPAIGNS.into_iter().filter(move |_| full)
+}
+
+fn native(full: bool) -> Outcome {
     // The logic of the page is tested natively too: only code that uses the browser needs one.
-    tests.envs(environment.iter().copied());
-    step(tests.args(["--workspace", "--no-fail-fast"]), advice)?;
-    with_shared_data(advice)?;
+    step(native_runner().envs(campaigns(full)), NATIVE_ADVICE)?;
+    if full {
+        ignored("long_references")?;
+    }
+    let data = places::shared_data();
+    if data.is_dir() {
+        ignored("shared_data")?;
+    } else {
+        println!(
+            "\nskipped: the `shared_data` tests, because {} does not exist",
+            data.display()
+        );
+    }
     let mut examples = command("cargo", ["test", "--workspace", "--doc"]);
     step(
         &mut examples,
@@ -112,32 +221,35 @@ fn has_nextest() -> bool {
 }
 
 fn native_runner() -> Command {
-    if has_nextest() {
+    let mut cargo = if has_nextest() {
         command("cargo", ["nextest", "run"])
     } else {
         command("cargo", ["test", "--lib", "--bins", "--tests"])
+    };
+    if cfg!(unix) && env::var_os("RUSTC_WRAPPER").is_none() {
+        cargo.env("RUSTC_WRAPPER", places::root().join(".ci/rustc"));
     }
+    cargo.args(["--workspace", "--no-fail-fast"]);
+    cargo
 }
 
-/// Runs the tests that need third-party data, if it is there. They are ignored otherwise, so they show as skipped.
-fn with_shared_data(advice: &str) -> Outcome {
-    let folder = places::shared_data();
-    if !folder.is_dir() {
-        println!(
-            "\nskipped: the `shared_data` tests, because {} does not exist",
-            folder.display()
-        );
-        return Ok(());
-    }
-    let mut tests = native_runner();
-    tests.args([
-        "--workspace",
-        "--no-fail-fast",
-        "shared_data",
-        "--",
-        "--ignored",
+/// Runs the ignored tests whose name contains this. They show as skipped in every other run.
+fn ignored(name: &str) -> Outcome {
+    step(
+        native_runner().args([name, "--", "--ignored"]),
+        NATIVE_ADVICE,
+    )
+}
+
+/// The profile and the features are those of `serve`, so only the tests themselves are compiled.
+fn page() -> Outcome {
+    let mut cargo = in_browser("test")?;
+    cargo.args([
+        "--profile=serve",
+        "--package=netsplit-web",
+        "--test=browser",
     ]);
-    step(&mut tests, advice)
+    step(&mut cargo, "The tests are in web/tests/browser.rs.")
 }
 
 /// Builds the core with a counter in every branch, in a folder of its own, and runs the tests that compare counts.
@@ -163,11 +275,7 @@ fn wasm() -> Outcome {
     // Few suites run in the browser, so optimising the largest crate fully would take longer than it saves.
     cargo.args(["--config", "profile.dev.package.netsplit-model.opt-level=1"]);
     cargo.args(["--no-fail-fast", "--lib", "--bins", "--tests"]);
-    cargo.args(
-        IN_BROWSER
-            .into_iter()
-            .flat_map(|package| ["--package", package]),
-    );
+    cargo.arg("--package=netsplit-tests");
     step(
         &mut cargo,
         "What holds natively must hold in the browser: compare with `cargo xtask test native`.",
@@ -202,22 +310,4 @@ fn write_capabilities(browser: &Browser) -> Outcome<PathBuf> {
         .and_then(|()| fs::write(&file, options.to_string()))
         .map_err(|cause| format!("{} cannot be written: {cause}", file.display()))?;
     Ok(file)
-}
-
-fn end_to_end(environment: &[(&str, &str)], only: Option<&str>, browser: In) -> Outcome {
-    let (variable, program) = match browser {
-        In::Chromium => ("CHROME", setup::for_end_to_end()?),
-        In::Firefox => ("FIREFOX", setup::for_firefox()?),
-    };
-    size::within_budget(&places::dist())?;
-    let mut node = command("node", ["tests/e2e/run.mjs"]);
-    node.args(only)
-        .envs(environment.iter().copied())
-        .env_remove("FIREFOX")
-        .env(variable, program)
-        .env("NETSPLIT_DIST", places::dist());
-    step(
-        &mut node,
-        "Pictures of the failing tests are in tests/e2e/results; run one with `cargo xtask test e2e --only <name>`.",
-    )
 }

@@ -41,7 +41,7 @@ fn a_claim_that_fails_exits_with_1() {
 }
 
 #[test]
-fn a_lab_or_all_labs_are_tested() {
+fn a_lab_is_tested_and_in_the_full_tests_all_labs() {
     let one = netsplit(&["claims", "start", "--seeds", "1", "--json"]).json();
     let one = one.as_array().unwrap();
     assert!(!one.is_empty() && one.iter().all(|claim| claim["lab"] == "start"));

@@ -32,8 +32,8 @@ inLight.minutes = 15;
 inDark.minutes = 15;
 
 export const tests = {
-  "axe finds nothing on the labs, light": inLight,
-  "axe finds nothing on the labs, dark": inDark,
+  [`axe finds nothing on ${FULL ? "half" : "an eighth"} of the labs, light`]: inLight,
+  [`axe finds nothing on ${FULL ? "half" : "an eighth"} of the labs, dark`]: inDark,
 
   "axe finds nothing on the page of the interface": async (world) => {
     for (const colorScheme of ["light", "dark"]) {
