@@ -26,7 +26,7 @@ function assemble() {
     console.error(`error: expected the built site in ${built}, found no netsplit.js. Run \`cargo xtask build\` first.`);
     process.exit(1);
   }
-  cpSync(built, site, { recursive: true });
+  cpSync(built, site, { recursive: true, filter: (file) => !file.endsWith(".br") });
   for (const name of LICENCES) cpSync(path.join(root, name), path.join(here, name));
   correctBinaryNames();
   // Node's own `fetch` does not read `file:` URLs.

@@ -30,7 +30,7 @@ export const tests = {
     await reader.goto(`${world.blog}/?${new URLSearchParams({ link: new URL(link).search })}`);
     const frame = reader.frameLocator("netsplit-lab iframe");
     await frame.locator("html[data-state=ready] [data-metric]").first().waitFor();
-    const embedded = Object.entries(await metrics(frame));
+    const embedded = Object.entries(await metrics(reader.frames()[1]));
     assert.ok(embedded.length > 0);
     for (const [id, value] of embedded) assert.equal(value, dragged[id], id);
   },
