@@ -143,14 +143,23 @@ impl Order {
     }
 }
 
-/// The orders of the measured window by request, and the number left out because they are half done with events still pending.
+/// The orders before the cool-down, by request, and the number left out because they are half done with events still pending.
 struct Orders(BTreeMap<u32, Order>, usize);
+
+impl Orders {
+    /// Metrics leave out the warm-up; verdicts do not.
+    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = (&u32, &Order)> {
+        let (operations, (from, _)) = (&facts.recording.operations, facts.window());
+        self.0
+            .range(operations.partition_point(|own| own.arrived < from) as u32..)
+    }
+}
 
 impl Derived for Orders {
     fn of(facts: &Facts<'_>) -> Self {
-        let (from, to) = facts.window();
+        let (_, to) = facts.window();
         let operations = &facts.recording.operations;
-        let is_measured = |order: u32| (from..to).contains(&operations[order as usize].arrived);
+        let is_checked = |order: u32| operations[order as usize].arrived < to;
         let ledgers: Vec<_> = ledgers(facts.plan).map(|node| node.first).collect();
         let mut orders = BTreeMap::new();
         for seen in &facts.recording.observations {
@@ -158,7 +167,7 @@ impl Derived for Orders {
                 continue;
             };
             let place = ledgers.iter().position(|first| *first == seen.process);
-            let Some(place) = place.filter(|_| is_measured(order)) else {
+            let Some(place) = place.filter(|_| is_checked(order)) else {
                 continue;
             };
             let fresh = || Order(vec![Share::default(); ledgers.len()]);
@@ -176,14 +185,14 @@ impl Derived for Orders {
 
 fn count(facts: &Facts<'_>, which: impl Fn(&Order) -> bool) -> f64 {
     let orders = facts.get::<Orders>();
-    let found = orders.0.values().filter(|order| which(order));
+    let found = orders.measured(facts).filter(|(_, order)| which(order));
     found.count() as f64
 }
 
 fn p99(facts: &Facts<'_>) -> Option<f64> {
     let operations = &facts.recording.operations;
     let orders = facts.get::<Orders>();
-    let whole = orders.0.iter().filter(|(_, order)| order.is_whole());
+    let whole = orders.measured(facts).filter(|(_, order)| order.is_whole());
     let took = |(number, order): (&u32, &Order)| {
         let last = order.0.iter().map(|share| share.at).max();
         Some(last? - operations[*number as usize].arrived)

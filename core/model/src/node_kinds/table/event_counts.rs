@@ -17,6 +17,8 @@ pub(super) struct EventCounts {
     pub(super) incomplete: BTreeSet<u32>,
     /// Requests with a published event whose outbox has lost all their commits.
     pub(super) orphaned: BTreeSet<u32>,
+    /// Requests that lost some commits and have surplus events, which may be phantoms or duplicates.
+    pub(super) ambiguous: BTreeSet<u32>,
 }
 
 /// One request in one topic.
@@ -24,8 +26,9 @@ pub(super) struct EventCounts {
 struct Count {
     /// Commits at the topic's outboxes, without lost commits and re-executions.
     writes: i64,
-    /// The surviving commits there, with re-executions; `None` if there never was one.
-    commits: Option<i64>,
+    /// The surviving commits there, with re-executions.
+    commits: i64,
+    has_lost: bool,
     events: i64,
 }
 
@@ -48,22 +51,19 @@ impl Derived for EventCounts {
                 let count = counts.entry((request, *topic)).or_default();
                 count.writes += writes;
                 if !matches!(seen.what, Observed::Repeated { .. }) {
-                    *count.commits.get_or_insert(0) += writes;
+                    count.commits += writes;
+                    count.has_lost |= writes < 0;
                 }
             }
         }
         let mut all = Self::default();
-        for (
-            (request, _),
-            Count {
-                writes,
-                commits,
-                events,
-            },
-        ) in counts
-        {
-            if events > 0 && commits == Some(0) {
-                all.orphaned.insert(request);
+        for ((request, _), count) in counts {
+            let Count { writes, events, .. } = count;
+            if count.has_lost && events > count.commits {
+                match count.commits {
+                    0 => all.orphaned.insert(request),
+                    _ => all.ambiguous.insert(request),
+                };
             }
             if events > writes.max(1) {
                 all.repeated.insert(request);

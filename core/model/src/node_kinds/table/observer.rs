@@ -81,6 +81,8 @@ struct Pair {
     commits: u32,
     /// True if one of its events was published more than once.
     is_repeated: bool,
+    /// True if it arrived during the warm-up, which the verdict includes and metrics do not.
+    is_early: bool,
 }
 
 impl Pair {
@@ -93,12 +95,15 @@ impl Pair {
     }
 }
 
-/// Rows and events of the measured window by request, and the number of requests left out because their second half is still pending.
+/// Rows and events before the cool-down, by request, and the number of requests left out because their second half is still pending.
 struct Pairs(BTreeMap<u32, Pair>, usize);
 
 impl Pairs {
     fn count(&self, which: impl Fn(&Pair) -> bool) -> usize {
-        self.0.values().filter(|pair| which(pair)).count()
+        self.0
+            .values()
+            .filter(|pair| !pair.is_early && which(pair))
+            .count()
     }
 }
 
@@ -106,9 +111,9 @@ impl Derived for Pairs {
     fn of(facts: &Facts<'_>) -> Self {
         let (from, to) = facts.window();
         let operations = &facts.recording.operations;
-        let is_measured = |request: u32| {
+        let is_checked = |request: u32| {
             let operation = operations.get(request as usize);
-            operation.is_some_and(|operation| (from..to).contains(&operation.arrived))
+            operation.is_some_and(|operation| operation.arrived < to)
         };
         let tables: Vec<_> = nodes_with_rows(facts.plan)
             .map(NodeShape::processes)
@@ -120,7 +125,7 @@ impl Derived for Pairs {
             match seen.what {
                 Observed::Stored { value, .. } if is_row => {
                     let request = value - written_by(0);
-                    if is_measured(request) {
+                    if is_checked(request) {
                         let pair = pairs.entry(request).or_default();
                         pair.row.get_or_insert(seen.at);
                         pair.commits += 1;
@@ -138,7 +143,7 @@ impl Derived for Pairs {
                 Observed::Event {
                     change: EventChange::Published { request },
                     ..
-                } if is_measured(request) => {
+                } if is_checked(request) => {
                     let pair = pairs.entry(request).or_default();
                     pair.event.get_or_insert(seen.at);
                     pair.is_repeated = counts.repeated.contains(&request);
@@ -148,6 +153,7 @@ impl Derived for Pairs {
         }
         let (unfinished, all) = (&facts.recording.unfinished, pairs.len());
         pairs.retain(|request, pair| {
+            pair.is_early = operations[*request as usize].arrived < from;
             // A row in another database does not make up for a lost one.
             pair.row = pair.row.filter(|_| !counts.orphaned.contains(request));
             let has_both = pair.row.is_some() && pair.event.is_some();
@@ -187,6 +193,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
             says,
         }
     });
+    if let (None, Some(request)) = (&evidence, facts.get::<EventCounts>().ambiguous.first()) {
+        return Judgement::inconclusive(format!(
+            "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
+        ));
+    }
     Judgement::checked(pairs.0.len(), "rows or events", says, evidence)
         .unless_unfinished(pairs.1, "writes")
         .of_final_state(facts)

@@ -64,6 +64,10 @@ impl Log {
         self.wal.borrow()
     }
 
+    pub(super) fn mark_published(&self, lsn: Lsn) {
+        self.wal.borrow_mut().mark_published(lsn);
+    }
+
     pub(super) fn is_primary(&self) -> bool {
         self.tail.is_some()
     }

@@ -52,6 +52,7 @@ impl DatabaseDriver {
         let Some(event) = self.relay.finished(outcome, outbox.poll, run) else {
             return;
         };
+        self.log.mark_published(Lsn(event));
         self.since_checkpoint += 1;
         if self.since_checkpoint >= outbox.checkpoint.unwrap_or(1) {
             self.since_checkpoint = 0;
@@ -65,7 +66,9 @@ impl DatabaseDriver {
         if self.settings.outbox.is_none() {
             return Vec::new();
         }
-        let events = unpublished(&self.log.wal().log(self.log.surviving()));
+        let wal = self.log.wal();
+        let mut events = unpublished(&wal.log(self.log.surviving()));
+        events.retain(|lsn, _| !wal.is_published(*lsn));
         events.values().map(|request| request.request).collect()
     }
 }

@@ -79,6 +79,8 @@ struct Entry {
     previous: Lsn,
     timeline: usize,
     status: Status,
+    /// True once a broker has acknowledged its outbox event. The relay itself knows only its last checkpoint.
+    is_published: bool,
 }
 
 /// What observers know of a record.
@@ -111,6 +113,14 @@ impl Wal {
 
     pub(super) fn record(&self, lsn: Lsn) -> Option<&Record> {
         self.entry(lsn).map(|entry| &*entry.record)
+    }
+
+    pub(super) fn is_published(&self, lsn: Lsn) -> bool {
+        self.entry(lsn).is_some_and(|entry| entry.is_published)
+    }
+
+    pub(super) fn mark_published(&mut self, lsn: Lsn) {
+        self.entries[lsn.0 as usize - 1].is_published = true;
     }
 
     /// The LSN of the next record.
@@ -168,6 +178,7 @@ impl Wal {
             previous,
             timeline,
             status: Status::Hidden(observations),
+            is_published: false,
         });
         lsn
     }

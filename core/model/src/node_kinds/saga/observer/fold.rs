@@ -116,6 +116,8 @@ impl Saga {
             SagaChange::Phase(phase) => {
                 (self.phase, self.progress, self.given_up) = (phase, at, false);
             }
+            // A deposed leader may give up a saga that its successor has ended.
+            SagaChange::GivenUp if self.outcome().is_some() => {}
             SagaChange::GivenUp => (self.progress, self.given_up) = (at, true),
             SagaChange::Step {
                 step,

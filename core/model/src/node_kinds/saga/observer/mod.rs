@@ -3,10 +3,12 @@
 mod effects;
 mod fold;
 mod promises;
+mod reachability;
 mod table;
 mod words;
 
 pub use fold::{Saga, SagaStep, sagas};
+pub(in crate::node_kinds) use reachability::separated;
 
 use std::collections::BTreeSet;
 

@@ -13,7 +13,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
 use super::effects::{Anomaly, Effects};
-use super::{All, Saga};
+use super::{All, Saga, separated};
 use crate::node_kinds::ledger;
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 
@@ -22,7 +22,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "all-or-compensated",
         name: "Saga atomicity",
         applies: Plan::has_sagas,
-        check: |facts| all_or_compensated(facts, &facts.get::<All>().0),
+        check: |facts| unless_stalled(facts, all_or_compensated(facts, &facts.get::<All>().0)),
     },
     VerdictDefinition {
         id: "money-conserved",
@@ -35,10 +35,40 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         name: "Saga termination",
         applies: Plan::has_sagas,
         check: |facts| {
-            nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0).of_final_state(facts)
+            let result = nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0);
+            unless_stalled(facts, result).of_final_state(facts)
         },
     },
 ];
+
+/// Step timeouts that three attempts take at most, with backoff and jitter.
+const THREE_ATTEMPTS: f64 = (1.0 + 2.0 + 4.0) * 1.5;
+
+/// Withholds a pass if the run ends with sagas that may never finish: cut off from a participant, or failing again and again.
+fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
+    let (plan, separated) = (facts.plan, separated(facts));
+    let node = |process: u32| plan.shape.processes[process as usize].node;
+    let is_stalled = |saga: &&Saga| {
+        let Some(own) = plan
+            .orchestrator(saga.process)
+            .filter(|_| saga.is_under_way())
+        else {
+            return false;
+        };
+        let (waited, timeout) = (facts.recording.end - saga.progress, own.patience.timeout);
+        let mut callees = saga.steps.iter().map(|step| node(step.participant));
+        let is_cut_off = callees.any(|callee| separated.contains(&(own.node, callee)));
+        let is_overdue = saga.begun < facts.window().1 && waited > timeout.scaled(THREE_ATTEMPTS);
+        is_overdue || is_cut_off && waited > timeout
+    };
+    let stalled = facts.get::<All>().0.iter().filter(is_stalled).count();
+    if stalled == 0 || result.holds != Holds::Yes {
+        return result;
+    }
+    Judgement::inconclusive(format!(
+        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled}). To let them finish, end the faults earlier or raise `cool_down`."
+    ))
+}
 
 fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     let mut effects = Effects::of(facts);
@@ -103,7 +133,8 @@ fn has_accounts(plan: &Plan) -> bool {
 /// The worse result of orchestrated and choreographed sagas.
 fn money_everywhere(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
-    let accounts = has_accounts(plan).then(|| money_conserved(plan, &facts.get::<All>().0));
+    let accounts = has_accounts(plan)
+        .then(|| unless_stalled(facts, money_conserved(plan, &facts.get::<All>().0)));
     let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
     let both = accounts.into_iter().chain(ledgers);
     let worse = both.min_by_key(|own| (own.holds != Holds::No, own.holds == Holds::Yes));
@@ -118,6 +149,8 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     let (under_way, over): (Vec<_>, Vec<_>) = sagas.iter().partition(|saga| saga.is_under_way());
     let sum = |sagas: &[&Saga]| sagas.iter().map(|saga| saga.moved()).sum::<i64>();
     let (waiting, wrong) = (sum(&under_way), sum(&over));
+    // Money that one saga creates does not make up for money that another loses.
+    let unaccounted = over.iter().map(|saga| saga.moved().abs()).sum();
     let first = over.iter().find(|saga| saga.moved() != 0);
     let balance = format!(
         "The accounts held {} at the start and {} at the end, and unfinished sagas are still transferring {}",
@@ -127,7 +160,7 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     );
     let says = match first {
         None => format!("{balance}."),
-        Some(_) => format!("{balance}: {} is unaccounted for.", dollars(-wrong)),
+        Some(_) => format!("{balance}: {} is unaccounted for.", dollars(unaccounted)),
     };
     let evidence = first.map(|saga| {
         let says = format!(

@@ -2,17 +2,14 @@
 //!
 //! A transaction that a reachable coordinator is still retrying is slow, not blocked.
 
-use std::collections::BTreeSet;
-
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::kernel::Conditions;
 use netsplit_engine::observer::{Facts, Judgement};
-use netsplit_engine::plan::RoutePlan;
 use netsplit_machines::transactions::two_phase::Patience;
 
 use super::fold::Transaction;
 use super::promises::{evidence, label};
 use super::{All, coordinator};
+use crate::node_kinds::saga::observer::separated;
 
 /// The participants of a transaction that are in doubt, each with the time of its vote.
 fn waiting(one: &Transaction) -> impl Iterator<Item = (u32, Instant)> {
@@ -25,42 +22,6 @@ pub(in crate::node_kinds) fn requests_in_doubt(facts: &Facts<'_>) -> Vec<u32> {
     let all = facts.get::<All>();
     let open = all.0.iter().filter(|one| waiting(one).next().is_some());
     open.map(Transaction::request).collect()
-}
-
-/// True if a majority of the caller's replicas can each exchange messages with half of the callee's.
-fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> bool {
-    let nodes = &facts.plan.shape.topology.nodes;
-    let (from, to) = (&nodes[route.from as usize], &nodes[route.to as usize]);
-    let is_up = |process: u32| {
-        let own = &conditions.processes[process as usize];
-        !facts.recording.unfinished.is_unready(process) && !own.stands_still() && own.errors < 1.0
-    };
-    let is_open = |link: u32| {
-        let own = conditions.links[link as usize];
-        !own.cut && own.loss < 1.0
-    };
-    let reaches = |caller: u32, callee: u32| {
-        let link = route.link(caller, callee);
-        is_up(from.first + caller) && is_up(to.first + callee) && is_open(link) && is_open(link ^ 1)
-    };
-    let connected = (0..from.members()).filter(|caller| {
-        let reached = (0..to.members()).filter(|callee| reaches(*caller, *callee));
-        reached.count() as u32 * 2 >= to.members()
-    });
-    connected.count() as u32 * 2 > from.members()
-}
-
-/// The pairs of a calling and a called node that faults separate at the end of the run.
-fn separated(facts: &Facts<'_>) -> BTreeSet<(u16, u16)> {
-    let (plan, recording) = (facts.plan, facts.recording);
-    let is_active = |fault: usize| {
-        let own = &plan.faults[fault];
-        own.from < recording.end && recording.end <= own.to
-    };
-    let conditions = plan.conditions(is_active, &recording.resolved_targets);
-    let routes = plan.shape.routes.iter();
-    let broken = routes.filter(|route| !is_usable(facts, &conditions, route));
-    broken.map(|route| (route.from, route.to)).collect()
 }
 
 /// The time for all attempts at the vote, and for the longest wait before the decision is sent again.
