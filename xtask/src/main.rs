@@ -4,6 +4,7 @@ mod audit;
 mod bench;
 mod build;
 mod fidelity;
+mod freeze_api;
 mod fuzz;
 mod lint;
 mod mutants;
@@ -82,6 +83,11 @@ enum Verb {
     Audit,
     /// Packages the libraries and the CLI, installs the CLI from the packages and from a git URL, and runs a lab with each. Then does the same for the Python wheel.
     Package,
+    /// Generates the program in `tests/consumer` that guards the Rust API of the checked-out release.
+    FreezeApi {
+        /// The tag or commit that names the release.
+        release: String,
+    },
     /// Runs the benchmarks: all of them, or the named parts.
     Bench(bench::Options),
     /// Starts real servers on loopback, and prints predicted beside measured values. Takes about ten minutes.
@@ -123,6 +129,7 @@ fn perform(verb: Verb) -> Outcome {
         Verb::Mutants { wanted, shard, .. } => mutants::mutants(&wanted, shard.as_deref()),
         Verb::Audit => audit::audit(),
         Verb::Package => package::package(),
+        Verb::FreezeApi { release } => freeze_api::freeze_api(&release),
         Verb::Bench(options) => bench::bench(&options),
         Verb::Fidelity(options) => fidelity::fidelity(&options),
     }

@@ -1,9 +1,19 @@
-//! Programs written against the releases 4c37c88 and 9019ed6, and examples of the README.
+//! Programs written against each release, and examples of the README.
 //!
 //! A compile error here is a breaking change. Fix the library, not these files: keep a moved item in the module
 //! `deprecated`, and extend a type by a method or a new type instead of a field or variant.
 #![expect(deprecated, reason = "released programs use released names")]
 
+#[macro_use]
+mod api_macros;
+
+#[allow(
+    unused,
+    clippy::all,
+    clippy::pedantic,
+    reason = "generated, and only type-checked"
+)]
+mod api_4c48dd4;
 #[path = "../../../doc_pages.rs"]
 mod doc_pages;
 mod driver_9019ed6;

@@ -1,0 +1,185 @@
+//! The public items of several crates and every path to them, with re-exports resolved across crates.
+
+use crate::Outcome;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The index of a crate, and the rustdoc id of an item in it.
+pub(super) type Id = (usize, u64);
+
+/// Names from the standard library that the program uses without a path.
+const PRELUDE: [&str; 5] = [
+    "std::boxed::Box",
+    "std::option::Option",
+    "std::result::Result",
+    "std::string::String",
+    "std::vec::Vec",
+];
+
+#[derive(Default)]
+pub(super) struct Api {
+    crates: Vec<Value>,
+    /// Items by their kind and the path of their definition, which is how other crates refer to them.
+    definitions: BTreeMap<String, Id>,
+    /// The public paths of each item, starting with the one that the program uses.
+    pub(super) paths: BTreeMap<Id, Vec<String>>,
+    /// The names that each module exports.
+    pub(super) exports: BTreeMap<Id, Vec<String>>,
+    /// Types and traits by name.
+    types: BTreeMap<String, Vec<Id>>,
+}
+
+/// The elements of a JSON array; none for any other value.
+pub(super) fn list(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+pub(super) fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// The variant name and the contents of a serialised enum.
+pub(super) fn variant(value: &Value) -> (&str, &Value) {
+    let entry = value.as_object().and_then(|map| map.iter().next());
+    entry.map_or((text(value), &Value::Null), |(name, inner)| (name, inner))
+}
+
+/// A name as source code: a keyword becomes a raw identifier.
+pub(super) fn identifier(name: &Value) -> String {
+    const KEYWORDS: &str = "abstract as async await become box break const continue do dyn else enum extern final fn for gen if impl in \
+        let loop macro match mod move mut override priv pub ref return static struct trait try type unsafe use virtual where while yield";
+    let is_keyword = KEYWORDS.split(' ').any(|keyword| name == keyword);
+    format!("{}{}", if is_keyword { "r#" } else { "" }, text(name))
+}
+
+fn definition(summary: &Value) -> String {
+    format!("{} {}", summary["kind"], summary["path"])
+}
+
+fn last_segment(path: &str) -> &str {
+    path.rsplit("::").next().unwrap_or(path)
+}
+
+impl Api {
+    pub(super) fn new(crates: Vec<Value>) -> Outcome<Self> {
+        let mut api = Self {
+            crates,
+            ..Self::default()
+        };
+        for (index, json) in api.crates.iter().enumerate() {
+            for (id, summary) in json["paths"].as_object().into_iter().flatten() {
+                if summary["crate_id"] == 0
+                    && let Ok(id) = id.parse()
+                {
+                    api.definitions.insert(definition(summary), (index, id));
+                }
+            }
+        }
+        for index in 0..api.crates.len() {
+            let root = api.resolve(index, &api.crates[index]["root"]);
+            let root = root.ok_or("expected a root module in the rustdoc JSON, found none")?;
+            api.visit(root, &identifier(&api.item(root)["name"]))?;
+        }
+        for ((index, id), paths) in &mut api.paths {
+            let item = &api.crates[*index]["index"][id.to_string()];
+            paths.sort_by_key(|path| (item["name"] != last_segment(path), path.len()));
+            if ["struct", "enum", "trait", "type_alias"].contains(&variant(&item["inner"]).0) {
+                let name = last_segment(&paths[0]).to_owned();
+                api.types.entry(name).or_default().push((*index, *id));
+            }
+        }
+        Ok(api)
+    }
+
+    pub(super) fn item(&self, (index, id): Id) -> &Value {
+        &self.crates[index]["index"][id.to_string()]
+    }
+
+    /// The items with these ids in a crate. A private tuple field is `null`.
+    pub(super) fn items<'a>(
+        &'a self,
+        index: usize,
+        ids: &'a Value,
+    ) -> impl Iterator<Item = &'a Value> {
+        list(ids).map(move |id| &self.crates[index]["index"][id.to_string()])
+    }
+
+    /// The item that a crate means by an id, unless it is private or belongs to a third party.
+    fn resolve(&self, index: usize, id: &Value) -> Option<Id> {
+        let local = (index, id.as_u64()?);
+        if self.item(local)["crate_id"] == 0 {
+            return Some(local);
+        }
+        let summary = &self.crates[index]["paths"][id.to_string()];
+        self.definitions.get(&definition(summary)).copied()
+    }
+
+    fn visit(&mut self, id: Id, path: &str) -> Outcome {
+        self.paths.entry(id).or_default().push(path.to_owned());
+        if variant(&self.item(id)["inner"]).0 == "module" {
+            let members = self.members(id)?;
+            for (name, member) in &members {
+                self.visit(*member, &format!("{path}::{name}"))?;
+            }
+            let mut names: Vec<_> = members.into_iter().map(|(name, _)| name).collect();
+            names.dedup();
+            self.exports.insert(id, names);
+        }
+        Ok(())
+    }
+
+    /// The exports of a module, sorted by name. Explicit names shadow those of glob imports.
+    fn members(&self, module: Id) -> Outcome<Vec<(String, Id)>> {
+        let (mut members, mut globbed) = (Vec::new(), Vec::new());
+        for item in self.items(module.0, &self.item(module)["inner"]["module"]["items"]) {
+            let item = item["inner"].get("use").unwrap_or(item);
+            let id = self.resolve(module.0, &item["id"]);
+            let id = id.ok_or_else(|| format!("cannot resolve the export {item}"))?;
+            if item["is_glob"] == true {
+                globbed.extend(self.members(id)?);
+            } else {
+                members.push((identifier(&item["name"]), id));
+            }
+        }
+        let is_function = |id: Id| variant(&self.item(id)["inner"]).0 == "function";
+        globbed.retain(|(name, id)| {
+            !members
+                .iter()
+                .any(|own| own.0 == *name && is_function(own.1) == is_function(*id))
+        });
+        members.extend(globbed);
+        members.sort();
+        members.dedup();
+        Ok(members)
+    }
+
+    /// How the program names an item: by its name alone if it is the only type of that name, otherwise by its path.
+    pub(super) fn name(&self, id: Id) -> Option<&str> {
+        let path = self.paths.get(&id)?.first()?;
+        let name = last_segment(path);
+        let is_unique = self.types.get(name).is_some_and(|all| *all == [id])
+            && !PRELUDE.map(last_segment).contains(&name);
+        Some(if is_unique { name } else { path })
+    }
+
+    /// How the program names a type or trait that a crate refers to; `None` if it has no public path.
+    pub(super) fn reference(&self, index: usize, id: &Value) -> Option<String> {
+        if let Some(id) = self.resolve(index, id) {
+            return self.name(id).map(str::to_owned);
+        }
+        let summary = &self.crates[index]["paths"][id.to_string()];
+        let segments: Vec<_> = list(&summary["path"]).map(text).collect();
+        // Third-party items are defined in private modules, and exported from the top-level module above those.
+        let path = match segments[..] {
+            ["core" | "alloc" | "std", module, .., name] => format!("std::{module}::{name}"),
+            ["serde" | "serde_core", module, .., name] => format!("serde::{module}::{name}"),
+            ["serde_json", .., name] => format!("serde_json::{name}"),
+            _ => return None,
+        };
+        Some(if PRELUDE.contains(&&*path) {
+            last_segment(&path).to_owned()
+        } else {
+            path
+        })
+    }
+}

@@ -1,0 +1,242 @@
+//! The macro calls that check each kind of item.
+
+use super::api::{Api, Id, identifier, list, variant};
+use super::syntax::{ImplTrait, Scope, enclosed};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// Imports the types that the checks name without a path.
+pub(super) fn imports(api: &Api) -> Vec<String> {
+    let mut modules: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (id, paths) in &api.paths {
+        if let Some((module, name)) = paths[0].rsplit_once("::")
+            && api.name(*id) == Some(name)
+        {
+            modules.entry(module).or_default().push(name);
+        }
+    }
+    let lines = modules.into_iter().map(|(module, mut names)| {
+        names.sort_unstable();
+        format!("import! {{ {module} {{{}}} }}", names.join(", "))
+    });
+    lines.collect()
+}
+
+/// The checks of the items that a crate defines, in the order of their paths.
+pub(super) fn of_crate(api: &Api, index: usize) -> Vec<String> {
+    let mut items: Vec<_> = api.paths.iter().filter(|(id, _)| id.0 == index).collect();
+    items.sort_by_key(|(_, paths)| *paths);
+    items
+        .into_iter()
+        .flat_map(|(id, _)| of_item(api, *id))
+        .collect()
+}
+
+fn of_item(api: &Api, id: Id) -> Vec<String> {
+    let (scope, item) = (Scope::new(api, id.0), api.item(id));
+    let name = api.name(id).unwrap_or_default();
+    match variant(&item["inner"]) {
+        ("module", _) => of_module(&scope, id),
+        ("struct" | "enum", inner) => {
+            let mut checks = Vec::from_iter(pattern(scope.clone(), name, item));
+            let blocks = api
+                .items(id.0, &inner["impls"])
+                .map(|block| &block["inner"]["impl"]);
+            for block in blocks.filter(|block| block["trait"].is_null()) {
+                let mut scope = scope.clone();
+                scope.self_type = scope.ty(&block["for"]);
+                scope.declare(&block["generics"]);
+                checks.extend(associated(&scope, &scope.self_type, block));
+            }
+            checks
+        }
+        ("trait", inner) => of_trait(scope, name, inner),
+        ("type_alias", inner) => vec![alias(scope, name, inner)],
+        // Checked with their module.
+        _ => Vec::new(),
+    }
+}
+
+/// Names every export under every path of a module, and uses its functions and constants.
+fn of_module(scope: &Scope<'_>, id: Id) -> Vec<String> {
+    let (api, paths) = (scope.api, &scope.api.paths[&id]);
+    let mut checks = vec![format!(
+        "exports! {{ {} {{{}}} }}",
+        paths.join(", "),
+        api.exports[&id].join(", ")
+    )];
+    let values = api.paths.iter().filter_map(|(member, own)| {
+        let (module, name) = own[0].rsplit_once("::")?;
+        paths.iter().find(|path| *path == module)?;
+        value(Scope::new(api, member.0), name, api.item(*member))
+    });
+    checks.extend(uses(&paths[0], values));
+    checks
+}
+
+/// Uses the methods and constants of an `impl` block or a trait.
+fn associated(scope: &Scope<'_>, owner: &str, block: &Value) -> Vec<String> {
+    let items = scope.api.items(scope.crate_index, &block["items"]);
+    let values = items.filter_map(|item| value(scope.clone(), &identifier(&item["name"]), item));
+    uses(&format!("<{owner}>"), values)
+}
+
+/// One check for all values that have the same generics.
+fn uses(owner: &str, values: impl Iterator<Item = (String, String)>) -> Vec<String> {
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (generics, value) in values {
+        groups.entry(generics).or_default().push(value);
+    }
+    let checks = groups.into_iter().map(|(generics, mut values)| {
+        values.sort();
+        format!("uses! {{ {generics}({owner}) {} }}", values.join("; "))
+    });
+    checks.collect()
+}
+
+/// The generics and the signature of a function or constant.
+fn value(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<(String, String)> {
+    let signature = match variant(&item["inner"]) {
+        ("function", function) => {
+            let mut explicit = scope.declare(&function["generics"]);
+            explicit.retain(|name| !name.starts_with('\''));
+            scope.impl_trait = ImplTrait::Parameter;
+            let inputs = scope.inputs(&function["sig"]).join(", ");
+            scope.impl_trait = ImplTrait::Inferred;
+            format!(
+                "{}({inputs}){}",
+                enclosed("<", &explicit, ">"),
+                scope.output(&function["sig"])
+            )
+        }
+        ("constant" | "assoc_const", constant) => format!(" -> {}", scope.ty(&constant["type"])),
+        _ => return None,
+    };
+    Some((generics(&scope), format!("{name}{signature}")))
+}
+
+fn generics(scope: &Scope<'_>) -> String {
+    if scope.parameters.is_empty() {
+        return String::new();
+    }
+    format!("[{}] ", scope.around("()"))
+}
+
+fn alias(mut scope: Scope<'_>, name: &str, alias: &Value) -> String {
+    let arguments = enclosed("<", &scope.declare(&alias["generics"]), ">");
+    let target = scope.ty(&alias["type"]);
+    // An alias need not repeat the bounds of its target, so only its name and arity can be checked in general.
+    if arguments.is_empty() {
+        format!("alias! {{ {name} = {target} }}")
+    } else {
+        format!("alias! {{ {name}{arguments} }}")
+    }
+}
+
+fn is_non_exhaustive(item: &Value) -> bool {
+    list(&item["attrs"]).any(|attribute| attribute == "non_exhaustive")
+}
+
+/// Destructures a struct or matches an enum. A struct with only private fields has no pattern.
+fn pattern(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<String> {
+    let (kind, inner) = variant(&item["inner"]);
+    let ty = name.to_owned() + &enclosed("<", &scope.declare(&inner["generics"]), ">");
+    scope.self_type.clone_from(&ty);
+    let generics = generics(&scope);
+    if kind == "struct" {
+        let fields = fields(&mut scope, item);
+        return (fields != REST).then(|| format!("fields! {{ {generics}{ty}{fields} }}"));
+    }
+    let variants = scope.api.items(scope.crate_index, &inner["variants"]);
+    let variants: Vec<_> = variants
+        .map(|one| identifier(&one["name"]) + &fields(&mut scope, one))
+        .collect();
+    let wildcard = if is_non_exhaustive(item) { " _" } else { "" };
+    Some(format!(
+        "variants! {{ {generics}{ty} {{{}}}{wildcard} }}",
+        variants.join(", ")
+    ))
+}
+
+/// Marks a struct or variant that may gain fields.
+const REST: &str = " [..]";
+
+/// The public fields of a struct or variant.
+fn fields(scope: &mut Scope<'_>, item: &Value) -> String {
+    let (_, layout) = variant(&variant(&item["inner"]).1["kind"]);
+    let ids = layout.get("fields").unwrap_or(layout);
+    let is_open = is_non_exhaustive(item)
+        || layout["has_stripped_fields"] == true
+        || list(ids).any(Value::is_null);
+    let fields = scope
+        .api
+        .items(scope.crate_index, ids)
+        .filter(|field| !field.is_null());
+    let fields = fields.map(|field| {
+        format!(
+            "{}: {}",
+            identifier(&field["name"]),
+            scope.ty(&field["inner"]["struct_field"])
+        )
+    });
+    enclosed(" {", &fields.collect::<Vec<_>>(), "}") + if is_open { REST } else { "" }
+}
+
+/// Implements a trait and uses all its items.
+fn of_trait(mut scope: Scope<'_>, name: &str, inner: &Value) -> Vec<String> {
+    let name = name.to_owned() + &enclosed("<", &scope.declare(&inner["generics"]), ">");
+    let mut checks = vec![implementation(scope.clone(), &name, inner)];
+    "This".clone_into(&mut scope.self_type);
+    scope.parameters.push(format!("This: {name}"));
+    checks.extend(associated(&scope, &format!("This as {name}"), inner));
+    checks
+}
+
+/// An `impl` with only the required items. Supertraits become bounds, and associated types become type parameters.
+fn implementation(mut scope: Scope<'_>, name: &str, inner: &Value) -> String {
+    let (mut types, mut items) = (vec!["This".to_owned()], Vec::new());
+    scope.constrain("Self", inner);
+    for item in scope.api.items(scope.crate_index, &inner["items"]) {
+        let name = identifier(&item["name"]);
+        match variant(&item["inner"]) {
+            ("function", function) if function["has_body"] == false => {
+                items.push(method(
+                    Scope::new(scope.api, scope.crate_index),
+                    &name,
+                    function,
+                ));
+            }
+            ("assoc_const", constant) if constant["value"].is_null() => {
+                items.push(format!(
+                    "const {name}: {} = any!();",
+                    scope.ty(&constant["type"])
+                ));
+            }
+            ("assoc_type", declaration) => {
+                let parameter = format!("T{}", types.len());
+                scope.constrain(&parameter, declaration);
+                items.push(format!("type {name} = {parameter};"));
+                types.push(parameter);
+            }
+            _ => {}
+        }
+    }
+    let head = format!(" {name} for Implementor<({},)>", types.join(", "));
+    scope.parameters.extend(types);
+    format!(
+        "implement! {{ impl{} {{ {} }} }}",
+        scope.around(&head),
+        items.join(" ")
+    )
+}
+
+fn method(mut scope: Scope<'_>, name: &str, function: &Value) -> String {
+    scope.declare(&function["generics"]);
+    let inputs = list(&function["sig"]["inputs"]).map(|input| {
+        let binding = if input[0] == "self" { "self" } else { "_" };
+        format!("{binding}: {}", scope.ty(&input[1]))
+    });
+    let inputs = inputs.collect::<Vec<_>>().join(", ");
+    let signature = format!("({inputs}){}", scope.output(&function["sig"]));
+    format!("fn {name}{} {{ any!() }}", scope.around(&signature))
+}
