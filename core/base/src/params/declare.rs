@@ -6,20 +6,8 @@
 #[doc(hidden)]
 #[macro_export]
 macro_rules! declare {
-    (
-        $(#[doc = $about:literal])+
-        $vis:vis struct $name:ident {
-            $(
-                $(#[doc = $help:literal])+
-                $field:ident: $type:ty $(= $default:expr)? $(, in $min:literal..=$max:literal)? $(, @$fixed:ident)?;
-            )*
-        }
-    ) => {
-        $(#[doc = $about])+
-        #[derive(Clone, PartialEq, Debug)]
-        $vis struct $name {
-            $( $(#[doc = $help])+ pub $field: $type, )*
-        }
+    ($(#[doc = $about:literal])+ $vis:vis struct $name:ident { $($fields:tt)* }) => {
+        $crate::params::declare! { @without_field_impl $(#[doc = $about])+ $vis struct $name { $($fields)* } }
 
         impl $crate::params::Field for $name {
             const KIND: $crate::params::Kind = $crate::params::Kind::Group;
@@ -44,8 +32,7 @@ macro_rules! declare {
             }
 
             fn schema() -> serde_json::Value {
-                let types: &[fn() -> serde_json::Value] = &[$( <$type as $crate::params::Field>::schema ),*];
-                $crate::params::declared::schema(Self::DECLARED, types)
+                Self::declared_schema()
             }
 
             fn find(&self, path: &[&str]) -> Option<$crate::params::Param> {
@@ -55,6 +42,23 @@ macro_rules! declare {
             fn list(&self, prefix: &str, into: &mut Vec<(String, $crate::params::Param)>) {
                 $crate::params::declared::list(Self::DECLARED, &self.held(), prefix, into);
             }
+        }
+    };
+
+    (
+        @without_field_impl
+        $(#[doc = $about:literal])+
+        $vis:vis struct $name:ident {
+            $(
+                $(#[doc = $help:literal])+
+                $field:ident: $type:ty $(= $default:expr)? $(, in $min:literal..=$max:literal)? $(, @$fixed:ident)?;
+            )*
+        }
+    ) => {
+        $(#[doc = $about])+
+        #[derive(Clone, PartialEq, Debug)]
+        $vis struct $name {
+            $( $(#[doc = $help])+ pub $field: $type, )*
         }
 
         impl $name {
@@ -71,6 +75,12 @@ macro_rules! declare {
                     is_fixed: $crate::params::declare!(@fixed $($fixed)?),
                 },
             )*];
+
+            /// JSON Schema of the fields.
+            fn declared_schema() -> serde_json::Value {
+                let types: &[fn() -> serde_json::Value] = &[$( <$type as $crate::params::Field>::schema ),*];
+                $crate::params::declared::schema(Self::DECLARED, types)
+            }
 
             /// Values of the fields, in the order of their declarations.
             fn held(&self) -> Vec<&dyn $crate::params::Held> {

@@ -7,6 +7,7 @@ mod cpu;
 mod data_path;
 mod deployment;
 mod dynamic_target;
+mod extensions;
 mod fault;
 mod goal;
 mod health;
@@ -29,6 +30,8 @@ pub use deployment::{DeploymentPlan, Release};
 pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
 #[doc(hidden)]
 pub use dynamic_target::{Hits, Sides, links_between};
+#[doc(hidden)]
+pub use extensions::Extensions;
 pub use fault::{Change, Outages, PlannedFault, Rollout, Turns};
 pub use goal::{Catalogue, Comparison, Goal, check_type};
 pub use health::{CheckSettings, HealthCheckSettings};

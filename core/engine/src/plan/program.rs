@@ -387,6 +387,7 @@ pub struct Handlers {
     endpoints: BTreeMap<u16, [Program; 2]>,
     /// Request types that run their own program at every endpoint, because the node rejects them.
     rejected: Vec<RequestKind>,
+    pub(super) extensions: super::Extensions,
 }
 
 impl Handlers {
@@ -398,6 +399,7 @@ impl Handlers {
             types: BTreeMap::new(),
             endpoints: BTreeMap::new(),
             rejected: Vec::new(),
+            extensions: super::Extensions::default(),
         }
     }
 

@@ -38,7 +38,7 @@ use netsplit_engine::plan::{Catalogue, Plan, Tracing};
 
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
-use crate::scenario::{RunLimits, Scenario};
+use crate::scenario::{RunLimits, Scenario, extension};
 
 /// A run that is expected to have at most so many events is traced in full.
 const FULL_TRACE_EVENTS: f64 = 400_000.0;
@@ -52,6 +52,7 @@ const BINS: u64 = 150;
 /// Everything that is wrong with it: where, what was found, what is allowed.
 pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> {
     let mut issues = Issues::default();
+    extension::check(scenario, &mut issues);
     check::check(scenario, &mut issues);
     check::check_calls(scenario, &mut issues);
     deployments::check(scenario, &mut issues);

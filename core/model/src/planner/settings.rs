@@ -5,7 +5,7 @@ use netsplit_engine::plan::{Settings, Shape};
 
 use super::{global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, extension};
 
 /// Resolves the values of a scenario for a shape that was made from it.
 ///
@@ -20,7 +20,7 @@ pub(super) fn resolve(
     let types = scenario.requests.values();
     let priorities = types.map(|one| one.priority as u8);
     let topics = shape.topics.iter().map(|_| 0);
-    Ok(Settings {
+    let mut settings = Settings {
         priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
         nodes: nodes::resolve(&*global::loaded(scenario)?, shape, tables)?,
         routes: names()
@@ -30,5 +30,7 @@ pub(super) fn resolve(
         message_times: names()
             .map(|name| message_times::resolve(scenario, name))
             .collect(),
-    })
+    };
+    extension::apply(scenario, shape, &mut settings)?;
+    Ok(settings)
 }

@@ -10,6 +10,7 @@ mod call;
 mod change;
 mod control;
 mod document;
+pub(crate) mod extension;
 mod fault;
 mod fault_sentence;
 mod global;
@@ -84,7 +85,11 @@ pub use crate::deprecated::scenario::*;
 pub const VERSION: u32 = 1;
 
 declare! {
+    @without_field_impl
     /// A system with its workload, faults and SLOs.
+    ///
+    /// Settings that have no field here are stored in reserved entries of `provenance`, and `v` then has a reserved value. Keep both
+    /// fields when you edit a scenario, and change those settings through its [`Document`].
     pub struct Scenario {
         /// Version of the scenario format.
         v: u32, in 1.0..=1.0, @fixed;

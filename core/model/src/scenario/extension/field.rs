@@ -1,0 +1,170 @@
+//! Reads, writes and describes a scenario as its released fields plus its extensions.
+
+use std::borrow::Cow;
+
+use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared, unknown_key};
+use serde_json::{Map, Value};
+
+use super::{EXTENSIONS, owners, storage};
+use crate::scenario::{Scenario, VERSION};
+
+impl Scenario {
+    pub(super) fn released_fields(&self) -> Value {
+        declared::write(Self::DECLARED, &self.held())
+    }
+
+    /// The declarations of all extension keys, grouped by the path of their owner.
+    fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
+        if EXTENSIONS.is_empty() {
+            return Vec::new();
+        }
+        let all = owners::all(&self.released_fields()).into_iter();
+        all.map(|(extension, owner)| {
+            let (owner, mut params) = (owner.join("."), Vec::new());
+            extension.values(&owner, self).listed(&owner, &mut params);
+            (owner, params)
+        })
+        .collect()
+    }
+}
+
+impl Field for Scenario {
+    const KIND: Kind = Kind::Group;
+
+    fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
+        let mut released = Cow::Borrowed(value);
+        let settings = take_extensions(&mut released, path, issues);
+        let mut object = Object::open(&released, path, issues)?;
+        let scenario = Self::read_fields(&mut object, issues);
+        object.close(issues);
+        suggest_extensions(value, path, issues);
+        let mut scenario = scenario?;
+        storage::refuse_entries(&scenario, issues);
+        for (path, value) in settings? {
+            storage::insert(&mut scenario, &path, &value);
+        }
+        Some(scenario)
+    }
+
+    fn write(&self) -> Value {
+        let mut written = self.released_fields();
+        for (extension, owner) in owners::all(&written) {
+            for (key, default) in extension.defaults() {
+                let value = match storage::get(self, &owners::join(&owner.join("."), &key)) {
+                    Some((entry, value)) => {
+                        written["provenance"]
+                            .as_object_mut()
+                            .map(|all| all.remove(entry));
+                        value
+                    }
+                    None if default.is_null() => continue,
+                    None => default,
+                };
+                owners::get_mut(&mut written, &owner).map(|object| object.insert(key, value));
+            }
+        }
+        if !storage::is_empty(self) {
+            written["v"] = VERSION.into();
+        }
+        written
+    }
+
+    fn schema() -> Value {
+        let mut schema = Self::declared_schema();
+        for extension in EXTENSIONS {
+            let own = extension.schema();
+            for properties in owners::properties(&mut schema, extension.owner()) {
+                properties.extend(own["properties"].as_object().cloned().unwrap_or_default());
+            }
+        }
+        schema
+    }
+
+    fn find(&self, path: &[&str]) -> Option<Param> {
+        declared::find(Self::DECLARED, &self.held(), path).or_else(|| {
+            let mut all = self
+                .extension_params()
+                .into_iter()
+                .flat_map(|(_, params)| params);
+            let path = path.join(".");
+            all.find(|(own, _)| *own == path).map(|(_, param)| param)
+        })
+    }
+
+    fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
+        declared::list(Self::DECLARED, &self.held(), prefix, into);
+        for (owner, params) in self.extension_params() {
+            // Forms expect the parameters of an owner to be adjacent.
+            let inside = owners::join(prefix, &owners::join(&owner, ""));
+            let last = into.iter().rposition(|(path, _)| path.starts_with(&inside));
+            let end = last.map_or(into.len(), |last| last + 1);
+            into.splice(
+                end..end,
+                params
+                    .into_iter()
+                    .map(|(path, param)| (owners::join(prefix, &path), param)),
+            );
+        }
+    }
+}
+
+fn descend(root: &Path, keys: &[String]) -> Path {
+    keys.iter().fold(root.clone(), |path, key| path.child(key))
+}
+
+/// Removes the extension keys from a scenario. Returns the values that differ from their defaults by path, unless one is invalid.
+fn take_extensions(
+    scenario: &mut Cow<'_, Value>,
+    root: &Path,
+    issues: &mut Issues,
+) -> Option<Vec<(String, Value)>> {
+    let (mut settings, mut is_valid) = (Vec::new(), true);
+    for (extension, owner) in owners::all(scenario) {
+        let defaults = extension.defaults();
+        let object = owner.iter().fold(&**scenario, |value, key| &value[key]);
+        if defaults.keys().all(|key| object.get(key).is_none()) {
+            continue;
+        }
+        let object = owners::get_mut(scenario.to_mut(), &owner)?;
+        let given: Map<_, _> = defaults
+            .keys()
+            .filter_map(|key| object.remove_entry(key))
+            .collect();
+        let Some(values) = extension.read(&given.into(), &descend(root, &owner), issues) else {
+            is_valid = false;
+            continue;
+        };
+        let changed = defaults
+            .iter()
+            .filter(|(key, default)| values[key] != **default);
+        settings.extend(
+            changed.map(|(key, _)| (owners::join(&owner.join("."), key), values[key].clone())),
+        );
+    }
+    is_valid.then_some(settings)
+}
+
+/// Adds an owner's extension keys to the alternatives in its "unknown key" errors.
+fn suggest_extensions(scenario: &Value, root: &Path, issues: &mut Issues) {
+    for issue in &mut issues.0 {
+        let known = issue.problem.strip_prefix("expected one of ");
+        let Some((known, _)) = known.and_then(|rest| rest.split_once(", found the unknown key"))
+        else {
+            continue;
+        };
+        let (parent, key) = issue.path.rsplit_once('.').unwrap_or(("", &issue.path));
+        let own = owners::all(scenario)
+            .into_iter()
+            .filter(|(_, owner)| descend(root, owner).as_str() == parent);
+        let added: Vec<_> = own
+            .flat_map(|(extension, _)| extension.defaults())
+            .collect();
+        if !added.is_empty() {
+            let known: Vec<_> = known
+                .split(", ")
+                .chain(added.iter().map(|(key, _)| &**key))
+                .collect();
+            issue.problem = unknown_key(key, &known);
+        }
+    }
+}

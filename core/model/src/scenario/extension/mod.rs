@@ -1,0 +1,132 @@
+//! Extensions: scenario keys that the released structs have no field for.
+//!
+//! An extension is a declared struct whose keys appear in an existing object, its *owner*. `Scenario`'s implementation of [`Field`]
+//! merges them in, so everything that works by path treats them like any other parameter. `docs/adding-a-pattern.md` has an example.
+
+mod field;
+mod owners;
+mod storage;
+#[cfg(test)]
+mod tests;
+
+use std::marker::PhantomData;
+
+use netsplit_base::params::{self, Field, Held, Issues, Path};
+use netsplit_engine::plan::{Settings, Shape};
+use serde_json::{Map, Value};
+
+use super::{Scenario, defaults};
+pub(crate) use storage::check;
+
+/// Every extension, each as `&PhantomData::<Type>`.
+const EXTENSIONS: &[&dyn Registered] = &[
+    #[cfg(test)]
+    &PhantomData::<tests::PoolKeys>,
+    #[cfg(test)]
+    &PhantomData::<tests::ServiceKeys>,
+    #[cfg(test)]
+    &PhantomData::<tests::Sections>,
+];
+
+/// A declared struct that adds keys to a released one. Every key needs a default, and the defaults must change nothing.
+pub(crate) trait Extension: Field + PartialEq + 'static {
+    /// The path of the owners; empty for the scenario itself. `*` matches every entry of a map, and `tag=word` keeps one variant,
+    /// as in `["nodes", "*", "kind=service"]`.
+    const OWNER: &'static [&'static str];
+
+    /// Applies one owner's values to the engine's settings, at the start and after each `set` fault. It is not called for the defaults.
+    ///
+    /// # Errors
+    /// If the values cannot be honoured in this scenario.
+    fn apply(
+        self,
+        owner: &str,
+        scenario: &Scenario,
+        shape: &Shape,
+        settings: &mut Settings,
+    ) -> Result<(), Issues>;
+}
+
+/// An [`Extension`] without its type.
+trait Registered {
+    fn owner(&self) -> &'static [&'static str];
+    fn defaults(&self) -> Map<String, Value>;
+    fn schema(&self) -> Value;
+    /// Validates the keys of one owner, and returns them in canonical form.
+    fn read(&self, keys: &Value, path: &Path, issues: &mut Issues) -> Option<Value>;
+    fn values(&self, owner: &str, scenario: &Scenario) -> Box<dyn Held>;
+    fn apply(
+        &self,
+        owner: &str,
+        scenario: &Scenario,
+        shape: &Shape,
+        settings: &mut Settings,
+    ) -> Result<(), Issues>;
+}
+
+impl<T: Extension> Registered for PhantomData<T> {
+    fn owner(&self) -> &'static [&'static str] {
+        T::OWNER
+    }
+
+    fn defaults(&self) -> Map<String, Value> {
+        let mut all = Vec::new();
+        defaults::<T>().list("", &mut all);
+        let own = all.into_iter().filter(|(path, param)| path == param.name);
+        own.map(|(key, param)| (key, param.default)).collect()
+    }
+
+    fn schema(&self) -> Value {
+        T::schema()
+    }
+
+    fn read(&self, keys: &Value, path: &Path, issues: &mut Issues) -> Option<Value> {
+        Some(T::read(keys, path, issues)?.write())
+    }
+
+    fn values(&self, owner: &str, scenario: &Scenario) -> Box<dyn Held> {
+        Box::new(scenario.extension::<T>(owner))
+    }
+
+    fn apply(
+        &self,
+        owner: &str,
+        scenario: &Scenario,
+        shape: &Shape,
+        settings: &mut Settings,
+    ) -> Result<(), Issues> {
+        let values = scenario.extension::<T>(owner);
+        if values == defaults() {
+            return Ok(());
+        }
+        values.apply(owner, scenario, shape, settings)
+    }
+}
+
+impl Scenario {
+    /// The values of an extension in the owner at a path, such as `calls.app->db.connections`.
+    pub(crate) fn extension<T: Extension>(&self, owner: &str) -> T {
+        let keys = PhantomData::<T>.defaults().into_iter();
+        let stored = keys.filter_map(|(key, _)| {
+            let (_, value) = storage::get(self, &owners::join(owner, &key))?;
+            Some((key, value))
+        });
+        // Only a program that edits the stored entries can make them invalid, and `check` refuses those.
+        params::read(&stored.collect()).unwrap_or_else(|_| defaults())
+    }
+}
+
+/// Applies every extension that a scenario sets.
+pub(crate) fn apply(
+    scenario: &Scenario,
+    shape: &Shape,
+    settings: &mut Settings,
+) -> Result<(), Issues> {
+    if storage::is_empty(scenario) {
+        return Ok(());
+    }
+    let mut all = owners::all(&scenario.released_fields()).into_iter();
+    all.try_for_each(|(extension, owner)| {
+        extension.apply(&owner.join("."), scenario, shape, settings)
+    })
+}

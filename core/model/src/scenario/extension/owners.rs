@@ -1,0 +1,90 @@
+//! Finds the objects that an extension adds keys to, in a scenario and in its schema.
+
+use serde_json::{Map, Value};
+
+use super::{EXTENSIONS, Registered};
+
+/// The path of a key in an owner.
+pub(super) fn join(owner: &str, key: &str) -> String {
+    if owner.is_empty() {
+        key.to_owned()
+    } else {
+        format!("{owner}.{key}")
+    }
+}
+
+/// Each extension with the path of each of its owners.
+pub(super) fn all(scenario: &Value) -> Vec<(&'static dyn Registered, Vec<String>)> {
+    let mut all = Vec::new();
+    for extension in EXTENSIONS {
+        visit(scenario, extension.owner(), &mut Vec::new(), &mut |path| {
+            all.push((*extension, path.to_vec()));
+        });
+    }
+    all
+}
+
+fn visit(
+    value: &Value,
+    pattern: &[&str],
+    path: &mut Vec<String>,
+    found: &mut dyn FnMut(&[String]),
+) {
+    let Value::Object(entries) = value else {
+        return;
+    };
+    let Some((first, rest)) = pattern.split_first() else {
+        return found(path);
+    };
+    if let Some((tag, word)) = first.split_once('=') {
+        if value[tag] == word {
+            visit(value, rest, path, found);
+        }
+        return;
+    }
+    for (key, entry) in entries
+        .iter()
+        .filter(|(key, _)| *first == "*" || key == first)
+    {
+        path.push(key.clone());
+        visit(entry, rest, path, found);
+        path.pop();
+    }
+}
+
+/// The owner at a path that [`all`] returned.
+pub(super) fn get_mut<'a>(
+    scenario: &'a mut Value,
+    path: &[String],
+) -> Option<&'a mut Map<String, Value>> {
+    path.iter()
+        .try_fold(scenario, |value, key| value.get_mut(key))?
+        .as_object_mut()
+}
+
+/// The `properties` of each schema that a pattern matches.
+pub(super) fn properties<'a>(
+    schema: &'a mut Value,
+    pattern: &[&str],
+) -> Vec<&'a mut Map<String, Value>> {
+    if let Some(union) = ["oneOf", "anyOf"]
+        .into_iter()
+        .find(|key| schema[key].is_array())
+    {
+        let variants = schema[union].as_array_mut().into_iter().flatten();
+        return variants
+            .flat_map(|variant| properties(variant, pattern))
+            .collect();
+    }
+    let Some((first, rest)) = pattern.split_first() else {
+        return Vec::from_iter(schema.get_mut("properties").and_then(Value::as_object_mut));
+    };
+    let next = match first.split_once('=') {
+        Some((tag, word)) => (schema["properties"][tag]["const"] == word).then_some(schema),
+        None if *first == "*" => schema.get_mut("additionalProperties"),
+        None => schema
+            .get_mut("properties")
+            .and_then(|all| all.get_mut(first)),
+    };
+    next.map_or_else(Vec::new, |next| properties(next, rest))
+}
