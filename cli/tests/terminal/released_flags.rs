@@ -75,6 +75,46 @@ const RELEASE_9019ED6: Commands = &[
     ("validate", "--rows=rows.json"),
 ];
 
+const RUN_LIMITS: &str = "--max-memory=4GB --max-events=1000";
+
+/// What this release added.
+const RELEASE_4C48DD4: Commands = &[
+    ("run start", RUN_LIMITS),
+    ("why start", RUN_LIMITS),
+    ("record start", RUN_LIMITS),
+    ("compare start", RUN_LIMITS),
+    ("sweep start", RUN_LIMITS),
+    ("optimize start", RUN_LIMITS),
+    ("search start", RUN_LIMITS),
+    ("inevitable start", RUN_LIMITS),
+    ("claims start", RUN_LIMITS),
+    ("lint start", RUN_LIMITS),
+    ("digest start", RUN_LIMITS),
+    ("validate", RUN_LIMITS),
+    ("sweep start", "--describe --batch=0..4"),
+    (
+        "optimize start",
+        "--set=rate=400/s --seed=7 --over=replicas=2,3|replicas=2..8:2 --seeds=20 --confirm=20 --pass-rate=90% --minimize=cost \
+         --latency=p99 --jobs=2 --svg=frontier.svg --json",
+    ),
+    (
+        "report start",
+        "--set=rate=400/s --seed=7 --fixes=3 --base=https://example.org/ --markdown --json",
+    ),
+    (
+        "guide",
+        "--need=availability|latency|throughput|consistency|fault-tolerance",
+    ),
+    (
+        "import -",
+        "--as=nginx|haproxy --route=api --method=shop.Cart/Add --profile=prod,eu",
+    ),
+    ("model traces.json manifests", "--sampling=10% --json"),
+    ("latency -", "--column=duration|2 --series=checkout"),
+    ("check -", "--max-steps=1000"),
+    ("completions", "bash elvish fish powershell zsh"),
+];
+
 /// Parses a command line without running it: arguments before `--help` are checked first.
 fn parse(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
@@ -99,7 +139,7 @@ fn spellings(flag: &str) -> Vec<String> {
 
 #[test]
 fn released_commands_and_flags_are_accepted() {
-    for (command, flags) in RELEASE_4C37C88.iter().chain(RELEASE_9019ED6) {
+    for (command, flags) in [RELEASE_4C37C88, RELEASE_9019ED6, RELEASE_4C48DD4].concat() {
         for flag in flags.split(' ').flat_map(spellings) {
             assert_eq!(parse(command, &flag), Ok(()), "netsplit {command} {flag}");
         }
