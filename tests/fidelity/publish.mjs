@@ -6,14 +6,19 @@ const MANUAL = new URL("../../docs/fidelity.md", import.meta.url);
 const TOPIC = new URL("../../core/analysis/references/servers.json", import.meta.url);
 
 const share = (name) => ({ name, print: (value) => `${(100 * value).toFixed(1)}%`, tolerance: { absolute: "5%" }, allows: () => 0.05 });
-const amount = (name, print) => ({ name, print, tolerance: { relative: "20%" }, allows: (measured) => 0.2 * measured });
+const amount = (name, print, percent = 20) => ({ name, print, tolerance: { relative: `${percent}%` }, allows: (measured) => (percent / 100) * measured });
 const time = (value) => `${(1000 * value).toFixed(0)}ms`;
+/** @param {string} name */
+const percentile = (name) => amount(name, (value) => `${(1000 * value).toFixed(1)}ms`, 35);
 
-/** One tolerance for each kind of metric: 5 points for a share, and 20 % for the others. */
+/** One tolerance for each kind of metric: 5 points for a share, 35 % for a latency percentile, and 20 % for the others. */
 const METRICS = {
   availability: share("availability"),
   hit_ratio: share("hit ratio"),
   mean: amount("mean latency", time),
+  p50: percentile("p50"),
+  p90: percentile("p90"),
+  p99: percentile("p99"),
   leaderless: amount("time without a leader", time),
   throughput: amount("saturation rate", (value) => `${value.toFixed(1)}/s`),
   goodput: amount("commits", (value) => `${value.toFixed(1)}/s`),
@@ -36,7 +41,12 @@ function reference(result) {
     return { name, measure: id, expected: print(result.measured[id]), tolerance };
   };
   const figures = result.metrics.filter((id) => matches(result, id)).map(figure);
-  return { name: result.name, source: "Measured on loopback by `cargo xtask fidelity`", scenario: result.name, runs: result.runs, figures };
+  const misses = result.metrics.filter((id) => !matches(result, id)).map((id) => {
+    const { name, print } = METRICS[id];
+    return `${name} (real ${print(result.measured[id])}, predicted ${print(result.predicted[id])})`;
+  });
+  const source = `Measured on loopback${misses.length > 0 ? `. Known misses, not counted: ${misses.join(", ")}` : ""}`;
+  return { name: result.name, source, scenario: result.name, runs: result.runs, figures };
 }
 
 export function publish(results) {
@@ -45,7 +55,7 @@ export function publish(results) {
   const references = results.map(reference).filter(({ figures }) => figures.length > 0);
   const lines = (items) => items.map((item) => `    ${item}`).join(",\n");
   const scenarios = results.map(({ name, scenario }) => `${JSON.stringify(name)}: ${JSON.stringify(scenario)}`);
-  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd and Redis. The manual's page on real servers also lists the misses.";
+  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd, Redis and Linux TCP. The manual's page on real servers also lists the misses.";
   const topic = [
     `  "title": "Real servers"`,
     `  "about": "${about}"`,

@@ -66,6 +66,11 @@ pub(crate) fn for_lint() -> Outcome {
 /// The servers that predictions are compared with.
 pub(crate) fn for_fidelity() -> Outcome {
     npm::install_locked(places::fidelity(), "the traced services")?;
+    if !(has("nft") && has("ip"))
+        && let Err(problem) = apt::install(&["nftables", "iproute2"], "nftables or iproute2")
+    {
+        eprintln!("warning: the TCP cases will be skipped: {problem}");
+    }
     let servers = [
         ("haproxy", "haproxy"),
         ("nginx", "nginx-light"),
