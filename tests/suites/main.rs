@@ -34,6 +34,8 @@ mod faults;
 #[cfg(not(target_arch = "wasm32"))]
 mod figures;
 #[cfg(not(target_arch = "wasm32"))]
+mod final_data;
+#[cfg(not(target_arch = "wasm32"))]
 mod forks;
 #[cfg(not(target_arch = "wasm32"))]
 mod global;

@@ -1,0 +1,202 @@
+//! Verdicts on sagas, two-phase commit and outboxes agree with the final data of seeded designs.
+//!
+//! Each design runs three times: until it is idle, for the verdicts; beyond that, to read the data back; and only until the middle of its
+//! traffic, where work in flight must raise no alarm. `NETSPLIT_SEEDS=100` tries 2,000 designs.
+
+mod audit;
+mod design;
+
+use std::collections::BTreeMap;
+
+use netsplit_core::summary::{Holds, Summary};
+use netsplit_tests::labs;
+use rayon::prelude::*;
+
+use audit::Findings;
+use design::Design;
+
+const DESIGNS_PER_SEED: u32 = 20;
+
+/// The verdicts that a safe design never fails.
+const GUARANTEED: [&str; 4] = [
+    "all-or-compensated",
+    "atomic",
+    "money-conserved",
+    "rows-and-events",
+];
+
+/// The result of comparing a verdict with the data.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Agreement {
+    TruePass,
+    TrueAlarm,
+    FalsePass,
+    FalseAlarm,
+    Inconclusive,
+    /// The final data cannot confirm or refute the verdict.
+    Unverified,
+}
+
+#[derive(Default)]
+struct Report {
+    agreements: Vec<(&'static str, Agreement)>,
+    failures: Vec<String>,
+}
+
+/// The verdicts that a design must have.
+fn verdicts(design: &Design) -> impl Iterator<Item = &'static str> {
+    let has_outbox = |name| design.scenario["nodes"][name]["outbox"].is_object();
+    [
+        ("all-or-compensated", design.is_saga),
+        ("atomic", !design.is_saga),
+        ("nobody-in-doubt", !design.is_saga),
+        (
+            "money-conserved",
+            design.is_saga && !design.participants.is_empty(),
+        ),
+        ("adds-up", !design.databases.is_empty()),
+        ("rules-hold", !design.databases.is_empty()),
+        ("rows-and-events", design.databases.keys().any(has_outbox)),
+    ]
+    .into_iter()
+    .filter_map(|(id, applies)| applies.then_some(id))
+}
+
+fn verdict<'a>(summary: &'a Summary, id: &str) -> (Holds, &'a str) {
+    let verdict = summary.verdicts.iter().find(|verdict| verdict.id == id);
+    let verdict = verdict.unwrap_or_else(|| panic!("the verdict {id} is missing"));
+    (verdict.holds, &verdict.says)
+}
+
+fn compare(id: &str, holds: Holds, findings: &Findings) -> Agreement {
+    let is_blocked = findings.violations.contains_key("nobody-in-doubt");
+    match (holds, findings.violations.contains_key(id)) {
+        (Holds::Undecided, _) => Agreement::Inconclusive,
+        _ if findings.is_unsettled => Agreement::Unverified,
+        (Holds::Yes, false) => Agreement::TruePass,
+        (Holds::No, true) => Agreement::TrueAlarm,
+        // A prepared branch can still commit, and its lock hides the row until then.
+        (Holds::Yes, true) if id == "atomic" && is_blocked => Agreement::Unverified,
+        // Rules also apply to commits that a failover discards later.
+        (Holds::No, false) if id == "rules-hold" && findings.has_lost_commits => {
+            Agreement::Unverified
+        }
+        (Holds::Yes, true) => Agreement::FalsePass,
+        (Holds::No, false) => Agreement::FalseAlarm,
+    }
+}
+
+/// The alarms of a safe design whose run ends with transactions in flight.
+fn early_alarms(design: &Design, seed: u32) -> Vec<String> {
+    let mut scenario = design.scenario.clone();
+    scenario["duration"] = "3s".into();
+    let run = labs::run(&labs::document(scenario), seed);
+    // Saga steps change the same row of a database, so its counters are equal whenever no saga is open.
+    let is_guaranteed = |id| GUARANTEED.contains(&id) || design.is_saga && id == "adds-up";
+    let verdicts = run.summary.verdicts.iter();
+    let alarms =
+        verdicts.filter(|verdict| verdict.holds == Holds::No && is_guaranteed(&verdict.id));
+    alarms
+        .map(|verdict| {
+            format!(
+                "false alarm of {} with a duration of 3s: {}",
+                verdict.id, verdict.says
+            )
+        })
+        .collect()
+}
+
+fn check(design: &Design, seed: u32) -> Report {
+    let run = labs::run(&labs::document(design.scenario.clone()), seed);
+    let findings = audit::audit(design, seed, &run.recording);
+    let mut report = Report::default();
+    for id in verdicts(design) {
+        let (holds, says) = verdict(&run.summary, id);
+        let agreement = compare(id, holds, &findings);
+        report.agreements.push((id, agreement));
+        if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
+            let data = findings.violations.get(id);
+            report.failures.push(format!(
+                "{agreement:?} of {id}: {says} Violation in the data: {data:?}"
+            ));
+        }
+    }
+    if design.is_safe && !design.loses_orchestrator {
+        report.failures.extend(early_alarms(design, seed));
+        for (id, evidence) in &findings.violations {
+            if !findings.is_unsettled && (GUARANTEED.contains(id) || *id == "nobody-in-doubt") {
+                report
+                    .failures
+                    .push(format!("a safe design violates {id}: {evidence}"));
+            }
+        }
+    }
+    report
+}
+
+/// Checks the design of a seed, and prints a reproduction if it fails.
+fn check_seed(seed: u32) -> Report {
+    let design = design::generate(seed);
+    let report = std::panic::catch_unwind(|| check(&design, seed)).unwrap_or_else(|_| Report {
+        failures: vec!["panicked".to_owned()],
+        ..Report::default()
+    });
+    for failure in &report.failures {
+        println!("seed {seed}: {failure}\n{}", design.scenario);
+    }
+    report
+}
+
+#[test]
+fn verdicts_agree_with_the_final_data() {
+    let designs = netsplit_tests::seeds(3).max(3) * DESIGNS_PER_SEED;
+    let reports: Vec<_> = (1..=designs).into_par_iter().map(check_seed).collect();
+    let mut counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
+    for (id, agreement) in reports.iter().flat_map(|report| &report.agreements) {
+        *counts
+            .entry(*id)
+            .or_default()
+            .entry(*agreement)
+            .or_default() += 1;
+    }
+    for (id, counts) in &counts {
+        println!("{id}: {counts:?}");
+    }
+    let failed = reports.iter().filter(|report| !report.failures.is_empty());
+    assert_eq!(failed.count(), 0, "failures among {designs} designs");
+
+    let total: u32 = counts.values().flat_map(BTreeMap::values).sum();
+    let percent = |agreement| {
+        100 * counts
+            .values()
+            .filter_map(|counts| counts.get(&agreement))
+            .sum::<u32>()
+            / total
+    };
+    assert!(
+        percent(Agreement::TruePass) >= 40,
+        "too few designs end right"
+    );
+    assert!(
+        percent(Agreement::TrueAlarm) >= 15,
+        "too few designs end wrong"
+    );
+    assert!(
+        percent(Agreement::Inconclusive) <= 10,
+        "too many verdicts are inconclusive"
+    );
+    assert!(
+        percent(Agreement::Unverified) <= 10,
+        "too many verdicts are unverified"
+    );
+    for (id, counts) in &counts {
+        assert!(
+            counts.contains_key(&Agreement::TruePass),
+            "{id} never passes"
+        );
+        assert!(
+            counts.contains_key(&Agreement::TrueAlarm),
+            "{id} never fails"
+        );
+    }
+}

@@ -1,0 +1,384 @@
+//! The oracle: continues a run past its end and reads the data back.
+//!
+//! Every write reads the version that it replaces. The chain of versions behind an audited value therefore lists the surviving commits,
+//! without relying on a database's own report of its losses.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use netsplit_core::events::EventChange;
+use netsplit_core::experiment;
+use netsplit_core::luck::Seed;
+use netsplit_core::plan::Plan;
+use netsplit_core::recording::{Observation, Recording, What};
+use netsplit_core::simulation::Simulation;
+use netsplit_core::time::Span;
+use netsplit_core::transactions::saga::{Phase, SagaOutcome};
+use netsplit_core::transactions::two_phase::{Decision, Turn};
+use netsplit_core::vocabulary::{
+    CommitmentChange, Observed, Outcome, ReportName, SagaChange, TransactionChange,
+};
+use netsplit_tests::labs;
+use serde_json::json;
+
+use super::design::{BALANCE, Design, END, ROWS, millis, push};
+
+/// The results of an audit.
+#[derive(Default)]
+pub(super) struct Findings {
+    /// The first violation of each verdict's guarantee.
+    pub(super) violations: BTreeMap<&'static str, String>,
+    /// True if data or events still changed during the audit.
+    pub(super) is_unsettled: bool,
+    pub(super) has_lost_commits: bool,
+}
+
+#[derive(Default)]
+struct Commit {
+    request: u32,
+    /// The version that was read, by item.
+    reads: BTreeMap<u32, u32>,
+    writes: BTreeMap<u32, i64>,
+}
+
+struct Audit<'a> {
+    design: &'a Design,
+    plan: &'a Plan,
+    recording: &'a Recording,
+    /// The net change by request, and by counter or participant.
+    changes: BTreeMap<u32, BTreeMap<String, i64>>,
+    findings: Findings,
+}
+
+/// Audits the data that the run `judged` leaves behind.
+pub(super) fn audit(design: &Design, seed: u32, judged: &Recording) -> Findings {
+    let mut scenario = design.scenario.clone();
+    scenario["duration"] = millis(END + 2500);
+    for path in ["global.errors", "global.loss"] {
+        push(
+            &mut scenario["faults"],
+            json!({ "fault": "set", "at": millis(END + 1), "path": path, "value": "0%" }),
+        );
+    }
+    let mut plan = experiment::plan(&labs::document(scenario)).expect("a valid scenario");
+    // The trace must have every change of a balance.
+    plan.tracing.load_gap = Span::ZERO;
+    let plan = Arc::new(plan);
+    let recording = Simulation::new(Arc::clone(&plan), Seed(u64::from(seed))).run();
+    let later = recording
+        .observations
+        .strip_prefix(&judged.observations[..])
+        .expect("the audit continues the same run");
+    let mut audit = Audit {
+        design,
+        plan: &plan,
+        recording: &recording,
+        changes: BTreeMap::new(),
+        findings: Findings::default(),
+    };
+    audit.findings.is_unsettled = later.iter().any(|seen| audit.is_progress(seen));
+    for (name, counters) in &design.databases {
+        audit.database(name, counters);
+    }
+    for name in &design.participants {
+        audit.participant(name);
+    }
+    audit.atomicity();
+    audit.findings
+}
+
+impl<'a> Audit<'a> {
+    fn violation(&mut self, verdict: &'static str, evidence: String) {
+        self.findings.violations.entry(verdict).or_insert(evidence);
+    }
+
+    fn is_from_user(&self, request: u32) -> bool {
+        Some(self.recording.operations[request as usize].client) == self.plan.shape.node("users")
+    }
+
+    fn is_progress(&self, seen: &Observation) -> bool {
+        match seen.what {
+            Observed::Saga { .. } | Observed::Commitment { .. } => true,
+            Observed::Transaction { request, .. }
+            | Observed::Event {
+                change: EventChange::Published { request },
+                ..
+            } => self.is_from_user(request),
+            _ => false,
+        }
+    }
+
+    fn observed_at(&self, name: &str) -> impl Iterator<Item = Observed> + use<'a> {
+        let shape = &self.plan.shape;
+        let node = shape.node(name);
+        let all = self.recording.observations.iter();
+        all.filter(move |seen| Some(shape.processes[seen.process as usize].node) == node)
+            .map(|seen| seen.what)
+    }
+
+    fn change(&mut self, request: u32, name: &str, amount: i64) {
+        *self
+            .changes
+            .entry(request)
+            .or_default()
+            .entry(name.to_owned())
+            .or_default() += amount;
+    }
+
+    /// All commits of a database that wrote, by version.
+    fn commits(&self, name: &str) -> BTreeMap<u32, Commit> {
+        let (mut commits, mut open) = (BTreeMap::new(), Commit::default());
+        for observed in self.observed_at(name) {
+            let Observed::Transaction { request, change } = observed else {
+                continue;
+            };
+            open.request = request;
+            match change {
+                TransactionChange::Read { item, commit } => open.reads.extend([(item, commit)]),
+                TransactionChange::Wrote { item, value } => open.writes.extend([(item, value)]),
+                TransactionChange::Committed { commit } => {
+                    let earlier = commits.insert(commit, std::mem::take(&mut open));
+                    assert!(
+                        commit == 0 || earlier.is_none(),
+                        "{name} reuses version {commit}"
+                    );
+                }
+                _ => {}
+            }
+        }
+        commits.remove(&0);
+        commits
+    }
+
+    /// The commits that led to the final values, in order. A row that no auditor could rewrite is still locked.
+    fn surviving_commits(&mut self, name: &str, columns: u32) -> Vec<Commit> {
+        let mut commits = self.commits(name);
+        let mut surviving = BTreeSet::new();
+        for item in 0..ROWS * columns {
+            let last = commits
+                .iter()
+                .rfind(|(_, commit)| commit.writes.contains_key(&item));
+            if last.is_none_or(|(_, commit)| {
+                self.recording.operations[commit.request as usize].arrived.0
+                    < u64::from(END) * 1_000_000
+            }) {
+                self.violation(
+                    "nobody-in-doubt",
+                    format!("row {} of {name} is locked", item / columns),
+                );
+            }
+            let mut version = last.map_or(0, |(version, _)| *version);
+            while version != 0 {
+                surviving.insert(version);
+                version = commits[&version].reads[&item];
+            }
+        }
+        self.findings.has_lost_commits |= surviving.len() < commits.len();
+        commits.retain(|version, _| surviving.contains(version));
+        commits.into_values().collect()
+    }
+
+    fn database(&mut self, name: &str, counters: &[String]) {
+        let columns = counters.len() * 2;
+        let commits = self.surviving_commits(name, columns as u32);
+        let mut rows = vec![vec![0; columns]; ROWS as usize];
+        let nets =
+            |row: &[i64]| -> Vec<_> { row.chunks(2).map(|pair| pair[0] - pair[1]).collect() };
+        for commit in &commits {
+            for (&item, &value) in &commit.writes {
+                let (row, column) = (item as usize / columns, item as usize % columns);
+                let change = value - std::mem::replace(&mut rows[row][column], value);
+                assert_eq!(
+                    change.abs(),
+                    i64::from(self.is_from_user(commit.request)),
+                    "{name}: a user changes a value by 1, and an auditor by 0"
+                );
+                self.change(
+                    commit.request,
+                    &counters[column / 2],
+                    [change, -change][column % 2],
+                );
+                let nets = nets(&rows[row]);
+                if nets.iter().any(|net| !(0..=nets[0]).contains(net)) {
+                    self.violation("rules-hold", format!("row {row} of {name} was {nets:?}"));
+                }
+            }
+        }
+        for (row, nets) in rows.iter().map(|row| nets(row)).enumerate() {
+            if nets.iter().any(|net| *net < 0 || *net != nets[0]) {
+                self.violation("adds-up", format!("row {row} of {name} ends as {nets:?}"));
+            }
+        }
+        if let Some(broker) = self.design.scenario["nodes"][name]["outbox"]["to"].as_str() {
+            self.outbox(broker, &commits);
+        }
+    }
+
+    /// An outbox publishes each commit at least once, and nothing for a request without a commit.
+    fn outbox(&mut self, broker: &str, commits: &[Commit]) {
+        let mut counts = BTreeMap::<u32, (u32, u32)>::new();
+        for commit in commits {
+            counts.entry(commit.request).or_default().0 += 1;
+        }
+        for observed in self.observed_at(broker) {
+            if let Observed::Event {
+                change: EventChange::Published { request },
+                ..
+            } = observed
+            {
+                counts.entry(request).or_default().1 += 1;
+            }
+        }
+        for (request, (commits, events)) in counts {
+            if self.is_from_user(request) && (commits == 0 || events < commits) {
+                self.violation(
+                    "rows-and-events",
+                    format!(
+                        "request {request} has {commits} commits and {events} events at {broker}"
+                    ),
+                );
+            }
+        }
+    }
+
+    fn last_report(&self, node: &str, wanted: ReportName) -> i64 {
+        let shape = &self.plan.shape;
+        let last = self
+            .recording
+            .entries
+            .iter()
+            .rev()
+            .find_map(|entry| match entry.what {
+                What::Report {
+                    process,
+                    name,
+                    value,
+                } if name == wanted
+                    && Some(shape.processes[process as usize].node) == shape.node(node) =>
+                {
+                    Some(value)
+                }
+                _ => None,
+            });
+        last.unwrap_or(0).cast_signed()
+    }
+
+    /// Attributes the change of a participant's total balance to requests.
+    fn participant(&mut self, name: &str) {
+        let mut branches = BTreeSet::new();
+        for observed in self.observed_at(name) {
+            match observed {
+                Observed::Saga {
+                    saga,
+                    change: SagaChange::Step { change, .. },
+                } => self.change(saga as u32, name, change.into()),
+                Observed::Commitment {
+                    transaction,
+                    change:
+                        CommitmentChange::Part {
+                            life,
+                            turn: Turn::Committed,
+                            ..
+                        },
+                } => {
+                    branches.insert((transaction, life));
+                }
+                Observed::Commitment {
+                    transaction,
+                    change: CommitmentChange::Lost { life, .. },
+                } => {
+                    branches.remove(&(transaction, life));
+                }
+                _ => {}
+            }
+        }
+        for (transaction, _) in branches {
+            self.change(transaction as u32, name, self.design.complete[name]);
+        }
+        if self.last_report(name, ReportName::InDoubt) > 0 {
+            self.violation("nobody-in-doubt", format!("{name} holds a lock"));
+        }
+        let surplus = self.last_report(name, ReportName::Balance) - i64::from(ROWS * BALANCE);
+        let attributed: i64 = self
+            .changes
+            .values()
+            .filter_map(|changes| changes.get(name))
+            .sum();
+        assert!(
+            self.findings.is_unsettled || surplus == attributed,
+            "{name}: the balance changed by {surplus}, and its records by {attributed}"
+        );
+    }
+
+    /// For each request with a declared outcome, whether it succeeded. A response to the user overrides the orchestrator's log.
+    fn outcomes(&self) -> BTreeMap<u32, bool> {
+        // A deposed leader may abandon a saga that its successor has finished.
+        let abandoned = self
+            .observed_at("order")
+            .filter_map(|observed| match observed {
+                Observed::Saga {
+                    saga,
+                    change: SagaChange::GivenUp,
+                } => Some((saga as u32, false)),
+                _ => None,
+            });
+        let logged = self
+            .observed_at("order")
+            .filter_map(|observed| match observed {
+                Observed::Saga {
+                    saga,
+                    change: SagaChange::Phase(Phase::Ended(outcome)),
+                } => Some((saga as u32, outcome == SagaOutcome::Completed)),
+                Observed::Commitment {
+                    transaction,
+                    change: CommitmentChange::Decided(Decision::Committed),
+                } => Some((transaction as u32, true)),
+                _ => None,
+            });
+        let acknowledged = (0..)
+            .zip(&self.recording.operations)
+            .filter(|(request, operation)| {
+                self.is_from_user(*request) && operation.outcome == Some(Outcome::Success)
+            });
+        abandoned
+            .chain(logged)
+            .chain(acknowledged.map(|(request, _)| (request, true)))
+            .collect()
+    }
+
+    /// Each request made all of its changes once or none of them, as its outcome says.
+    fn atomicity(&mut self) {
+        let verdict = if self.design.is_saga {
+            "all-or-compensated"
+        } else {
+            "atomic"
+        };
+        let outcomes = self.outcomes();
+        for request in 0..self.recording.operations.len() as u32 {
+            let mut changes = self.changes.remove(&request).unwrap_or_default();
+            changes.retain(|_, change| *change != 0);
+            // Per request, because errors in opposite directions cancel in the total.
+            let surplus: i64 = self
+                .design
+                .participants
+                .iter()
+                .filter_map(|name| changes.get(name))
+                .sum();
+            if surplus != 0 {
+                self.violation(
+                    "money-conserved",
+                    format!("request {request} changed the total by {surplus}"),
+                );
+            }
+            let succeeded = outcomes.get(&request);
+            let is_complete = changes == self.design.complete && succeeded != Some(&false);
+            let is_undone = changes.is_empty() && succeeded != Some(&true);
+            if !is_complete && !is_undone {
+                self.violation(
+                    verdict,
+                    format!("request {request} (succeeded: {succeeded:?}) left {changes:?}"),
+                );
+            }
+        }
+    }
+}

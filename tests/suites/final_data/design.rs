@@ -1,0 +1,462 @@
+//! Seeded designs in which every action adds 1 to a counter of its own, and its compensation subtracts 1.
+
+use std::collections::BTreeMap;
+
+use netsplit_tests::dice::Dice;
+use serde_json::{Value, json};
+
+/// The number of keys, rows and accounts.
+pub(super) const ROWS: u32 = 6;
+/// The initial balance of an account.
+pub(super) const BALANCE: u32 = 1000;
+/// The duration in milliseconds. Traffic stops at 3 s, and temporary faults end by 6 s.
+pub(super) const END: u32 = 14_000;
+
+/// A scenario, and the facts about it that the oracle needs.
+pub(super) struct Design {
+    pub(super) scenario: Value,
+    pub(super) is_saga: bool,
+    /// True if steps are idempotent, compensations are unambiguous and unlimited, and storage keeps acknowledged commits.
+    pub(super) is_safe: bool,
+    /// True if the orchestrator crashes permanently.
+    pub(super) loses_orchestrator: bool,
+    /// The counters of each database or shard. Counter `c0` is the difference of the columns `c0` and `c0_undone`.
+    pub(super) databases: BTreeMap<String, Vec<String>>,
+    pub(super) participants: Vec<String>,
+    /// The change that a complete transaction makes to each counter and participant.
+    pub(super) complete: BTreeMap<String, i64>,
+}
+
+struct Generator {
+    dice: Dice,
+    design: Design,
+    /// True if storage may lose acknowledged commits.
+    is_lossy: bool,
+    /// The databases behind each name that a `transaction` step can use.
+    shards: BTreeMap<String, Vec<String>>,
+    fault_targets: Vec<String>,
+}
+
+pub(super) fn millis(count: u32) -> Value {
+    json!(format!("{count}ms"))
+}
+
+pub(super) fn push(list: &mut Value, item: Value) {
+    list.as_array_mut().expect("a list").push(item);
+}
+
+pub(super) fn generate(seed: u32) -> Design {
+    let mut dice = Dice::new(u64::from(seed));
+    let scenario = json!({
+        "v": 1, "duration": millis(END), "warm_up": dice.pick(&["0s", "0s", "0s", "2s"]), "cool_down": "500ms", "faults": [],
+        "network": { "latency": dice.pick(&["1ms", "exp(3ms)"]) },
+        "global": {
+            "latency": dice.pick(&["0ms", "0ms", "3ms", "10ms"]),
+            "loss": dice.pick(&["0%", "0%", "1%", "4%"]),
+            "errors": dice.pick(&["0%", "0%", "3%", "10%"]),
+            "load": dice.pick(&[0.5, 1.0, 1.0, 2.0]),
+        },
+    });
+    let is_lossy = dice.chance(0.4);
+    let design = Design {
+        scenario,
+        is_saga: dice.chance(0.6),
+        is_safe: true,
+        loses_orchestrator: !is_lossy && dice.chance(0.15),
+        databases: BTreeMap::new(),
+        participants: Vec::new(),
+        complete: BTreeMap::new(),
+    };
+    let mut generator = Generator {
+        dice,
+        design,
+        is_lossy,
+        shards: BTreeMap::new(),
+        fault_targets: Vec::new(),
+    };
+    generator.orchestrator();
+    generator.users();
+    generator.invariants();
+    generator.faults();
+    generator.auditors();
+    generator.design
+}
+
+impl Generator {
+    fn node(&mut self, name: &str) -> &mut Value {
+        &mut self.design.scenario["nodes"][name]
+    }
+
+    /// Adds a node that faults may hit.
+    fn add(&mut self, name: &str, node: Value) {
+        self.fault_targets.push(name.to_owned());
+        if node["replicas"].as_u64() > Some(1) {
+            self.fault_targets.push(format!("{name}/1"));
+        }
+        *self.node(name) = node;
+    }
+
+    fn call(&mut self, from: &str, to: &str) {
+        let mut policy = json!({ "timeout": millis(self.dice.pick(&[120, 250, 500])) });
+        if self.dice.chance(0.6) {
+            policy["retry"] = json!({ "attempts": self.dice.between(2, 4) });
+        }
+        self.design.scenario["calls"][format!("{from}->{to}")] = policy;
+    }
+
+    fn fault(&mut self, fault: Value) {
+        push(&mut self.design.scenario["faults"], fault);
+    }
+
+    fn replication(&mut self, name: &str) -> Value {
+        let leader = format!("leader:{name}");
+        let mut followers = json!({
+            "mode": "leader-follower", "acknowledge": "sync", "heartbeat": "100ms", "timeout": "400ms", "fencing": self.dice.chance(0.5),
+        });
+        if self.is_lossy && self.dice.chance(0.7) {
+            self.design.is_safe = false;
+            followers["acknowledge"] = json!("async");
+            followers["lag"] = millis(self.dice.pick(&[0, 100, 300]));
+            self.disrupt(&leader);
+            self.fault_targets.push(leader);
+            return followers;
+        }
+        let mode = self
+            .dice
+            .pick(&["single", "leader-follower", "raft", "multi-paxos"]);
+        if mode != "single" {
+            self.fault_targets.extend([leader.clone(), leader]);
+        }
+        if mode == "leader-follower" {
+            followers
+        } else {
+            json!({ "mode": mode })
+        }
+    }
+
+    fn database(&mut self, name: &str) {
+        let mut node = json!({
+            "kind": "database", "rows": ROWS, "replication": self.replication(name),
+            "isolation": self.dice.pick(&["serializable", "snapshot", "serializable-snapshot"]),
+            "fsync": self.dice.pick(&["1ms", "exp(5ms)"]),
+        });
+        if self.dice.chance(0.3) {
+            node["idempotency"] = json!({});
+        }
+        if self.dice.chance(0.3) {
+            let broker = format!("{name}-events");
+            node["outbox"] = json!({ "publish": name, "to": broker });
+            if self.dice.chance(0.5) {
+                node["outbox"]["capture"] = json!({ "checkpoint": 5 });
+            }
+            self.add(
+                &broker,
+                json!({ "kind": "broker", "topics": { name: { "to": ["mail"] } } }),
+            );
+            *self.node("mail") = json!({ "kind": "service" });
+            self.call(name, &broker);
+        }
+        self.add(name, node);
+    }
+
+    /// The name of a database or shard router, which is created on first use.
+    fn storage(&mut self) -> String {
+        let name = self.dice.pick(&["db", "db", "stock"]).to_owned();
+        if !self.shards.contains_key(&name) {
+            let mut shards = vec![name.clone()];
+            if self.dice.chance(0.25) {
+                shards = vec![format!("{name}-a"), format!("{name}-b")];
+                self.add(
+                    &name,
+                    json!({ "kind": "router", "by": "range", "keys": ROWS, "shards": shards }),
+                );
+                for shard in &shards {
+                    self.call(&name, shard);
+                }
+            }
+            for shard in &shards {
+                self.database(shard);
+            }
+            self.shards.insert(name.clone(), shards);
+        }
+        name
+    }
+
+    /// Adds a counter, and returns the steps of its action and its compensation. An inverse compensation decrements the action's column.
+    fn counter(&mut self, is_inverse: bool) -> [Value; 2] {
+        let (at, name) = (self.storage(), format!("c{}", self.design.complete.len()));
+        let undone = format!("{name}_undone");
+        let mut action = vec![json!({ "write": { &name: format!("{name} + 1") } })];
+        if self.dice.chance(0.25) {
+            action.insert(0, json!({ "require": format!("{name} - {undone} < 4") }));
+        }
+        if self.dice.chance(0.3) {
+            action.push(json!({ "work": "exp(20ms)" }));
+        }
+        let undo = if is_inverse {
+            json!({ &name: format!("{name} - 1") })
+        } else {
+            json!({ &undone: format!("{undone} + 1") })
+        };
+        for shard in self.shards[&at].clone() {
+            let node = self.node(&shard);
+            for column in [&name, &undone] {
+                node["values"][column] = json!(0);
+            }
+            node["transactions"][format!("do-{name}")] = json!(action);
+            node["transactions"][format!("undo-{name}")] = json!([{ "write": undo }]);
+            self.design
+                .databases
+                .entry(shard)
+                .or_default()
+                .push(name.clone());
+        }
+        self.design.complete.insert(name.clone(), 1);
+        ["do", "undo"].map(|verb| json!({ "transaction": format!("{verb}-{name}"), "at": at }))
+    }
+
+    /// Adds a service with the endpoints `do` and `undo`, and returns the node to call. `used` collects the storage of its transactions.
+    fn service(&mut self, name: &str, is_inverse: bool, used: &mut Vec<String>) -> String {
+        let (mut action, mut undo) = (Vec::new(), Vec::new());
+        for _ in 0..self.dice.between(1, 2) {
+            let [forward, backward] = self.counter(is_inverse);
+            let at = forward["at"].as_str().expect("a name").to_owned();
+            self.call(name, &at);
+            // Nothing then tells which of a database's two transactions a compensation undoes.
+            self.design.is_safe &= is_inverse || !used.contains(&at);
+            used.push(at);
+            action.push(forward);
+            undo.insert(0, backward);
+        }
+        if used.len() < 2 && self.dice.chance(0.5) {
+            let inner = self.service(&format!("{name}-inner"), is_inverse, used);
+            self.call(name, &inner);
+            action.push(json!({ "call": inner, "endpoint": "do" }));
+            undo.insert(0, json!({ "call": inner, "endpoint": "undo" }));
+        }
+        let handlers = json!({ "do": self.handler(action), "undo": self.handler(undo) });
+        let replicas = self.dice.between(1, 2);
+        self.add(
+            name,
+            json!({ "kind": "service", "replicas": replicas, "handlers": handlers }),
+        );
+        if self.dice.chance(0.7) {
+            return name.to_owned();
+        }
+        let balancer = format!("{name}-lb");
+        self.add(&balancer, json!({ "kind": "balancer" }));
+        self.call(&balancer, name);
+        balancer
+    }
+
+    /// Runs steps in sequence or in parallel, with delays and failures before, between or after them.
+    fn handler(&mut self, mut steps: Vec<Value>) -> Vec<Value> {
+        if steps.len() > 1 && self.dice.chance(0.3) {
+            steps = vec![json!({ "parallel": steps.chunks(1).collect::<Vec<_>>() })];
+        }
+        let status = self.dice.pick(&["503", "500", "400", "404"]);
+        for extra in [
+            json!({ "work": "exp(25ms)" }),
+            json!({ "fail": { status: "10%" } }),
+        ] {
+            if self.dice.chance(0.4) {
+                steps.insert(self.dice.between(0, steps.len() as u32) as usize, extra);
+            }
+        }
+        steps
+    }
+
+    fn participant(&mut self, name: &str, change: i64) {
+        let mut node = json!({
+            "kind": "participant", "accounts": ROWS, "balance": BALANCE, "work": "exp(5ms)", "refuse": self.dice.pick(&["0%", "15%"]),
+        });
+        if self.dice.chance(0.6) {
+            let store = format!("{name}-log");
+            let replication = self.replication(&store);
+            self.add(
+                &store,
+                json!({ "kind": "store", "replication": replication }),
+            );
+            self.call(name, &store);
+            node["store"] = json!(store);
+            // A participant notices a lost write only after a restart.
+            let at = millis(self.dice.between(2500, 5500));
+            self.fault(json!({ "fault": "crash", "target": name, "at": at, "lasts": "50ms" }));
+        }
+        if !self.design.is_saga && self.dice.chance(0.4) {
+            self.add("fraud", json!({ "kind": "service" }));
+            self.call(name, "fraud");
+            node["call"] = json!("fraud");
+        }
+        self.add(name, node);
+        self.design.participants.push(name.to_owned());
+        self.design.complete.insert(name.to_owned(), change);
+    }
+
+    fn saga_step(&mut self, index: u32) -> Value {
+        let is_inverse = self.dice.chance(0.8);
+        let mut step = if self.dice.chance(0.6) {
+            let callee = self.service(&format!("service{index}"), is_inverse, &mut Vec::new());
+            self.call("order", &callee);
+            json!({ "call": callee, "endpoint": "do", "compensate": callee, "compensate_endpoint": "undo" })
+        } else {
+            let [mut step, undo] = self.counter(is_inverse);
+            self.call("order", step["at"].as_str().expect("a name"));
+            step["compensate"] = undo["transaction"].clone();
+            step
+        };
+        if self.dice.chance(0.15) {
+            step["idempotent"] = json!(false);
+            self.design.is_safe = false;
+        }
+        step
+    }
+
+    fn orchestrator(&mut self) {
+        let has_money = self.dice.chance(0.35);
+        let count = self.dice.between(0, 1) + if has_money { 0 } else { 2 };
+        let mut steps = Vec::new();
+        for index in 0..count {
+            steps.push(if self.design.is_saga {
+                self.saga_step(index)
+            } else {
+                self.counter(true)[0].take()
+            });
+        }
+        if self.design.is_saga && count < 3 && self.dice.chance(0.2) {
+            // Two steps with the same transactions are no duplicates of each other.
+            steps.extend(steps.clone());
+            self.design
+                .complete
+                .values_mut()
+                .for_each(|change| *change = 2);
+        }
+        if has_money {
+            self.participant("payer", -1);
+            self.participant("payee", 1);
+            steps.insert(0, json!({ "debit": "payer" }));
+            steps.insert(
+                self.dice.between(1, count + 1) as usize,
+                json!({ "credit": "payee" }),
+            );
+        }
+        let mut node = json!({
+            "kind": "orchestrator", "protocol": "two-phase", "steps": steps,
+            "timeout": "150ms", "longest": "400ms",
+        });
+        if has_money || !self.design.is_saga {
+            node["attempts"] = json!(self.dice.between(1, 3));
+        }
+        if has_money {
+            node["amount"] = json!(1);
+        }
+        if self.dice.chance(0.35) {
+            node["replicas"] = json!(3);
+            self.fault_targets
+                .extend(["leader:order"; 3].map(String::from));
+        }
+        if self.design.is_saga {
+            node["protocol"] = json!("saga");
+            node["at_once"] = json!(self.dice.chance(0.3));
+            if self.dice.chance(0.25) {
+                node["limit"] = millis(self.dice.pick(&[100, 400]));
+            }
+            if self.dice.chance(0.1) {
+                node["compensations"] = json!(2);
+                self.design.is_safe = false;
+            }
+        }
+        self.add("order", node);
+    }
+
+    fn users(&mut self) {
+        let to = self.dice.pick(&["order", "order", "api"]);
+        if to == "api" {
+            self.add(
+                to,
+                json!({ "kind": "service", "handlers": { "any": [{ "call": "order" }] } }),
+            );
+            self.call(to, "order");
+        }
+        *self.node("users") = json!({ "kind": "client" });
+        self.call("users", to);
+        self.design.scenario["workload"]["users"] = json!({
+            "loop": "open", "to": to, "rate": "0.001/s", "spike": { "rate": "12/s", "at": "0s", "lasts": "3s" },
+            "mix": { "reads": "0%", "keys": ROWS },
+        });
+    }
+
+    /// No counter is ever negative or ahead of the first counter of its row, and all end equal.
+    fn invariants(&mut self) {
+        for (name, counters) in self.design.databases.clone() {
+            let nets: Vec<_> = counters
+                .iter()
+                .map(|counter| format!("{counter} - {counter}_undone"))
+                .collect();
+            for (key, relation) in [("rules", ">="), ("at_rest", "==")] {
+                let signs = nets.iter().map(|net| format!("{net} >= 0"));
+                let pairs = nets[1..]
+                    .iter()
+                    .map(|net| format!("{} {relation} {net}", nets[0]));
+                self.node(&name)[key] = signs.chain(pairs).collect();
+            }
+        }
+    }
+
+    fn disrupt(&mut self, target: &str) {
+        let mut fault = self.dice.pick(&[
+            json!({ "fault": "crash", "target": target }),
+            json!({ "fault": "crash", "target": target, "scope": "host" }),
+            json!({ "fault": "pause", "target": target }),
+            json!({ "fault": "cut", "from": [target] }),
+            json!({ "fault": "cut", "from": [target], "one_way": true }),
+        ]);
+        fault["at"] = millis(self.dice.between(600, 3200));
+        fault["lasts"] = millis(self.dice.between(100, 1500));
+        self.fault(fault);
+    }
+
+    fn faults(&mut self) {
+        for _ in 0..self.dice.between(1, 4) {
+            let target = self.dice.pick(&self.fault_targets);
+            self.disrupt(&target);
+        }
+        let target = self.dice.pick(&self.fault_targets);
+        if target.starts_with("leader:") && self.dice.chance(0.5) {
+            let at = millis(self.dice.between(1000, 3200));
+            self.fault(json!({ "fault": "crash", "target": target, "at": at }));
+        }
+        if self.design.loses_orchestrator {
+            let at = millis(self.dice.between(2000, 3000));
+            self.fault(json!({ "fault": "crash", "target": "order", "at": at }));
+        }
+    }
+
+    /// After [`END`], one client per row rewrites every column with its own value. That reveals the value, and blocks on a lock.
+    fn auditors(&mut self) {
+        let mut audits = Vec::new();
+        for name in self.design.databases.clone().keys() {
+            let node = self.node(name);
+            let columns = node["values"].as_object().expect("columns").keys();
+            let unchanged: BTreeMap<_, _> = columns.map(|column| (column, column)).collect();
+            node["transactions"]["audit"] = json!([{ "write": unchanged }]);
+            self.design.scenario["calls"][format!("audit->{name}")] =
+                json!({ "timeout": "300ms", "retry": { "attempts": 3 } });
+            audits.push(json!([{ "transaction": "audit", "at": name }]));
+        }
+        if audits.is_empty() {
+            return;
+        }
+        *self.node("audit") =
+            json!({ "kind": "service", "handlers": { "any": [{ "async": audits }] } });
+        for row in 0..ROWS {
+            let name = format!("auditor{row}");
+            *self.node(&name) = json!({ "kind": "client" });
+            self.design.scenario["workload"][name] = json!({
+                "loop": "open", "to": "audit", "rate": "0.001/s", "arrivals": "constant",
+                "spike": { "rate": "3/s", "at": millis(END + 200), "lasts": "1500ms" },
+                "mix": { "reads": "0%", "keys": 1, "first": row },
+            });
+        }
+    }
+}
