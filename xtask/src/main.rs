@@ -90,7 +90,7 @@ enum Verb {
     },
     /// Runs the benchmarks: all of them, or the named parts.
     Bench(bench::Options),
-    /// Starts real servers on loopback, and prints predicted beside measured values. Takes about ten minutes.
+    /// Starts real servers on loopback, and prints predicted beside measured values. Takes ten to fifteen minutes.
     Fidelity(fidelity::Options),
 }
 
