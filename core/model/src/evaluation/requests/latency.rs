@@ -23,8 +23,8 @@ pub struct Latencies {
 pub(super) struct Spread {
     /// Their mean, in seconds.
     pub(super) mean: Option<f64>,
-    /// Quantiles: 50 %, 90 %, 99 %, 99.9 %.
-    quantiles: [Option<Span>; 4],
+    /// Quantiles: 50 %, 90 %, 95 %, 99 %, 99.9 %.
+    quantiles: [Option<Span>; 5],
 }
 
 impl Derived for Latencies {
@@ -51,7 +51,7 @@ impl Spread {
     fn of(latencies: &mut [Span]) -> Self {
         Self {
             mean: mean(latencies),
-            quantiles: quantiles(latencies, [0.5, 0.9, 0.99, 0.999]),
+            quantiles: quantiles(latencies, [0.5, 0.9, 0.95, 0.99, 0.999]),
         }
     }
 

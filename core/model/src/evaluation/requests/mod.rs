@@ -35,7 +35,20 @@ pub const REQUESTS: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 20] = [
+const P95: MetricDefinition = MetricDefinition {
+    id: "p95",
+    name: "p95 latency",
+    unit: Unit::Seconds,
+    better: Better::Lower,
+    shown: Shown::Later,
+    line: None,
+    text: "95th percentile latency of all requests in the measurement window, including failures.",
+    applies: always,
+    measure: |facts| facts.get::<Latencies>().all.quantile(2),
+    note: latency::of_failures,
+};
+
+const METRICS: [MetricDefinition; 21] = [
     MetricDefinition {
         id: "availability",
         name: "Availability",
@@ -81,7 +94,7 @@ const METRICS: [MetricDefinition; 20] = [
         line: Some(("latency", "p99")),
         text: "Tail latency: the 99th percentile latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.quantile(2),
+        measure: |facts| facts.get::<Latencies>().all.quantile(3),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -156,6 +169,7 @@ const METRICS: [MetricDefinition; 20] = [
         measure: |facts| facts.get::<Latencies>().all.quantile(1),
         note: latency::of_failures,
     },
+    P95,
     MetricDefinition {
         id: "p999",
         name: "p99.9 latency",
@@ -165,7 +179,7 @@ const METRICS: [MetricDefinition; 20] = [
         line: None,
         text: "99.9th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.quantile(3),
+        measure: |facts| facts.get::<Latencies>().all.quantile(4),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -201,7 +215,7 @@ const METRICS: [MetricDefinition; 20] = [
         line: None,
         text: "99th percentile latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().successes.quantile(2),
+        measure: |facts| facts.get::<Latencies>().successes.quantile(3),
         note: latency::without_failures,
     },
     MetricDefinition {

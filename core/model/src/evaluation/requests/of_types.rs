@@ -5,12 +5,13 @@ use netsplit_engine::observer::{Facts, MetricDefinition};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::RequestKind;
 
-use super::METRICS;
 use super::charts::availability;
+use super::{METRICS, P95};
 
-/// Metrics that are also measured for each type of requests: availability, goodput, and the latencies p50 and p99.
+/// Metrics that are also measured for each type of requests: availability, goodput, and the latencies p50, p99 and p95.
 pub fn measured() -> &'static [MetricDefinition] {
-    &METRICS[..4]
+    const MEASURED: [MetricDefinition; 5] = [METRICS[0], METRICS[1], METRICS[2], METRICS[3], P95];
+    &MEASURED
 }
 
 /// The recording as if only requests of that type had been sent. Of what they caused nothing is kept.

@@ -19,9 +19,10 @@ use crate::view::{Dispatch, typed};
 const PASS_PERCENTS: [u32; 4] = [100, 95, 90, 80];
 
 /// The metrics to minimize, with their labels.
-const METRICS: [(&str, &str); 3] = [
+const METRICS: [(&str, &str); 4] = [
     ("cost", "monthly cost"),
     ("cost_per_million", "cost per million requests"),
+    ("p95", "p95 latency"),
     ("p99", "p99 latency"),
 ];
 
