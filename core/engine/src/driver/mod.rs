@@ -438,6 +438,16 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
         false
     }
 
+    /// True if it executes the attempts of one call only once, but takes another call for a new write, as Raft's client sessions do.
+    fn deduplicates_attempts(&self) -> bool {
+        false
+    }
+
+    /// False if a write request changes no stored value, so that repeating it is no duplicate write.
+    fn changes_data(&self, _write: &Request) -> bool {
+        true
+    }
+
     /// Conditions under which one of the processes leads the others, if one does.
     fn leadership(&self) -> Option<Leadership> {
         None

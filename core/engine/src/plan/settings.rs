@@ -163,6 +163,13 @@ impl Settings {
             || machines.any(|machine| machine.repeats())
     }
 
+    /// See [`MachineSettings::deduplicates_attempts`].
+    #[doc(hidden)]
+    pub fn deduplicates_attempts(&self, node: usize) -> bool {
+        let machine = self.nodes[node].machine.as_ref();
+        machine.is_some_and(|machine| machine.deduplicates_attempts())
+    }
+
     /// True if attempts may be tied to each other.
     pub fn may_tie(&self) -> bool {
         let mut hedges = self.routes.iter().filter_map(|route| route.hedge);

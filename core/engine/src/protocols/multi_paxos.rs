@@ -240,6 +240,10 @@ impl MachineSettings for Parameters {
         "ballot"
     }
 
+    fn deduplicates_attempts(&self) -> bool {
+        true
+    }
+
     fn as_any(&self) -> &dyn Any {
         self
     }

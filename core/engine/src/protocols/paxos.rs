@@ -180,6 +180,10 @@ impl MachineSettings for Parameters {
         6.0 * f64::from(self.acceptors) + 2.0 * f64::from(self.processes)
     }
 
+    fn deduplicates_attempts(&self) -> bool {
+        true
+    }
+
     fn as_any(&self) -> &dyn Any {
         self
     }

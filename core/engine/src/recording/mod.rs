@@ -29,7 +29,7 @@ pub use recorder::Recorder;
 pub use saga_writes::SagaWrite;
 pub use series::{NodeTotals, NodeWindow, ProcessBin, ProcessSeries, RouteSeries, RouteWindow};
 pub use steps::{Step, Stepped};
-pub use unfinished::Unfinished;
+pub use unfinished::{RetriedWrite, Unfinished};
 
 use std::collections::BTreeMap;
 

@@ -36,6 +36,8 @@ pub struct Recorder {
     queues: Vec<Queue>,
     /// Present load of each process.
     loads: Vec<Load>,
+    /// The time that probes have spent in each process, in nanoseconds.
+    probe_time: Vec<u128>,
     /// Node of each process.
     nodes: Vec<u16>,
     pub(super) bins: Bins,
@@ -94,6 +96,7 @@ impl Recorder {
             },
             level,
             untraced: 0,
+            probe_time: vec![0; shape.processes.len()],
             sent: 0,
             passing: Passing::default(),
             window: plan.window,
@@ -476,6 +479,13 @@ impl Recorder {
         }
     }
 
+    /// A probe leaves a process, or is inside at the end. It is taken out of the node's request totals.
+    #[cold]
+    pub(crate) fn discount_probe(&mut self, now: Instant, process: u32, arrived: Instant) {
+        self.recording.nodes[self.nodes[process as usize] as usize].arrived -= 1;
+        self.probe_time[process as usize] += u128::from((now - arrived).0);
+    }
+
     /// A process has done a piece of work, and somebody still waits for what it is part of, or nobody does.
     pub fn worked(&mut self, process: u32, work: Span, waits: bool) {
         let node = &mut self.recording.nodes[self.nodes[process as usize] as usize];
@@ -541,7 +551,7 @@ impl Recorder {
             self.queue(end, process, 0, 0);
             let node = self.nodes[process as usize] as usize;
             let series = &self.recording.processes[process as usize];
-            self.recording.nodes[node].area += series.area();
+            self.recording.nodes[node].area += series.area() - self.probe_time[process as usize];
             let window = &mut self.recording.windows[node];
             for bin in &series.bins[self.bins.measured()] {
                 window.busy_area += u128::from(bin.busy_area);

@@ -12,6 +12,22 @@ pub struct Unfinished {
     work: BTreeSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.
     unready: BTreeSet<u32>,
+    pub(crate) retried_writes: Vec<RetriedWrite>,
+}
+
+/// A request that submitted a write to a replicated store more than once. Only the store's data shows how often it was applied.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+#[doc(hidden)]
+pub struct RetriedWrite {
+    /// Index of the store's node.
+    pub store: u16,
+    /// The client's request.
+    pub request: u32,
+    /// The request's distinct writes to the store.
+    pub intended: u32,
+    /// The most executions that their attempts can have caused.
+    pub submitted: u32,
 }
 
 impl Unfinished {
@@ -21,6 +37,12 @@ impl Unfinished {
 
     pub(crate) fn add_unready(&mut self, process: u32) {
         self.unready.insert(process);
+    }
+
+    /// The writes whose number of executions is in doubt.
+    #[doc(hidden)]
+    pub fn retried_writes(&self) -> &[RetriedWrite] {
+        &self.retried_writes
     }
 
     /// True if any node has work for the request.

@@ -166,7 +166,12 @@ impl Simulation {
             }
         }
         for task in self.tasks.values().filter(|task| !task.is_background()) {
-            self.recorder.still_inside(end, task.process, task.arrived);
+            if task.is_health_check() {
+                self.recorder
+                    .discount_probe(end, task.process, task.arrived);
+            } else {
+                self.recorder.still_inside(end, task.process, task.arrived);
+            }
         }
         self.close_cpus(end);
         self.processes.record_open_work(end, &mut self.recorder);
@@ -175,6 +180,7 @@ impl Simulation {
             unfinished.add_work(call.request(), self.processes[call.process].node);
         }
         unfinished.saga_writes = self.saga_steps.into_writes();
+        unfinished.retried_writes = self.tasks.executions.retried();
         Recording {
             unfinished,
             ..self

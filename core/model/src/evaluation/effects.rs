@@ -2,17 +2,20 @@
 //!
 //! That a system recovers and that faults stay where they are is no promise of any part, so it is judged only where an objective asks for it.
 
+use std::collections::BTreeSet;
+
+use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
     Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
-use netsplit_engine::plan::{Plan, PlannedFault, RoutePlan};
+use netsplit_engine::plan::{Capacity, Plan, PlannedFault};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 
-use super::recovery;
+use super::{duplicates, recovery, replica_counts};
 
 /// Effects of faults beyond themselves.
 pub(super) const EFFECTS: Observer = Observer {
@@ -25,7 +28,7 @@ pub(super) const EFFECTS: Observer = Observer {
             shown: Shown::Later,
             line: Some(("availability", "availability")),
             text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once its availability stays at or above 95 % of the pre-fault level, allowing for sampling error. Recovery time is not reported if the system never recovers.",
-            applies: |plan| recovery::faults_end_in_time(plan) || plan.wants("recovery"),
+            applies: |plan| recovery::is_observable(plan) || plan.wants("recovery"),
             measure: recovery::time,
             note: no_note,
         },
@@ -36,9 +39,9 @@ pub(super) const EFFECTS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: None,
-            text: "Duplicate writes: the number of times that a service or store re-executed a write because it received a duplicate request, over the whole run. Duplicate writes are counted only at stores and at services that call no other node.",
+            text: "Duplicate writes: the number of times that a service or store re-executed a write because it received a duplicate request, over the whole run. Duplicate writes are counted at stores, databases and services that call no other node; not at caches, locks or brokers.",
             applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
-            measure: |facts| Some(duplicates(facts) as f64),
+            measure: |facts| Some(duplicates::count(facts).into()),
             note: no_note,
         },
     ],
@@ -70,13 +73,9 @@ fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool
 }
 
 fn may_repeat(plan: &Plan) -> bool {
+    let mut profiles = plan.settings.iter().flat_map(|settings| &settings.profiles);
     plan.settings.iter().any(|settings| settings.may_repeat())
-}
-
-fn duplicates(facts: &Facts<'_>) -> usize {
-    let all = facts.recording.observations.iter();
-    let repeated = all.filter(|one| matches!(one.what, Observed::Repeated { .. }));
-    repeated.count()
+        || profiles.any(|profile| profile.duplicate > 0.0)
 }
 
 /// Nodes whose processes faults hit, each with the first moment.
@@ -98,65 +97,82 @@ fn hit_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
 /// Share of its slots that a node has in use when it has none left, but for those that just change hands.
 const FULL: f64 = 0.99;
 
-/// The first bin from a moment on in which a node has no slot left.
-fn drowned(facts: &Facts<'_>, node: u16, from: Instant) -> Option<usize> {
-    let recording = facts.recording;
-    let shape = &facts.plan.shape.topology.nodes[node as usize];
-    let slots = f64::from(shape.concurrency?) * shape.endpoints().len() as f64;
-    let full = |bin: usize| {
-        let processes = &recording.processes[shape.first as usize..][..shape.endpoints().len()];
-        let busy: u64 = processes.iter().map(|own| own.bins[bin].slot_area).sum();
-        busy as f64 >= FULL * slots * recording.bin.0 as f64
-    };
-    let bin_of = |at: Instant| (at.0 / recording.bin.0.max(1)) as usize;
-    let bins = bin_of(recording.end);
-    // Who had no slot left before cannot lose the last one.
-    let before = (0..bin_of(from).min(bins)).any(full);
-    (bin_of(from)..bins).find(|bin| !before && full(*bin))
+/// The end of the first bin in which a node has no slot left.
+fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
+    let (recording, node) = (facts.recording, usize::from(node));
+    let shape = &facts.plan.shape.topology.nodes[node];
+    let capacity = Capacity::of(facts.plan, node)?;
+    let processes = &recording.processes[shape.first as usize..][..shape.endpoints().len()];
+    (0..recording.end.0 / recording.bin.0.max(1)).find_map(|bin| {
+        let busy: u64 = processes
+            .iter()
+            .map(|own| own.bins[bin as usize].slot_area)
+            .sum();
+        let [from, to] = [bin, bin + 1].map(|bin| Instant(bin * recording.bin.0));
+        let used = replica_counts::utilisation(facts, (node, &capacity), busy as f64, (from, to))?;
+        (used >= FULL).then_some(to)
+    })
 }
 
-/// A node without a fault that has no slot left, and the node that it waits for.
-struct Cascade {
+/// A healthy node that has called a faulty one, directly or through other nodes.
+#[derive(Clone, Copy)]
+struct Exposure {
     node: u16,
     because_of: u16,
-    at: Instant,
+    /// The start of the fault.
+    from: Instant,
 }
 
-/// Routes that carried calls from a healthy service to a faulty node, each with the start of the fault.
-fn exposed_routes<'a>(facts: &Facts<'a>) -> Vec<(&'a RoutePlan, Instant)> {
+/// Every exposed node, with its earliest fault.
+fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
     let shape = &facts.plan.shape;
-    let hit = hit_nodes(facts.plan);
-    let routes = shape.routes.iter().zip(&facts.recording.routes);
-    let exposed = routes.filter_map(|(route, series)| {
-        let from = hit.iter().find(|(node, _)| *node == route.to)?.1;
-        let is_hit = hit.iter().any(|(node, _)| *node == route.from);
-        let was_used = from < facts.recording.end && series.was_used();
-        (was_used && !is_hit && !shape.is_client(route.from)).then_some((route, from))
-    });
-    exposed.collect()
-}
-
-/// The first node that another one has taken down.
-fn cascade(facts: &Facts<'_>, exposed: &[(&RoutePlan, Instant)]) -> Option<Cascade> {
-    let down = exposed.iter().filter_map(|&(route, from)| {
-        let bin = drowned(facts, route.from, from)?;
-        Some(Cascade {
-            node: route.from,
-            because_of: route.to,
-            at: Instant((bin as u64 + 1) * facts.recording.bin.0),
-        })
-    });
-    down.min_by_key(|cascade| cascade.at)
+    let mut hit = hit_nodes(facts.plan);
+    hit.retain(|(_, from)| *from < facts.recording.end);
+    sort::by_key(&mut hit, |(_, from)| *from);
+    let mut known: BTreeSet<_> = hit.iter().map(|(node, _)| *node).collect();
+    let mut all = Vec::new();
+    for (because_of, from) in hit {
+        let mut callees = vec![because_of];
+        while let Some(callee) = callees.pop() {
+            for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
+                let node = route.from;
+                if route.to == callee
+                    && series.was_used()
+                    && !shape.is_client(node)
+                    && known.insert(node)
+                {
+                    all.push(Exposure {
+                        node,
+                        because_of,
+                        from,
+                    });
+                    callees.push(node);
+                }
+            }
+        }
+    }
+    all
 }
 
 fn check_cascade(facts: &Facts<'_>) -> Judgement {
-    let exposed = exposed_routes(facts);
-    let Some(Cascade {
-        node,
-        because_of,
+    let exposed = exposures(facts);
+    let exhausted = exposed
+        .iter()
+        .filter_map(|own| Some((*own, exhausted_at(facts, own.node)?)));
+    let (before, after): (Vec<_>, Vec<_>) = exhausted.partition(|(own, at)| *at <= own.from);
+    let Some((
+        Exposure {
+            node, because_of, ..
+        },
         at,
-    }) = cascade(facts, &exposed)
+    )) = after.into_iter().min_by_key(|(_, at)| *at)
     else {
+        if let Some((own, _)) = before.first() {
+            let label = &facts.plan.shape.topology.nodes[own.node as usize].label;
+            return Judgement::inconclusive(format!(
+                "Fault containment cannot be checked, because {label} had exhausted its thread pool before the fault."
+            ));
+        }
         let says = "No cascading failure: no node exhausted its thread pool because of a fault in a dependency.";
         let cases = "calls from a healthy service to a faulty node";
         return Judgement::checked(exposed.len(), cases, says.to_owned(), None);

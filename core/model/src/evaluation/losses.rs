@@ -7,7 +7,9 @@ use netsplit_engine::observer::{
     Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
-use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
+
+use crate::node_kinds::unconfirmed_flushes;
 
 /// Losses, whoever has them.
 pub(super) const LOSSES: Observer = Observer {
@@ -46,9 +48,40 @@ impl Derived for All {
         let losses = super::all().flat_map(|observer| observer.losses);
         let there = losses.filter(|one| (one.applies)(facts.plan));
         let mut all: Vec<_> = there.flat_map(|one| (one.find)(facts)).collect();
+        all.extend(unsynced(facts));
         sort::by_key(&mut all, |loss| (loss.at, loss.value));
         Self(all)
     }
+}
+
+/// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
+fn unsynced(facts: &Facts<'_>) -> Vec<Loss> {
+    let shape = &facts.plan.shape;
+    let nodes = shape.topology.nodes.iter().zip(&shape.traits);
+    let stores = nodes.filter(|(node, traits)| {
+        traits.keeps_writes && !traits.is_cache && node.processes().len() == 1
+    });
+    let seen = stores.flat_map(|(node, _)| facts.observations_of(node));
+    let losses = seen.filter_map(|seen| {
+        let (key, value) = match seen.what {
+            Observed::Lost { key, value } => (key, value),
+            Observed::Transaction {
+                request,
+                change: TransactionChange::Lost { .. },
+            } => (
+                facts.recording.operations.get(request as usize)?.key,
+                written_by(request),
+            ),
+            _ => return None,
+        };
+        Some(Loss {
+            at: seen.at,
+            process: seen.process,
+            key,
+            value,
+        })
+    });
+    losses.collect()
 }
 
 /// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
@@ -70,7 +103,8 @@ fn check(facts: &Facts<'_>) -> Judgement {
             "acknowledged writes",
             says.to_owned(),
             None,
-        );
+        )
+        .unless_unfinished(unconfirmed_flushes(facts), "write-behind flushes");
     };
     let name = facts.plan.process_label(first.process);
     let says = format!(

@@ -4,6 +4,7 @@
 mod accounting;
 mod cost;
 mod deployments;
+mod duplicates;
 mod effects;
 mod forgery;
 mod health;

@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Facts, Judgement, share};
+use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::recording::ClientRequest;
 
@@ -14,6 +14,12 @@ const RECOVERED: f64 = 0.95;
 
 /// Smallest sample from which availability is computed.
 const MIN_REQUESTS: usize = 20;
+
+/// The log-likelihood ratio above which a sample adds to the evidence of an outage: two standard errors.
+const DRIFT: f64 = 2.0;
+
+/// The evidence at which background errors look like a new outage in less than one run in a thousand, before correcting for its length.
+const ALARM: f64 = 6.0;
 
 /// The faults of a run, taken together.
 struct Disruption {
@@ -41,12 +47,11 @@ impl Disruption {
     }
 }
 
-/// True if there are faults, and the measured window goes on after all of them have ended.
-pub(super) fn faults_end_in_time(plan: &Plan) -> bool {
-    let faults = plan.faults.iter();
-    let faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
-    let last = faults.map(|fault| fault.to).max();
-    last.is_some_and(|last| last + MIN_OBSERVED <= plan.window.1)
+/// True if there are faults, and the measured window goes on after the last of them has ended, or has begun if it is permanent.
+pub(super) fn is_observable(plan: &Plan) -> bool {
+    Disruption::of(plan).is_some_and(|faults| {
+        !faults.outlasts_run && faults.last_change + MIN_OBSERVED <= plan.window.1
+    })
 }
 
 /// How a run ends.
@@ -65,7 +70,7 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     };
     let all = facts.measured();
     let from = |moment| all.partition_point(|one| one.arrived < moment);
-    let baseline = availability(&all[..from(faults.start)]).unwrap_or(1.0);
+    let baseline = Sample::of(&all[..from(faults.start)]);
     let mut after = all[from(faults.last_change)..].to_vec();
     // A request in flight at the end has failed only if it is much slower than any before the faults.
     let slowest = all[..from(faults.start)]
@@ -74,7 +79,7 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     let slowest = slowest.filter_map(ClientRequest::latency).max();
     let allowed = slowest.map_or(MIN_OBSERVED, |slowest| slowest * 2);
     after.retain(|one| one.outcome.is_some() || one.arrived + allowed < facts.recording.end);
-    if baseline == 0.0 {
+    if baseline.availability() == 0.0 {
         return Recovery::Unknown(
             "No request succeeded before the first fault, so there is no baseline to recover to.",
         );
@@ -102,20 +107,34 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
 }
 
 /// The moment from which `requests` are as available as the `baseline`, second by second and as a whole.
-fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: f64) -> Option<Instant> {
-    let (mut healthy, mut rest) = (requests, requests);
+///
+/// A cumulative sum (CUSUM) of the evidence tells outages from background errors. It starts at the alarm level, so an outage needs little
+/// evidence to continue, and much to begin again.
+fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: Sample) -> Option<Instant> {
+    // A short baseline says little about rare errors, so a healthy end of the run adds to it.
+    let end = Sample::of(&requests[requests.len() / 2..]);
+    let background = if end.is_worse_than(baseline) {
+        baseline
+    } else {
+        baseline.with(end)
+    };
+    let alarm = ALARM + libm::log((1 + requests.len() / MIN_REQUESTS) as f64);
+    let (mut healthy, mut rest, mut evidence) = (requests, requests, alarm);
     while let Some(next) = rest.first() {
         let second = next.arrived + Span::from_millis(1_000);
         let count = rest.partition_point(|one| one.arrived < second);
-        let (sample, later) = rest.split_at(count.max(MIN_REQUESTS).min(rest.len()));
-        if is_degraded(sample, baseline) {
+        let (requests, later) = rest.split_at(count.max(MIN_REQUESTS).min(rest.len()));
+        let sample = Sample::of(requests);
+        evidence += sample.evidence_against(background) - DRIFT;
+        let is_stuck = later.is_empty() && requests.iter().any(|one| one.outcome.is_none());
+        if (evidence > alarm || is_stuck) && sample.is_below(baseline) {
             healthy = later;
         }
-        rest = later;
+        (rest, evidence) = (later, evidence.clamp(0.0, alarm));
     }
     let first = healthy
         .first()
-        .filter(|_| !is_degraded(healthy, baseline))?;
+        .filter(|_| !Sample::of(healthy).is_worse_than(baseline))?;
     Some(if healthy.len() == requests.len() {
         from
     } else {
@@ -123,16 +142,70 @@ fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: f64) -> Opt
     })
 }
 
-/// True if a sample is below the level that counts as recovered, by more than three standard errors of the `baseline`.
-fn is_degraded(sample: &[ClientRequest], baseline: f64) -> bool {
-    let error = (baseline * (1.0 - baseline) / sample.len() as f64).sqrt();
-    availability(sample)
-        .is_some_and(|share| share == 0.0 || share < RECOVERED * baseline - 3.0 * error)
+/// Counts of requests.
+#[derive(Clone, Copy)]
+struct Sample {
+    requests: f64,
+    failures: f64,
 }
 
-fn availability(requests: &[ClientRequest]) -> Option<f64> {
-    let successes = requests.iter().filter(|one| one.is_success());
-    share(successes.count() as u64, requests.len() as u64)
+impl Sample {
+    fn of(requests: &[ClientRequest]) -> Self {
+        let failures = requests.iter().filter(|one| !one.is_success());
+        Self {
+            requests: requests.len() as f64,
+            failures: failures.count() as f64,
+        }
+    }
+
+    fn with(self, other: Self) -> Self {
+        Self {
+            requests: self.requests + other.requests,
+            failures: self.failures + other.failures,
+        }
+    }
+
+    /// It is 1 for an empty sample.
+    fn availability(self) -> f64 {
+        1.0 - self.failures / self.requests.max(1.0)
+    }
+
+    fn variance(self) -> f64 {
+        self.availability() * (1.0 - self.availability())
+    }
+
+    /// True if it is below the level that counts as recovered, by more than three standard errors.
+    fn is_below(self, baseline: Self) -> bool {
+        let error = (baseline.variance() / self.requests.max(1.0)).sqrt();
+        self.availability() == 0.0
+            || self.availability() < RECOVERED * baseline.availability() - 3.0 * error
+    }
+
+    /// As [`Self::is_below`], and a lucky baseline does not explain the difference either (two-proportion z-test).
+    fn is_worse_than(self, baseline: Self) -> bool {
+        const Z: f64 = 2.0;
+        if baseline.requests == 0.0 || self.failures == self.requests {
+            return self.is_below(baseline);
+        }
+        let variance =
+            self.with(baseline).variance() * (1.0 / self.requests + 1.0 / baseline.requests);
+        self.is_below(baseline)
+            && RECOVERED * baseline.availability() - self.availability() > Z * variance.sqrt()
+    }
+
+    /// The log-likelihood ratio of its own failure rate to that of the background; 0 if it is not higher.
+    fn evidence_against(self, background: Self) -> f64 {
+        // The background rate is an estimate, so it is raised by one standard error.
+        let failures = background.failures + background.failures.sqrt() + 0.5;
+        let rate = failures / (background.requests + 1.0).max(MIN_REQUESTS as f64);
+        let expected = rate * self.requests;
+        if self.failures <= expected {
+            return 0.0;
+        }
+        let term = |found: f64, expected: f64| found * libm::log(found.max(1.0) / expected);
+        term(self.failures, expected)
+            + term(self.requests - self.failures, self.requests - expected)
+    }
 }
 
 /// Recovery time in seconds, if the run shows a recovery.
@@ -168,7 +241,7 @@ fn still_down(facts: &Facts<'_>) -> Judgement {
             "no request has been sent since, and earlier requests are stuck ({hanging} in flight)"
         )
     } else {
-        let percent = availability(tail).unwrap_or_default() * 100.0;
+        let percent = Sample::of(tail).availability() * 100.0;
         format!(
             "{percent:.0} % of the last {} requests succeeded",
             tail.len()

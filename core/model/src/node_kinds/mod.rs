@@ -27,6 +27,8 @@ pub mod store;
 pub mod table;
 pub(crate) mod two_phase;
 
+pub(crate) use cache::unconfirmed_flushes;
+
 use netsplit_engine::observer::Observer;
 
 use crate::node_kinds::contract::NodeKind;

@@ -216,6 +216,10 @@ impl MachineSettings for Parameters {
         }
     }
 
+    fn deduplicates_attempts(&self) -> bool {
+        true
+    }
+
     fn as_any(&self) -> &dyn Any {
         self
     }
@@ -254,6 +258,10 @@ impl MachineSettings for RaftWithLease {
 
     fn read_promise(&self) -> ReadPromise {
         self.parameters.read_promise()
+    }
+
+    fn deduplicates_attempts(&self) -> bool {
+        true
     }
 
     fn as_any(&self) -> &dyn Any {

@@ -96,6 +96,12 @@ impl Calls {
         self.may_repeat
     }
 
+    /// True if a request may arrive more than once, because of a retry or of the network.
+    #[inline]
+    pub(crate) fn may_arrive_twice(&self) -> bool {
+        self.may_repeat || self.may_duplicate
+    }
+
     /// The random key that all attempts of a request's operation share.
     #[inline]
     pub(crate) fn lineage_of(&self, request: &Request) -> Fortune {

@@ -5,6 +5,7 @@
 //! | `call`, `calls`, `attempt_timers` | calls in flight, their attempts, timeouts and hedge delays |
 //! | `policies`, `listings` | each caller's load balancers and gates, and the instances that callers may pick |
 //! | `task`, `tasks`, `forks`, `cpu` | requests inside processes, worker pools, subtasks and CPU quotas |
+//! | `executions` | executed writes, to recognise duplicates |
 //! | `transport`, `interned` | the network and the payloads in flight |
 //! | `faults` | active faults and their effects |
 //! | `process`, `processes`, `process_index`, `probes`, `deployments` | instances, their probes and their lifecycle |
@@ -18,6 +19,7 @@ pub(super) mod clients;
 pub(super) mod cpu;
 mod dependencies;
 pub(super) mod deployments;
+mod executions;
 pub(super) mod faults;
 mod forks;
 mod interned;

@@ -167,6 +167,12 @@ impl Task {
         self.failure.take()
     }
 
+    /// True for a probe or a health check, which holds a thread but is not a request.
+    #[inline]
+    pub(crate) fn is_health_check(&self) -> bool {
+        self.kind == RequestKind::HEALTH_CHECK
+    }
+
     /// True if it is work for another replica, see [`crate::driver::Job`].
     #[inline]
     pub(crate) fn is_job(&self) -> bool {

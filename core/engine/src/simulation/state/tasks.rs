@@ -1,13 +1,13 @@
 //! The tasks of all processes, and the worker pools that run them.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
-use netsplit_base::luck::Fortune;
 use netsplit_base::time::Instant;
 use netsplit_machines::traffic::{Admission, Next, Pool, PoolSettings};
 use slotmap::SlotMap;
 
 use super::call::CallContext;
+use super::executions::Executions;
 use super::forks::Forks;
 use super::process_index::ProcessIndex;
 use super::task::{Placement, Task};
@@ -34,7 +34,7 @@ pub(crate) struct Tasks {
     /// The task of each attempt on a route with `cancel`.
     cancellable: BTreeMap<(CallId, u16), TaskId>,
     /// Writes that were executed, if any write may be repeated.
-    executed: BTreeSet<Fortune>,
+    pub(crate) executions: Executions,
     may_be_tied: bool,
     pub(crate) forks: Forks,
     /// The tasks inside a `locked` step, by lock service and key. Some may have crashed since.
@@ -51,7 +51,7 @@ impl Tasks {
             lock_holders: BTreeMap::new(),
             ready: VecDeque::new(),
             cancellable: BTreeMap::new(),
-            executed: BTreeSet::new(),
+            executions: Executions::default(),
             forks: Forks::default(),
             may_be_tied: plan.settings.iter().any(|settings| settings.may_tie()),
         }
@@ -199,11 +199,6 @@ impl Tasks {
 
     pub(crate) fn take_cancellable(&mut self, call: CallId, attempt: u16) -> Option<TaskId> {
         self.cancellable.remove(&(call, attempt))
-    }
-
-    /// Records the execution of a write. Returns false if another attempt had executed it.
-    pub(crate) fn record_execution(&mut self, task: &Task) -> bool {
-        self.executed.insert(task.lineage)
     }
 
     /// Raises the log position that the response of a task reports.

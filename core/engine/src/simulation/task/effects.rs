@@ -6,7 +6,7 @@ use netsplit_machines::events::EventChange;
 use crate::driver::TaskId;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::{Placement, Task};
-use crate::vocabulary::{Observed, RequestKind};
+use crate::vocabulary::{NO_REQUEST, Observed, RequestKind, Verb};
 
 impl Simulation {
     /// An event was handled to the end.
@@ -29,16 +29,47 @@ impl Simulation {
         }
     }
 
-    /// A write was carried out where it has its effect: again, if another attempt had been here before.
+    /// True if a task is a write, and the run counts duplicate writes. A sampled run has no room for that.
+    #[inline(always)]
+    pub(super) fn may_be_duplicate(&self, task: &Task) -> bool {
+        self.calls.may_arrive_twice() && task.request.verb.mutates() && self.recorder.keeps_all()
+    }
+
+    /// True if a write has its effect in this node: a store, or a service that calls no other node.
+    fn takes_effect_at(&self, node: usize, task: &Task) -> bool {
+        let (traits, machine) = (&self.shape.traits[node], &self.settings.nodes[node].machine);
+        (traits.keeps_writes || traits.takes_events)
+            && self.program_of(task).is_leaf()
+            && machine
+                .as_ref()
+                .is_none_or(|own| own.changes_data(&task.request))
+    }
+
+    /// Records a write that reaches the driver of a replicated store. A log also lists a failed compare-and-set, so those are left out.
+    pub(super) fn note_submission(&mut self, task: &Task) {
+        let store = self.processes[task.process].node;
+        let node = usize::from(store);
+        if self.shape.peer_routes[node].is_some()
+            && task.request.verb != Verb::CompareAndSet
+            && task.request.request != NO_REQUEST
+            && self.takes_effect_at(node, task)
+        {
+            let once_per_call = self.settings.deduplicates_attempts(node);
+            self.tasks.executions.submit(store, task, once_per_call);
+        }
+    }
+
+    /// Records a successful write. A node with idempotency keys reports its duplicates itself, since its success may be a replay.
     pub(super) fn note_execution(&mut self, task: &Task) {
         if !self.saga_steps.is_empty() && self.saga_steps.was_skipped(task.request.call) {
             return;
         }
-        let node = self.processes[task.process].node;
-        // Whoever keeps a sample has no room for all that was done.
-        let remembers =
-            self.shape.traits[node as usize].remembers_requests || !self.recorder.keeps_all();
-        if !remembers && self.program_of(task).is_leaf() && !self.tasks.record_execution(task) {
+        let node = usize::from(self.processes[task.process].node);
+        let once_per_call = self.settings.deduplicates_attempts(node);
+        if (once_per_call || !self.shape.traits[node].remembers_requests)
+            && self.takes_effect_at(node, task)
+            && self.tasks.executions.acknowledge(task, once_per_call)
+        {
             let request = task.request.request;
             self.recorder
                 .observe(self.now, task.process, Observed::Repeated { request });
@@ -63,7 +94,7 @@ impl Simulation {
         let work = task.take_work();
         let (process, request) = (task.process, task.request);
         let is_async = task.placement == Placement::Subtask { is_awaited: false };
-        if work == Span::ZERO {
+        if work == Span::ZERO || task.is_health_check() {
             return;
         }
         if task.is_job() {
@@ -73,7 +104,6 @@ impl Simulation {
             || self.calls.awaits(&request)
                 && (!self.recorder.has_ended(request.request)
                     || self.calls.is_detached(request.call, &self.tasks));
-        self.recorder
-            .worked(process, work, waits || request.is_probe());
+        self.recorder.worked(process, work, waits);
     }
 }

@@ -133,7 +133,7 @@ impl Simulation {
                 self.pass_or_fail(id, failure);
             }
             Op::Raise => self.pass_or_fail(id, task.raised()),
-            Op::Act => self.act(task.process, id, &task.request),
+            Op::Act => self.submit(id, &task),
             Op::Pass { reach, .. } => self.pass_on(task.process, id, *reach, &task.request),
             Op::Consult(deed) => self.consult(id, &task, *deed),
             Op::Jump(place) | Op::EndArm(place) => self.go_to(id, *place),
@@ -146,6 +146,15 @@ impl Simulation {
             }
             Op::Poison(_) => self.go_to(id, task.place + 1),
         }
+    }
+
+    /// Hands a request to the driver of its process.
+    #[inline(always)]
+    fn submit(&mut self, id: TaskId, task: &Task) {
+        if self.may_be_duplicate(task) {
+            self.note_submission(task);
+        }
+        self.act(task.process, id, &task.request);
     }
 
     /// Asks the machine of the process for something, and waits for its reply.

@@ -119,8 +119,18 @@ impl Simulation {
         };
         self.forget_task(id, &task.request);
         self.note_left(id, &task);
-        self.recorder.left(self.now, task.process, task.arrived);
+        self.record_departure(&task);
         self.send(task.request.response(Outcome::Rejected, 0));
+    }
+
+    #[inline(always)]
+    fn record_departure(&mut self, task: &Task) {
+        if task.is_health_check() {
+            self.recorder
+                .discount_probe(self.now, task.process, task.arrived);
+        } else {
+            self.recorder.left(self.now, task.process, task.arrived);
+        }
     }
 
     /// A request leaves a process, and its answer too.
@@ -138,8 +148,7 @@ impl Simulation {
             return self.join(id, &task, outcome);
         }
         self.note_left(id, &task);
-        let is_told = self.calls.may_repeat() && self.recorder.keeps_all();
-        if is_told && outcome.is_success() && task.request.verb.mutates() {
+        if self.may_be_duplicate(&task) && outcome.is_success() {
             self.note_execution(&task);
         }
         if task.is_job() {
@@ -172,7 +181,7 @@ impl Simulation {
             return Some(task);
         }
         self.forget_task(id, &task.request);
-        self.recorder.left(self.now, task.process, task.arrived);
+        self.record_departure(&task);
         self.start_waiting(task.process);
         Some(task)
     }
@@ -226,7 +235,7 @@ impl Simulation {
                 continue;
             }
             self.forget_task(id, &task.request);
-            self.recorder.left(self.now, process, task.arrived);
+            self.record_departure(&task);
             if host_is_there && !task.is_job() {
                 self.send(task.request.response(Outcome::Refused, 0));
             }

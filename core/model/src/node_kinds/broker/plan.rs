@@ -7,6 +7,7 @@ use netsplit_base::params::{Issues, Path, is_name, listed, shorten};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
 use netsplit_machines::events::{Order, Rebalance, SubscriptionSettings};
@@ -410,6 +411,10 @@ impl MachineSettings for Settings {
     fn repeats(&self) -> bool {
         let mut all = self.subscriptions.iter();
         all.any(|own| !own.settings.commits_first)
+    }
+
+    fn changes_data(&self, _: &Request) -> bool {
+        false
     }
 
     fn as_any(&self) -> &dyn Any {

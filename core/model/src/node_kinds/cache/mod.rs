@@ -16,4 +16,5 @@ mod tests;
 mod warm;
 
 pub(super) use observer::CACHES;
+pub(crate) use observer::unconfirmed_flushes;
 pub(crate) use plan::cache_of;

@@ -1,10 +1,12 @@
 //! Caches: how often they have what is asked for, and what a crash of theirs loses.
 
+use std::collections::BTreeSet;
+
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, Loss, LossDefinition, MetricDefinition, Observer, Shown,
-    no_note, share,
+    ChartDefinition, Course, Facts, IN_TRANSIT, Loss, LossDefinition, MetricDefinition, Observer,
+    Shown, no_note, share,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -77,8 +79,32 @@ fn hit_ratio(facts: &Facts<'_>) -> Option<f64> {
     share(hits, all)
 }
 
+/// The flushes of write-behind caches that may never reach the store: interrupted by a crash, or failed and not repeated with success.
+pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
+    let shape = &facts.plan.shape;
+    let caches = facts.plan.nodes_with::<Settings>();
+    let caches = caches.filter(|(_, settings)| settings.delay.is_some());
+    let routes = caches
+        .flat_map(|(node, _)| &shape.routes_of[shape.processes[node.first as usize].node as usize]);
+    let calls = routes.flat_map(|route| facts.calls_of(shape.routes[*route as usize].to.into()));
+    let (mut interrupted, mut failed) = (0, BTreeSet::new());
+    for call in calls.filter(|call| call.kind.mutates()) {
+        match call.outcome {
+            None => interrupted += usize::from(call.invoked + IN_TRANSIT < facts.recording.end),
+            Some(outcome) if outcome.is_success() => {
+                failed.remove(&(call.store, call.key));
+            }
+            Some(_) => {
+                failed.extend((call.invoked < facts.window().1).then_some((call.store, call.key)))
+            }
+        }
+    }
+    interrupted + failed.len()
+}
+
 fn losses(facts: &Facts<'_>) -> Vec<Loss> {
-    let all = facts.recording.observations.iter();
+    let caches = facts.plan.nodes_with::<Settings>();
+    let all = caches.flat_map(|(node, _)| facts.observations_of(node));
     let loss = |seen: &Observation| match seen.what {
         Observed::Lost { key, value } => Some(Loss {
             at: seen.at,

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Money, Path, shorten};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Deed, Driver, MachineSettings};
+use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
 use netsplit_engine::vocabulary::{MessageKind, Verb};
 use netsplit_machines::traffic::CacheSettings;
@@ -165,6 +166,10 @@ impl MachineSettings for Settings {
     /// It answers at once.
     fn expected_events(&self) -> f64 {
         0.0
+    }
+
+    fn changes_data(&self, _: &Request) -> bool {
+        false
     }
 
     fn as_any(&self) -> &dyn Any {

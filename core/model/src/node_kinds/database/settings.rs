@@ -8,7 +8,7 @@ use netsplit_base::luck::Sampler;
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::{Driver, Leadership, MachineSettings, ReadPromise};
-use netsplit_engine::packet::Order;
+use netsplit_engine::packet::{Order, Request};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::RequestKind;
@@ -258,6 +258,17 @@ impl MachineSettings for Settings {
 
     fn fences(&self) -> bool {
         self.fencing
+    }
+
+    fn changes_data(&self, write: &Request) -> bool {
+        let Payload::Transaction(order) = write.payload() else {
+            return true;
+        };
+        let statements = self.transactions.get(order.transaction as usize);
+        statements.is_some_and(|all| {
+            all.iter()
+                .any(|own| matches!(own.statement, Statement::Write(_)))
+        })
     }
 
     fn repeats(&self) -> bool {

@@ -7,6 +7,7 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
 use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
 use netsplit_engine::vocabulary::MessageKind;
@@ -86,6 +87,10 @@ impl MachineSettings for Settings {
     /// A token of 0 acquires the lock.
     fn decode_write(&self, value: u32) -> Payload {
         Payload::Unlock(value)
+    }
+
+    fn changes_data(&self, _: &Request) -> bool {
+        false
     }
 
     fn as_any(&self) -> &dyn Any {

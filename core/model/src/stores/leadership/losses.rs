@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Facts, Loss};
+use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole};
 
@@ -15,17 +16,26 @@ pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
     stores.flat_map(|(store, _)| of(facts, store)).collect()
 }
 
-/// Confirmed writes that are not in the log of the last leader.
-fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+/// The log of a store's last leader, if it ever had a leader.
+pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Vec<LogEntry>> {
     let begins = facts.observations_of(store).filter_map(Begin::of);
-    let Some(last) = begins.max_by_key(|begin| begin.term) else {
-        return Vec::new();
-    };
+    let last = begins.max_by_key(|begin| begin.term)?;
     let mut replicas = ReplicaLogs::of(store);
     for seen in facts.observations_of(store) {
         replicas.take(seen);
     }
-    let kept = values(&replicas, last.process - store.first);
+    Some(
+        replicas.all()[(last.process - store.first) as usize]
+            .entries
+            .clone(),
+    )
+}
+
+/// Confirmed writes that are not in the log of the last leader.
+fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+    let Some(kept) = final_log(facts, store).as_deref().map(values) else {
+        return Vec::new();
+    };
     let node = facts.plan.shape.processes[store.first as usize].node;
     let mut lost = facts.calls_of(node as usize);
     lost.retain(|call| {
@@ -47,7 +57,7 @@ fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -
         let Some(begin) = Begin::of(seen) else {
             continue;
         };
-        let has = values(&replicas, begin.process - store.first);
+        let has = values(&replicas.all()[(begin.process - store.first) as usize].entries);
         let is_gone =
             |call: &&StoreCall| call.completed <= seen.at && !has.contains(&(call.key, call.value));
         losses.extend(lost.extract_if(.., |call| is_gone(call)).map(|call| Loss {
@@ -91,7 +101,6 @@ impl Begin {
 }
 
 /// Every value in the log of a replica, with its key: one request may write several keys.
-fn values(replicas: &ReplicaLogs, replica: u32) -> BTreeSet<(u32, u32)> {
-    let log = &replicas.all()[replica as usize];
-    log.entries.iter().map(|one| (one.key, one.value)).collect()
+fn values(log: &[LogEntry]) -> BTreeSet<(u32, u32)> {
+    log.iter().map(|one| (one.key, one.value)).collect()
 }

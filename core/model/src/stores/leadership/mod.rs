@@ -15,6 +15,7 @@ mod words;
 
 pub(super) use invariants::InvariantChecker;
 pub(crate) use logs::Group;
+pub(crate) use losses::final_log;
 pub use netsplit_engine::protocols::LogEntry;
 pub(super) use promises::judge;
 pub use replica_log::{ReplicaLog, ReplicaLogs};

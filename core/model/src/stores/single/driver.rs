@@ -6,7 +6,7 @@ use netsplit_engine::driver::{
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
-use netsplit_engine::vocabulary::{Outcome, ReportName, Verb, written_by};
+use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb, written_by};
 use netsplit_machines::replication::{Input, Output, Record, Single, SingleReply};
 
 use super::SingleSettings;
@@ -153,6 +153,11 @@ impl Driver for SingleDriver {
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {
+        if !self.durable {
+            for &Record { key, value } in self.disk.fresh() {
+                run.observe(Observed::Lost { key, value });
+            }
+        }
         self.disk.crash();
         if let Some(keys) = &mut self.keys {
             keys.crash(self.disk.durable());

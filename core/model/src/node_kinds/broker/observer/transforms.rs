@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::summary::Evidence;
-use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement, VerdictDefinition};
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
@@ -114,8 +114,12 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
 
 /// Each input event must lead to the events that its handler publishes, once.
 fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transform]) -> Judgement {
-    let (from, to) = facts.window();
+    let (_, cool_down) = facts.window();
     let is_pending = is_pending(facts);
+    let is_recent = |own: &Journey| {
+        own.over()
+            .is_some_and(|at| at + IN_TRANSIT > facts.recording.end)
+    };
     let (mut right, mut never, mut often, mut pending) = (0, 0, 0, 0);
     let mut first: Option<(&Journey, RequestKind, usize)> = None;
     for way in transforms {
@@ -124,7 +128,6 @@ fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transf
         let handled = journeys.0.iter().filter(|own| {
             own.event.topic() == way.from
                 && own.to == way.by
-                && (from..to).contains(&own.published)
                 // What waits, and what was put aside, has led to nothing yet.
                 && matches!(own.fate(), Fate::Handled | Fate::Lost(_))
         });
@@ -133,6 +136,13 @@ fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transf
             let (found, due) = (count(&made), count(&causes) * way.times);
             match found.cmp(&due) {
                 std::cmp::Ordering::Equal => right += 1,
+                // The output of an event from the cool-down may still be on its way.
+                std::cmp::Ordering::Less
+                    if own.published >= cool_down
+                        && (is_pending(own.request) || is_recent(own)) =>
+                {
+                    continue;
+                }
                 std::cmp::Ordering::Less if is_pending(own.request) => {
                     pending += 1;
                     continue;

@@ -182,8 +182,11 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
         Some(_) => "Two cluster members acted as leader at the same time (split brain).",
     };
     // A leader is displaced only by suspicion, which needs the failure detectors to run.
-    let routes = facts.plan.shape.routes.iter().zip(&facts.recording.routes);
-    let active = routes.filter(|(route, series)| route.from == route.to && series.was_used());
+    let (shape, clusters) = (&facts.plan.shape, facts.plan.nodes_with::<Settings>());
+    let routes = clusters.filter_map(|(node, _)| {
+        shape.peer_routes[shape.processes[node.first as usize].node as usize]
+    });
+    let active = routes.filter(|route| facts.recording.routes[*route as usize].was_used());
     Judgement::checked(
         active.count(),
         "messages within a cluster",

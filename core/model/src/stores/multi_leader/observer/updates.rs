@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::summary::Evidence;
+use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, Judgement};
 use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
 
@@ -23,6 +24,8 @@ pub(super) struct Undone {
     /// Removals.
     pub(super) back: u32,
     first: Option<Evidence>,
+    /// Replicas that still lack a dependency of an update from the measured window, so that it was never checked there.
+    unchecked: usize,
 }
 
 impl Derived for Undone {
@@ -37,6 +40,11 @@ impl Derived for Undone {
                 }
             }
             all.lost += audit.short.values().sum::<u32>() + audit.gone.len() as u32;
+            all.unchecked += audit
+                .incomplete
+                .values()
+                .filter(|since| **since < facts.window().1)
+                .count();
             all.back += audit.back.len() as u32;
         }
         all
@@ -53,7 +61,10 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         .iter()
         .map(|store| store.applied.len())
         .sum();
-    Judgement::checked(updates, "counter or set updates", says.to_owned(), first)
+    Judgement::checked(updates, "counter or set updates", says.to_owned(), first).unless_unfinished(
+        facts.get::<Undone>().unchecked,
+        "replicas with missing updates",
+    )
 }
 
 /// Name of an item of a set.
@@ -77,6 +88,8 @@ enum Wrong {
 struct Audit {
     /// By replica: the writes that it has, and those that their writers had.
     replicas: BTreeMap<u32, (Vector, Vector)>,
+    /// By replica: since when it lacks some of the latter.
+    incomplete: BTreeMap<u32, Instant>,
     /// By replica and key.
     keys: BTreeMap<(u32, u32), Key>,
     /// By key: the most increments that a replica has missed.
@@ -106,7 +119,12 @@ impl Audit {
         needs.join(&made.had);
         let key = self.keys.entry((applied.replica, made.key)).or_default();
         key.take(applied, made.dot.replica);
-        let wrong = has.includes(needs).then(|| key.wrong(store, applied))?;
+        if !has.includes(needs) {
+            self.incomplete.entry(applied.replica).or_insert(applied.at);
+            return None;
+        }
+        self.incomplete.remove(&applied.replica);
+        let wrong = key.wrong(store, applied);
         for wrong in &wrong {
             self.note(*wrong, made.key, applied.content);
         }

@@ -1,0 +1,66 @@
+//! The writes that nodes have executed, to recognise duplicates. All retries of a write share its lineage.
+
+use std::collections::BTreeSet;
+
+use netsplit_base::luck::Fortune;
+
+use super::task::Task;
+use crate::recording::RetriedWrite;
+
+/// A write that a replicated store has received.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Submission {
+    request: u32,
+    store: u16,
+    write: (Fortune, u32),
+    /// The call, if the store executes its attempts only once.
+    call: Option<Fortune>,
+}
+
+#[derive(Default)]
+pub(crate) struct Executions {
+    /// Acknowledged writes, by lineage and key.
+    writes: BTreeSet<(Fortune, u32)>,
+    /// Acknowledged calls to stores that execute the attempts of a call only once.
+    calls: BTreeSet<(Fortune, u32)>,
+    submissions: Vec<Submission>,
+}
+
+impl Executions {
+    /// Records an acknowledged write. Returns true if it is a duplicate.
+    pub(crate) fn acknowledge(&mut self, task: &Task, once_per_call: bool) -> bool {
+        let key = task.request.key;
+        (!once_per_call || self.calls.insert((task.request.fortune, key)))
+            && !self.writes.insert((task.lineage, key))
+    }
+
+    /// Records a write that a replicated store may apply without ever acknowledging it.
+    pub(crate) fn submit(&mut self, store: u16, task: &Task, once_per_call: bool) {
+        self.submissions.push(Submission {
+            request: task.request.request,
+            store,
+            write: (task.lineage, task.request.key),
+            call: once_per_call.then_some(task.request.fortune),
+        });
+    }
+
+    /// The requests that submitted a write more than once.
+    pub(crate) fn retried(&self) -> Vec<RetriedWrite> {
+        let mut all = self.submissions.clone();
+        all.sort_unstable();
+        all.dedup_by(|one, other| one.call.is_some() && one == other);
+        let groups =
+            all.chunk_by(|one, other| (one.request, one.store) == (other.request, other.store));
+        let retried = groups.map(|group| RetriedWrite {
+            store: group[0].store,
+            request: group[0].request,
+            intended: group
+                .chunk_by(|one, other| one.write == other.write)
+                .count() as u32,
+            submitted: group.len() as u32,
+        });
+        retried
+            .filter(|write| write.submitted > write.intended)
+            .collect()
+    }
+}

@@ -1,0 +1,93 @@
+//! Duplicate writes: executions of a write beyond the first.
+//!
+//! A single process applies a write when it acknowledges it. A replicated store may apply a write and then fail to respond, or acknowledge
+//! a write and then lose it, so its data decides.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
+
+use crate::stores::leadership::final_log;
+
+pub(super) fn count(facts: &Facts<'_>) -> u32 {
+    let shape = &facts.plan.shape;
+    let mut duplicates: BTreeMap<_, u32> = BTreeMap::new();
+    for seen in &facts.recording.observations {
+        if let Observed::Repeated { request } = seen.what {
+            let node = shape.processes[seen.process as usize].node;
+            *duplicates.entry((node, request)).or_default() += 1;
+        }
+    }
+    let mut stores = BTreeMap::new();
+    for write in facts.recording.unfinished.retried_writes() {
+        let node = &shape.topology.nodes[usize::from(write.store)];
+        let versions = stores
+            .entry(write.store)
+            .or_insert_with(|| Versions::of(facts, node));
+        let applied = versions
+            .count(written_by(write.request))
+            .min(write.submitted);
+        let count = duplicates.entry((write.store, write.request)).or_default();
+        let min = if versions.is_complete { 0 } else { *count };
+        *count = applied.saturating_sub(write.intended).max(min);
+    }
+    duplicates.values().sum()
+}
+
+/// The versions that a replicated store has created.
+struct Versions {
+    /// The value of each, sorted.
+    values: Vec<u32>,
+    /// False without a log: a version that is outdated on arrival leaves no trace.
+    is_complete: bool,
+}
+
+impl Versions {
+    fn of(facts: &Facts<'_>, store: &NodeShape) -> Self {
+        if let Some(log) = final_log(facts, store) {
+            let mut values: Vec<_> = log.iter().map(|entry| entry.value).collect();
+            values.sort_unstable();
+            return Self {
+                values,
+                is_complete: true,
+            };
+        }
+        let versions = facts
+            .observations_of(store)
+            .filter_map(|seen| match seen.what {
+                Observed::Stored {
+                    value,
+                    timestamp,
+                    coordinator,
+                    ..
+                } => Some((value, timestamp, coordinator)),
+                // The replica that accepts a write may lose it in a crash.
+                Observed::Merged {
+                    value,
+                    number,
+                    replica,
+                    ..
+                } if store.first + u32::from(replica) != seen.process => {
+                    Some((value, number.into(), replica))
+                }
+                Observed::Decree {
+                    decree,
+                    change: DecreeChange::Learned(chosen),
+                    ..
+                } => Some((chosen.writes, decree.into(), 0)),
+                _ => None,
+            });
+        let versions: BTreeSet<_> = versions.collect();
+        Self {
+            values: versions.into_iter().map(|(value, ..)| value).collect(),
+            is_complete: false,
+        }
+    }
+
+    fn count(&self, value: u32) -> u32 {
+        let rest = &self.values[self.values.partition_point(|other| *other < value)..];
+        rest.partition_point(|other| *other == value) as u32
+    }
+}
